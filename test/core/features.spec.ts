@@ -8,13 +8,13 @@ import { type RunningNode, startNode } from '../../src/daemon.ts'
 import { METHODS, methodOf } from '../../src/node/api/methods.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { testApi } from '../../src/testnet/test-node.ts'
-import { SendNodes } from '../network/send-nodes.ts'
+import { LocalNodes } from '../network/local-nodes.ts'
 
 const SOON = { within: 30_000 }
 const { signal } = new AbortController()
 
 describe('A node assembled from features', () => {
-  let nodes: SendNodes
+  let nodes: LocalNodes
   const optionsOf = (name: string, neighbour?: RunningNode) =>
     parseOptions({
       data: join(nodes.folder, name, 'data'),
@@ -33,7 +33,7 @@ describe('A node assembled from features', () => {
     ).running
 
   beforeEach(async () => {
-    nodes = await SendNodes.create()
+    nodes = await LocalNodes.inMemory()
   })
   afterEach(() => nodes[Symbol.asyncDispose]())
 

@@ -5,7 +5,7 @@ import assert from 'node:assert/strict'
 import { execFileSync, spawnSync } from 'node:child_process'
 import { mkdirSync, statSync } from 'node:fs'
 import { eventually } from '../../src/testnet/index.ts'
-import { BackupNodes, WITHIN } from '../network/backup-nodes.ts'
+import { LocalNodes, WITHIN } from '../network/local-nodes.ts'
 
 const hasEncoder = spawnSync('ffmpeg', ['-version']).status === 0
 /** Thirty seconds that begin with silence. */
@@ -34,7 +34,7 @@ const UNKNOWN = { 'headless.mp3': '-q:a 4 -write_xing 0', 'raw.aac': '' }
 describe(`the audio metadata of a track${hasEncoder ? '' : ' [skipped: no ffmpeg in PATH]'}`, () => {
   it('has the correct duration and bitrate, or none if unknown, and the disc and track number', async function () {
     if (!hasEncoder) this.skip()
-    await using net = await BackupNodes.create()
+    await using net = await LocalNodes.onLoopback()
     mkdirSync(net.path('Music'))
     for (const [name, flags] of Object.entries({ ...KNOWN, ...UNKNOWN }))
       execFileSync('ffmpeg', [
@@ -44,7 +44,7 @@ describe(`the audio metadata of a track${hasEncoder ? '' : ' [skipped: no ffmpeg
         ...flags.split(' ').filter(Boolean),
         net.path(`Music/${name}`)
       ])
-    const [ana, ben] = [await net.start('ana'), await net.start('ben')]
+    const [ana, ben] = [await net.join('ana'), await net.join('ben')]
     await ana.cli('share', '--wait', '--tags', net.path('Music'))
     await eventually(async () => {
       const { items } = await ben.api.list({ place: 'ana', path: 'Music' }, new AbortController())

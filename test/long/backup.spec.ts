@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict'
 import { rm } from 'node:fs/promises'
-import { BackupNodes, HOLDER } from '../network/backup-nodes.ts'
+import { HOLDER, LocalNodes } from '../network/local-nodes.ts'
 import { IS_SOAK } from './soak.ts'
 
 const PUTS = IS_SOAK ? 1_000 : 300
 
 describe('a node that uses replicas as a backup', () => {
   it(`replicates ${PUTS} files concurrently, and restores them with only its identity key`, async () => {
-    await using net = await BackupNodes.create()
-    await net.start('ben', HOLDER)
-    const ana = await net.start('ana')
+    await using net = await LocalNodes.onLoopback()
+    await net.join('ben', HOLDER)
+    const ana = await net.join('ana')
     const paths = await Promise.all(Array.from({ length: PUTS }, (_, i) => net.write(`ana/notes/${i}.txt`)))
     const puts = await Promise.all(paths.map(path => ana.put({ path, replicas: 1 })))
     assert.deepEqual(
@@ -18,14 +18,14 @@ describe('a node that uses replicas as a backup', () => {
     )
     const notes = await net.read('ana/notes')
     await net.loseDisk(ana)
-    const { code } = await (await net.start('ana')).cli('replicas', '--restore', net.path('back'))
+    const { code } = await (await net.join('ana')).cli('replicas', '--restore', net.path('back'))
     assert.deepEqual([code, await net.read('back')], [0, notes])
   })
 
   it('restores the intact files of a folder whose only replica is damaged, and reports that the restore is incomplete', async () => {
-    await using net = await BackupNodes.create()
-    const ben = await net.start('ben', HOLDER)
-    const ana = await net.start('ana')
+    await using net = await LocalNodes.onLoopback()
+    const ben = await net.join('ben', HOLDER)
+    const ana = await net.join('ana')
     for (const name of ['box/rotten.txt', 'box/intact.txt']) await net.write(name)
     await ana.backUp(net.path('box'))
     await ana.unshare(net.path('box'))

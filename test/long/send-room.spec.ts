@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { SendNodes } from '../network/send-nodes.ts'
+import { LocalNodes } from '../network/local-nodes.ts'
 import { startRoom, uploadedBy } from '../network/send-room.ts'
 
 describe('Ten receivers of one code', () => {
@@ -12,7 +12,7 @@ describe('Ten receivers of one code', () => {
     ]
   ] as const)
     it(`share the sender's upload of ${name}`, async () => {
-      await using nodes = await SendNodes.inVirtualTime()
+      await using nodes = await LocalNodes.inVirtualTime()
       const { sender, receivers, receive } = await startRoom(nodes, [...sizes], Array(10).fill({ temporary }))
       const start = performance.now()
       await Promise.all(receivers.map(receive))

@@ -1,19 +1,19 @@
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
 import { eventually } from '../../src/testnet/index.ts'
-import { BackupNodes, WITHIN } from '../network/backup-nodes.ts'
+import { LocalNodes, WITHIN } from '../network/local-nodes.ts'
 import { SlowLink } from '../support/slow-link.ts'
 
 describe('a node on a 128 kbit/s network link', () => {
   it('downloads a folder without reconnecting, and disconnects from the provider once the link stops carrying data', async () => {
-    await using net = await BackupNodes.create()
+    await using net = await LocalNodes.onLoopback()
     await net.write('album/large.bin', randomBytes(1_100_000))
     await net.write('album/small.bin', randomBytes(600_000))
-    const ana = await net.start('ana')
+    const ana = await net.join('ana')
     await ana.share(net.path('album'))
     const { cid } = await eventually(() => ana.link(net.path('album')), WITHIN)
     await using line = await SlowLink.open(ana.address, 16_000)
-    const ben = await net.start('ben', {}, [{ ...ana, address: `${line.address}/p2p/${ana.peerId}` }])
+    const ben = await net.join('ben', {}, [{ ...ana, address: `${line.address}/p2p/${ana.peerId}` }])
     const connectedAt = (await ben.peers())[0]?.since
     await ben.get({ target: cid, output: net.path('copy') })
     assert.deepEqual(await net.read('copy'), await net.read('album'))

@@ -3,7 +3,7 @@ import { execFileSync, spawnSync } from 'node:child_process'
 import { join } from 'node:path'
 import { eventually, line, type ProcessNode, Testnet } from '../../src/testnet/index.ts'
 import { TAG_FIELDS, type Tags } from '../../src/wire/tags.ts'
-import { BackupNodes, WITHIN } from '../network/backup-nodes.ts'
+import { LocalNodes, WITHIN } from '../network/local-nodes.ts'
 import { findChromium, launchChromium, openPage, searchFor } from '../support/chromium.ts'
 import { writeFiles } from '../support/page-samples.ts'
 import { taggedMp3 } from '../support/tagged-mp3.ts'
@@ -83,8 +83,8 @@ describe('music tags', () => {
   })
 
   it('stay shared after a group backup is restored', async () => {
-    await using net = await BackupNodes.create()
-    const [ana, next] = [await net.start('ana'), await net.start('next', {}, [])]
+    await using net = await LocalNodes.onLoopback()
+    const [ana, next] = [await net.join('ana'), await net.join('next', {}, [])]
     await ana.cli('group', 'create', 'home')
     await ana.cli('share', '--tags', '--wait', await net.write('1.mp3', taggedMp3({ artist: 'Nina' })))
     await ana.cli('group', 'backup', net.path('backup'))

@@ -8,7 +8,7 @@ import { mkdir, readdir, readFile, rm, stat, utimes } from 'node:fs/promises'
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
 import { join } from 'node:path'
 import type { Browser, Page } from 'playwright-core'
-import { SendNodes } from '../network/send-nodes.ts'
+import { LocalNodes } from '../network/local-nodes.ts'
 import { findChromium, launchChromium, PHONE } from '../support/chromium.ts'
 import { writeFiles } from '../support/page-samples.ts'
 
@@ -62,7 +62,7 @@ describe(`the upload page${chromium === undefined ? ' [skipped: no chromium in P
 
   async function open(request: { expiresInMs?: number } = {}): Promise<void> {
     resources = new AsyncDisposableStack()
-    const nodes = resources.use(await SendNodes.create())
+    const nodes = resources.use(await LocalNodes.inMemory())
     ;[inbox, phone] = [join(nodes.folder, 'inbox'), join(nodes.folder, 'phone')]
     const { node } = await nodes.start('ana')
     const events = node.receive({ folder: inbox, ...request }, { signal: new AbortController().signal })

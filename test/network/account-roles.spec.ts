@@ -12,12 +12,13 @@ import type { RunningNode } from '../../src/daemon.ts'
 import { formatEncryptedLink } from '../../src/encryption/index.ts'
 import type { Audience } from '../../src/node/api/api.ts'
 import { Caller, serve, until } from './api-nodes.ts'
-import { getSent, SendNodes, send } from './send-nodes.ts'
+import { LocalNodes } from './local-nodes.ts'
+import { getSent, send } from './send-nodes.ts'
 
 describe('non-administrator accounts', () => {
   const resources = new AsyncDisposableStack()
   const { signal } = new AbortController()
-  let nodes: SendNodes
+  let nodes: LocalNodes
   let ana: RunningNode
   let ben: RunningNode
   let owner: Caller
@@ -36,7 +37,7 @@ describe('non-administrator accounts', () => {
     (await send(from, [await nodes.write(name, `text of ${name}`)], true)).code
 
   before(async () => {
-    nodes = resources.use(await SendNodes.create())
+    nodes = resources.use(await LocalNodes.inMemory())
     ana = await nodes.start('ana')
     ben = await nodes.start('ben', [ana])
     owner = await serve(ana.node, resources)

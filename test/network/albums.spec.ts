@@ -10,7 +10,7 @@ import { eventually } from '../../src/testnet/index.ts'
 import { BLOCK_BYTES } from '../../src/wire/limits.ts'
 import { cameraJpeg, landscape } from '../support/camera-jpeg.ts'
 import { writeFiles } from '../support/page-samples.ts'
-import { SendNodes } from './send-nodes.ts'
+import { LocalNodes } from './local-nodes.ts'
 
 const never = { signal: new AbortController().signal }
 const within = { within: 30_000 }
@@ -32,11 +32,11 @@ describe('a photo album', function () {
   this.timeout(90_000)
 
   it("fetches only the first block of a peer's photo when its start is read with the `sparse` option", async () => {
-    await using net = await SendNodes.create()
+    await using net = await LocalNodes.inMemory()
     const ana = await net.start('ana')
     const ben = await net.start('ben', [ana], { dial: true })
     const photos = [cameraJpeg(landscape(1), { bytes: 4e6 }), cameraJpeg(landscape(2))]
-    for (const [i, photo] of photos.entries()) await net.write(`${i}.jpg`, photo)
+    for (const [i, photo] of photos.entries()) await net.write(`files/${i}.jpg`, photo)
     await ana.node.share(join(net.folder, 'files'))
     await ana.node.scan(undefined, never)
     const { items } = await eventually(async () => {
@@ -54,7 +54,7 @@ describe('a photo album', function () {
   })
 
   it("lists all group members' photos by date, still lists a removed member's photos, and denies access to non-administrator accounts", async () => {
-    await using net = await SendNodes.create()
+    await using net = await LocalNodes.inMemory()
     const ana = await net.start('ana', [], { reshare: false })
     await ana.node.group.create('family')
     const ben = await net.start('ben', [], { dial: true, join: (await ana.node.group.invite('ben')).link })

@@ -11,18 +11,19 @@ import type { Audience } from '../../src/node/api/api.ts'
 import { writeTree } from '../support/file-tree.ts'
 import { IS_WINDOWS } from '../support/platform.ts'
 import { type Caller, serve, until } from './api-nodes.ts'
-import { getSent, SendNodes, send } from './send-nodes.ts'
+import { LocalNodes } from './local-nodes.ts'
+import { getSent, send } from './send-nodes.ts'
 
 describe('publishing through the API', () => {
   const resources = new AsyncDisposableStack()
   const { signal } = new AbortController()
-  let nodes: SendNodes
+  let nodes: LocalNodes
   let ana: RunningNode
   let ben: RunningNode
   let api: Caller
 
   before(async () => {
-    nodes = resources.use(await SendNodes.create())
+    nodes = resources.use(await LocalNodes.inMemory())
     ben = await nodes.start('ben')
     ana = await nodes.start('ana', [ben], { pledge: { size: 1e6, forAll: true, peers: [] } })
     api = await serve(ana.node, resources)

@@ -6,19 +6,19 @@ import { run } from '../../src/cli/main.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { aProcessContext } from '../support/cli-context.ts'
 import { type Daemon, startDaemon } from '../support/running-daemon.ts'
-import { SendNodes } from './send-nodes.ts'
+import { LocalNodes } from './local-nodes.ts'
 
 const SOON = { within: 30_000 }
 
 describe('share --to for an existing share', () => {
-  let nodes: SendNodes
+  let nodes: LocalNodes
   let ana: Daemon
   let notes: string
   let [ben, eva] = ['', '']
   const current = async () => (await ana.client.request('GET /shares')).shares[0]!
 
   beforeEach(async () => {
-    nodes = await SendNodes.create()
+    nodes = await LocalNodes.inMemory()
     ana = await startDaemon(join(nodes.folder, 'ana'))
     ben = (await nodes.start('ben')).peerId
     eva = (await nodes.start('eva')).peerId

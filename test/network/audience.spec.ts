@@ -5,13 +5,14 @@ import { dirname, join } from 'node:path'
 import type { NodeOptions, RunningNode } from '../../src/daemon.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { requires } from '../support/platform.ts'
-import { getSent, SendNodes, send } from './send-nodes.ts'
+import { LocalNodes } from './local-nodes.ts'
+import { getSent, send } from './send-nodes.ts'
 
 const SOON = { within: 30_000 }
 const { signal } = new AbortController()
 
 describe('Files never reach an unintended audience', () => {
-  let nodes: SendNodes
+  let nodes: LocalNodes
   let ana: RunningNode
   let papers: string
   const inData = (name = '') => join(nodes.folder, 'ana', 'data', name)
@@ -41,7 +42,7 @@ describe('Files never reach an unintended audience', () => {
   const saveOver = async (path: string) => rename(await nodes.write('draft', `edited ${path}`), path)
 
   beforeEach(async () => {
-    nodes = await SendNodes.create()
+    nodes = await LocalNodes.inMemory()
     ana = await nodes.start('ana')
     papers = dirname(await nodes.write('Papers/menu.txt', 'menu'))
     await ana.node.share(papers)

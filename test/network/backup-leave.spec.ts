@@ -4,13 +4,13 @@ import { basename } from 'node:path'
 import type { LeftOut } from '../../src/node/api/api.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { requires } from '../support/platform.ts'
-import { BackupNodes, HOLDER, WITHIN } from './backup-nodes.ts'
+import { HOLDER, LocalNodes, WITHIN } from './local-nodes.ts'
 
 describe('the `leave` command, which hands files over to peers,', () => {
-  let net: BackupNodes
+  let net: LocalNodes
 
   beforeEach(async () => {
-    net = await BackupNodes.create()
+    net = await LocalNodes.onLoopback()
   })
 
   afterEach(async () => await net[Symbol.asyncDispose]())
@@ -20,26 +20,26 @@ describe('the `leave` command, which hands files over to peers,', () => {
 
   it('does not count a replica that is corrupt or on a dead peer, and also hands over replicas that it stores for other nodes', async function () {
     requires(this, 'POSIX tools')
-    const ben = await net.start('ben', HOLDER)
-    const ana = await net.start('ana')
+    const ben = await net.join('ben', HOLDER)
+    const ana = await net.join('ana')
     await ana.backUp(await net.write('thesis.txt'))
     await ben.kill()
     const refused = await ana.cli('leave')
     assert.equal(refused.code, 9)
     assert.match(refused.err, /thesis\.txt: a holder is not responding.*--pledge/)
-    const cem = await net.start('cem', HOLDER)
+    const cem = await net.join('cem', HOLDER)
     assert.deepEqual((await ana.handOver({})).missing, [])
     net.rot(cem.held()[0])
     assert.equal((await ana.cli('leave')).code, 0)
     await ana.kill()
-    const dan = await net.start('dan', HOLDER)
+    const dan = await net.join('dan', HOLDER)
     assert.deepEqual((await cem.handOver({})).missing, [])
     assert.equal(await readFile(dan.held()[0] as string, 'utf8'), 'thesis.txt')
   })
 
   it('keeps share links to folders working, and reports the paths that it cannot or will not hand over', async () => {
-    const ben = await net.start('ben', HOLDER)
-    const ana = await net.start('ana')
+    const ben = await net.join('ben', HOLDER)
+    const ana = await net.join('ana')
     for (const name of ['album/cd1/track.mp3', 'album/cd2/track.mp3', 'album/.hidden', 'private/a', 'usb/b'])
       await net.write(name)
     await ana.share(net.path('album'))
@@ -67,8 +67,8 @@ describe('the `leave` command, which hands files over to peers,', () => {
 
   it('counts a file that a peer shares as a replica only if intact, and hands over files individually when their folder fits on no peer', async function () {
     requires(this, 'POSIX tools')
-    const ben = await net.start('ben', { pledge: { ...HOLDER.pledge, size: 100 } })
-    const ana = await net.start('ana')
+    const ben = await net.join('ben', { pledge: { ...HOLDER.pledge, size: 100 } })
+    const ana = await net.join('ana')
     const song = 'la'.repeat(100)
     await ben.share(await net.write('ben/song.mp3', song))
     await ana.share(await net.write('ana/song.mp3', song))
@@ -87,8 +87,8 @@ describe('the `leave` command, which hands files over to peers,', () => {
   })
 
   it('does not report a file that already has an encrypted replica as left out, and does not replicate that file again', async () => {
-    const ben = await net.start('ben', HOLDER)
-    const ana = await net.start('ana')
+    const ben = await net.join('ben', HOLDER)
+    const ana = await net.join('ana')
     await ana.backUp(await net.write('diary.txt'), { encrypt: true })
     for (const allShares of [false, true]) {
       const last = await ana.handOver({ allShares })
@@ -98,8 +98,8 @@ describe('the `leave` command, which hands files over to peers,', () => {
   })
 
   it('is not blocked by an empty share, or by a replicated file whose original was deleted', async () => {
-    await net.start('ben', HOLDER)
-    const ana = await net.start('ana')
+    await net.join('ben', HOLDER)
+    const ana = await net.join('ana')
     await mkdir(net.path('empty'))
     await assert.rejects(ana.backUp(net.path('empty')), /contains no files that can be shared/)
     await net.write('album/track.mp3')
@@ -111,8 +111,8 @@ describe('the `leave` command, which hands files over to peers,', () => {
   })
 
   it('aborts the handover when its node stops', async () => {
-    await net.start('ben', HOLDER)
-    const ana = await net.start('ana', { rates: { upload: 10_000 } })
+    await net.join('ben', HOLDER)
+    const ana = await net.join('ana', { rates: { upload: 10_000 } })
     await ana.share(await net.write('film.mov', Buffer.alloc(3_000_000, 'film ')))
     await ana.api.scan(undefined, { signal: new AbortController().signal })
     await assert.rejects(

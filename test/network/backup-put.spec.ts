@@ -4,17 +4,17 @@ import { mkdir, readdir, readFile, rm, stat, symlink } from 'node:fs/promises'
 import { join, relative } from 'node:path'
 import { eventually } from '../../src/testnet/index.ts'
 import { IS_WINDOWS, requires } from '../support/platform.ts'
-import { type BackupNode, BackupNodes, HOLDER, type PutDone, WITHIN } from './backup-nodes.ts'
+import { HOLDER, type LocalNode, LocalNodes, type PutDone, WITHIN } from './local-nodes.ts'
 
 describe('the `put` command, which stores replicas on peers,', () => {
-  let net: BackupNodes
-  let ana: BackupNode
-  let ben: BackupNode
+  let net: LocalNodes
+  let ana: LocalNode
+  let ben: LocalNode
 
   before(async () => {
-    net = await BackupNodes.create()
-    ben = await net.start('ben', HOLDER)
-    ana = await net.start('ana')
+    net = await LocalNodes.onLoopback()
+    ben = await net.join('ben', HOLDER)
+    ana = await net.join('ana')
   })
 
   after(async () => await net[Symbol.asyncDispose]())
@@ -128,7 +128,7 @@ describe('the `put` command, which stores replicas on peers,', () => {
     await ana.kill()
     await rm(path)
     await net.write('ana/data/replicas.json', '[{"cid":')
-    ana = await net.start('ana')
+    ana = await net.join('ana')
     await eventually(async () => (await ana.replica(cid))?.state === 'safe', WITHIN)
     const [target = ''] = /p2pe:\S+/.exec((await ana.cli('replicas', cid)).out) ?? []
     assert.equal(await readFile((await ben.get({ target })).path, 'utf8'), 'dear diary')

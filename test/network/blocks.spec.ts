@@ -4,34 +4,34 @@ import { multiaddr } from '@multiformats/multiaddr'
 import { Protocols } from '../../src/adapters/libp2p/protocols.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { HostileHost } from '../support/hostile-host.ts'
-import { type BackupNode, BackupNodes, FAST, HOLDER, WITHIN } from './backup-nodes.ts'
+import { FAST, HOLDER, type LocalNode, LocalNodes, WITHIN } from './local-nodes.ts'
 import { failsWith } from './transfer-outcomes.ts'
 
 const SLOW = { rates: { upload: 20_000 } }
 
 describe("a node's access control", () => {
-  let net: BackupNodes
+  let net: LocalNodes
 
   beforeEach(async () => {
-    net = await BackupNodes.create()
+    net = await LocalNodes.onLoopback()
   })
 
   afterEach(async () => await net[Symbol.asyncDispose]())
 
-  async function share(node: BackupNode, name: string, content?: Uint8Array) {
+  async function share(node: LocalNode, name: string, content?: Uint8Array) {
     const path = name.endsWith('/') ? net.path(name) : await net.write(name, content)
     assert.equal((await node.cli('share', path, '--wait')).code, 0)
     return await node.link(path)
   }
 
-  async function found(node: BackupNode, text: string) {
+  async function found(node: LocalNode, text: string) {
     const searches = await Promise.all([node.search(text), node.search({ text, strategy: 'flood' })])
     return [...new Set(searches.flatMap(({ hits }) => hits.map(({ name }) => name)))].sort()
   }
 
   it("disconnects a blocked peer and hides that peer's catalog entries even when others forward them, also after a restart", async () => {
-    const [hub, eve] = [await net.start('hub'), await net.start('eve')]
-    let ana = await net.start('ana')
+    const [hub, eve] = [await net.join('hub'), await net.join('eve')]
+    let ana = await net.join('ana')
     await share(eve, 'spam one.txt')
     await eventually(async () => (await ana.status()).catalogue.entries === 1, WITHIN)
     for (const _ of [1, 2]) assert.match((await ana.cli('block', 'eve')).out, /blocked peer 12D3\w+ \(eve\)/)
@@ -41,7 +41,7 @@ describe("a node's access control", () => {
     )
     assert.deepEqual(await found(ana, 'spam'), [])
     await ana.kill()
-    ana = await net.start('ana', {}, [hub])
+    ana = await net.join('ana', {}, [hub])
     await ana.addWant('spam')
     await assert.rejects(eve.connect(ana.address))
     for (const address of [eve.address, eve.address.replace(/\/p2p\/.*/, '')])
@@ -57,7 +57,7 @@ describe("a node's access control", () => {
   })
 
   it('serves no protocol to a blocked subnet, and does not dial it', async () => {
-    const ana = await net.start('ana', { ...HOLDER, dht: true })
+    const ana = await net.join('ana', { ...HOLDER, dht: true })
     await using before = await HostileHost.start()
     const { remotePeer } = await before.connect(ana.address)
     const protocols = await eventually(async () => {
@@ -97,7 +97,7 @@ describe("a node's access control", () => {
   })
 
   it('neither shows, fetches, serves nor stores a blocked cid', async () => {
-    const [ana, ben] = [await net.start('ana', HOLDER), await net.start('ben')]
+    const [ana, ben] = [await net.join('ana', HOLDER), await net.join('ben')]
     await net.write('album/good.txt')
     const bad = await net.write('album/bad.txt')
     const album = await share(ben, 'album/')
@@ -116,11 +116,11 @@ describe("a node's access control", () => {
   })
 
   it("refuses to store replicas of a blocked peer's files, even when an unblocked peer hands them over", async () => {
-    const ben = await net.start('ben', { ...HOLDER, ...FAST })
-    const eve = await net.start('eve')
+    const ben = await net.join('ben', { ...HOLDER, ...FAST })
+    const eve = await net.join('eve')
     await eve.backUp(await net.write('spam.txt'))
     await eve.kill()
-    const ana = await net.start('ana', HOLDER)
+    const ana = await net.join('ana', HOLDER)
     await ana.api.access.block(eve.peerId)
     assert.deepEqual((await ben.handOver({})).missing, ['spam.txt'])
     assert.deepEqual(ana.held(), [])
@@ -128,7 +128,7 @@ describe("a node's access control", () => {
 
   for (const action of ['unshare', 'block the peer', 'block the cid'])
     it(`ends a running upload in the middle of a block: ${action}`, async () => {
-      const [ana, ben] = [await net.start('ana', SLOW), await net.start('ben')]
+      const [ana, ben] = [await net.join('ana', SLOW), await net.join('ben')]
       const { link } = await share(ana, 'film.bin', randomBytes(3_000_000))
       const getting = assert.rejects(ben.get({ target: link, timeoutMs: 1_000 }))
       await eventually(async () => (await ben.downloads())[0]?.sources[0]?.state === 'active', WITHIN)
@@ -140,7 +140,7 @@ describe("a node's access control", () => {
     })
 
   it('ends a running download of a blocked cid', async () => {
-    const [ana, ben] = [await net.start('ana', SLOW), await net.start('ben')]
+    const [ana, ben] = [await net.join('ana', SLOW), await net.join('ben')]
     const { link } = await share(ana, 'film.bin', randomBytes(3_000_000))
     const getting = assert.rejects(ben.get({ target: link }), /is blocked/)
     await eventually(async () => (await ben.downloads())[0]?.sources[0]?.state === 'active', WITHIN)
@@ -149,7 +149,7 @@ describe("a node's access control", () => {
   })
 
   it('makes `share --to lan` exit with 2 and list who would lose access when the file is already public and --yes is missing', async () => {
-    const ana = await net.start('ana')
+    const ana = await net.join('ana')
     await share(ana, 'tax.txt')
     const { code, err } = await ana.cli('share', net.path('tax.txt'), '--to', 'lan')
     assert.equal(code, 2)
@@ -157,12 +157,12 @@ describe("a node's access control", () => {
   })
 
   it('refuses invalid targets, and does not start with a damaged block list', async () => {
-    const ana = await net.start('ana')
+    const ana = await net.join('ana')
     for (const target of ['nobody', '10.0.0.0/33', ' ', ana.peerId])
       assert.equal((await ana.cli('block', target)).code, 2, target)
     assert.match((await ana.cli('unblock', '10.0.0.1')).err, /10.0.0.1\S* is not blocked/)
     await ana.kill()
     await net.write('ana/data/blocks.json', '[{"ki')
-    for (const _ of [1, 2]) await assert.rejects(net.start('ana'), /blocks.json is damaged/)
+    for (const _ of [1, 2]) await assert.rejects(net.join('ana'), /blocks.json is damaged/)
   })
 })

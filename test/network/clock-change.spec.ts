@@ -5,14 +5,15 @@ import { dirname } from 'node:path'
 import { cidText } from '../../src/content/index.ts'
 import { systemClock } from '../../src/node/timing/system-clock.ts'
 import { eventually } from '../../src/testnet/index.ts'
-import { getSent, SendNodes } from './send-nodes.ts'
+import { LocalNodes } from './local-nodes.ts'
+import { getSent } from './send-nodes.ts'
 
 const SOON = { within: 20_000 }
 const DAY_MS = 86_400_000
 const { signal } = new AbortController()
 
 /** Starts Ana and Ben. Ben is connected to Ana, and has an adjustable clock. */
-async function startPair(nodes: SendNodes, anaOptions = {}) {
+async function startPair(nodes: LocalNodes, anaOptions = {}) {
   const clock = { shiftMs: 0, now: (): number => Date.now() + clock.shiftMs, timers: systemClock.timers }
   const listen = [`/memory/${randomUUID()}`]
   const startAna = () => nodes.start('ana', [], { listen, ...anaOptions })
@@ -26,7 +27,7 @@ async function startPair(nodes: SendNodes, anaOptions = {}) {
 
 describe('A node whose clock is changed', () => {
   it('warns that its clock is wrong when three neighbours agree on a different time', async () => {
-    await using nodes = await SendNodes.create()
+    await using nodes = await LocalNodes.inMemory()
     const others = await Promise.all(['ana', 'cy', 'dan'].map(name => nodes.start(name)))
     const ben = await nodes.start('ben', others, { clock: { now: () => Date.now() - DAY_MS } })
     const note = await nodes.write('note', 'note')
@@ -39,7 +40,7 @@ describe('A node whose clock is changed', () => {
 
   for (const [direction, shiftMs] of Object.entries({ back: -DAY_MS, forward: DAY_MS }))
     it(`redials its source and finishes a waiting download after the clock is set ${direction}`, async () => {
-      await using nodes = await SendNodes.create()
+      await using nodes = await LocalNodes.inMemory()
       const { ana, ben, clock, startAna, link } = await startPair(nodes)
       await ana.stop()
       const interrupt = async () => {
@@ -52,7 +53,7 @@ describe('A node whose clock is changed', () => {
     })
 
   it("starts a followed folder's update that is queued behind stalled downloads after the clock is set back", async () => {
-    await using nodes = await SendNodes.create()
+    await using nodes = await LocalNodes.inMemory()
     const { ben, clock, link } = await startPair(nodes)
     const lost = Array.from({ length: 4 }, () => cidText('raw', randomBytes(32)))
     await Promise.all(lost.map(cid => assert.rejects(getSent(ben, cid, 100), /no source/)))
@@ -62,7 +63,7 @@ describe('A node whose clock is changed', () => {
   })
 
   it('stops showing a future "up to date as of" time for a followed folder after the clock is corrected', async () => {
-    await using nodes = await SendNodes.create()
+    await using nodes = await LocalNodes.inMemory()
     const { ben, clock, link } = await startPair(nodes)
     const asOf = () => ben.node.follows.list()[0]!.asOf!
     clock.shiftMs = DAY_MS
@@ -74,7 +75,7 @@ describe('A node whose clock is changed', () => {
   })
 
   it('replaces the stalled update of a followed folder with a newer folder version after the clock is set back', async () => {
-    await using nodes = await SendNodes.create()
+    await using nodes = await LocalNodes.inMemory()
     const { ana, ben, clock, link } = await startPair(nodes, { rates: { upload: 1e6 } })
     const film = await nodes.write('Trip/film', randomBytes(20e6))
     await ana.node.scan(undefined, { signal })

@@ -3,7 +3,7 @@ import { rm } from 'node:fs/promises'
 import { run } from '../../src/cli/main.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { aProcessContext } from '../support/cli-context.ts'
-import { type BackupNode, BackupNodes, WITHIN } from './backup-nodes.ts'
+import { type LocalNode, LocalNodes, WITHIN } from './local-nodes.ts'
 
 const STARTER = ['Makefile', 'LICENSE', 'check.py']
 const COURSE = [
@@ -18,25 +18,25 @@ const COURSE = [
 for (const mode of ['cached', 'too large to cache', 'offline'])
   describe(`Search results in a class whose teacher is ${mode}`, function () {
     this.timeout(120_000)
-    let net: BackupNodes
-    let teacher: BackupNode
-    let ana: BackupNode
-    let cleo: BackupNode
+    let net: LocalNodes
+    let teacher: LocalNode
+    let ana: LocalNode
+    let cleo: LocalNode
 
-    async function share(node: BackupNode, root: string, paths: string[]) {
+    async function share(node: LocalNode, root: string, paths: string[]) {
       for (const path of paths) await net.write(`${root}/${path}`, path.replace(/.*\//, ''))
       await node.cli('share', '--wait', net.path(root))
     }
 
-    async function admit(name: string, peers: BackupNode[]) {
-      const node = await net.start(name, mode === 'cached' ? {} : { cachedEntries: 1 }, [])
+    async function admit(name: string, peers: LocalNode[]) {
+      const node = await net.join(name, mode === 'cached' ? {} : { cachedEntries: 1 }, [])
       await node.group.join((await teacher.group.invite(name)).link)
       for (const peer of peers)
         await eventually(() => node.connect(peer.api.status().addresses[0] as string), WITHIN)
       return node
     }
 
-    const expectRows = (node: BackupNode, text: string, expected: string[], isOrdered = true) =>
+    const expectRows = (node: LocalNode, text: string, expected: string[], isOrdered = true) =>
       eventually(async () => {
         const { rows = [] } = (await node.search({ text, rows: true, offline: true })).done
         const lines = rows.map(({ name, holders, isCopy, have }) =>
@@ -46,8 +46,8 @@ for (const mode of ['cached', 'too large to cache', 'offline'])
       }, WITHIN)
 
     before(async () => {
-      net = await BackupNodes.create()
-      teacher = await net.start('teacher')
+      net = await LocalNodes.onLoopback()
+      teacher = await net.join('teacher')
       await teacher.group.create('class')
       ana = await admit('ana', [teacher])
       cleo = await admit('cleo', [teacher, ana])
@@ -93,7 +93,7 @@ for (const mode of ['cached', 'too large to cache', 'offline'])
 
       if (mode === 'offline') {
         await cleo.api.getBatch([{ target: '1' }], { signal: AbortSignal.timeout(30_000) })
-        teacher = await net.start('teacher', {}, [])
+        teacher = await net.join('teacher', {}, [])
         await teacher.connect(cleo.api.status().addresses[0] as string)
       } else assert.equal((await cleo.cli('get', '1')).code, 0)
       await eventually(

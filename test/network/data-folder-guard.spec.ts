@@ -6,14 +6,14 @@ import type { NodeOptions, RunningNode } from '../../src/daemon.ts'
 import type { GetRequest } from '../../src/node/api/api.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { writeTree } from '../support/file-tree.ts'
-import { SendNodes } from './send-nodes.ts'
+import { LocalNodes } from './local-nodes.ts'
 
 const { signal } = new AbortController()
 const REFUSED = /inside the data folder/
 
 describe('A download near the data folder', function () {
   this.timeout(60_000)
-  let nodes: SendNodes
+  let nodes: LocalNodes
   let ana: RunningNode
   let ben: RunningNode
   const at = (path: string): string => join(nodes.folder, path)
@@ -36,7 +36,7 @@ describe('A download near the data folder', function () {
   }
 
   beforeEach(async () => {
-    nodes = await SendNodes.create()
+    nodes = await LocalNodes.inMemory()
     ana = await nodes.start('ana')
     await writeTree(at('Work/ben'), { notes: 'notes', 'data/foreign': 'one', 'data/replicas/foreign': 'two' })
     await mkdir(at('Work/ben/data/foreign-folder'))

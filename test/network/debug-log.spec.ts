@@ -4,7 +4,8 @@ import { mkdir, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { eventually, line, Testnet } from '../../src/testnet/index.ts'
 import { RecordedLog } from '../support/recorded-log.ts'
-import { SendNodes, send } from './send-nodes.ts'
+import { LocalNodes } from './local-nodes.ts'
+import { send } from './send-nodes.ts'
 
 describe('The debug log', () => {
   let ana: RecordedLog
@@ -83,7 +84,7 @@ describe('The debug log', () => {
   })
 
   it('omits a code, and the name and cid of its file', async () => {
-    await using net = await SendNodes.create()
+    await using net = await LocalNodes.inMemory()
     const sender = await net.start('ana', [], { log: ana.log })
     const receiver = await net.start('ben', [sender], { log: ben.log })
     const { code } = await send(sender, [await net.write('passport.txt', 'a scan')])
@@ -96,7 +97,7 @@ describe('The debug log', () => {
   })
 
   it("warns once of an unsupported transport, and tries the peer's next address", async () => {
-    await using net = await SendNodes.create()
+    await using net = await LocalNodes.inMemory()
     const { peerId, addresses } = (await net.start('ana')).node.status()
     const bootstrap = [`/ip4/127.0.0.1/udp/4801/quic-v1/p2p/${peerId}`, ...addresses]
 

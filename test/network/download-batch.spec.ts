@@ -11,25 +11,25 @@ import type { Audience, Batch, BatchItem, Download } from '../../src/node/api/ap
 import { eventually } from '../../src/testnet/index.ts'
 import { lastOf } from '../../src/testnet/test-node.ts'
 import { startDaemon } from '../support/running-daemon.ts'
-import { type BackupNode, BackupNodes, WITHIN } from './backup-nodes.ts'
+import { type LocalNode, LocalNodes, WITHIN } from './local-nodes.ts'
 
 const signal = new AbortController().signal
 const JAZZ = ['1.txt', '2 [live].txt', '3.txt'].map(name => `Queen/Jazz/${name}`)
 
 describe('a batch of downloads', () => {
-  let net: BackupNodes
-  let ana: BackupNode
-  let ben: BackupNode
+  let net: LocalNodes
+  let ana: LocalNode
+  let ben: LocalNode
 
   beforeEach(async () => {
-    net = await BackupNodes.create()
-    ana = await net.start('ana')
-    ben = await net.start('ben')
+    net = await LocalNodes.onLoopback()
+    ana = await net.join('ana')
+    ben = await net.join('ben')
   })
   afterEach(() => net[Symbol.asyncDispose]())
 
   /** Each file contains its path in the share. */
-  async function share(node: BackupNode, root: string, paths: string[], to?: Audience): Promise<void> {
+  async function share(node: LocalNode, root: string, paths: string[], to?: Audience): Promise<void> {
     for (const path of paths) await net.write(`${root}/${path}`, path)
     await node.share(net.path(root), { to })
     await eventually(async () => (await node.shares()).every(({ state }) => state === 'ready'), WITHIN)
@@ -52,7 +52,7 @@ describe('a batch of downloads', () => {
 
   const saved = async (name = 'ben') => Object.keys(await net.read(`${name}/downloads`)).sort()
   const names = (downloads: Download[]) => downloads.map(({ name }) => name)
-  const browse = (node: Pick<BackupNode['api'], 'browse'>, path: string) =>
+  const browse = (node: Pick<LocalNode['api'], 'browse'>, path: string) =>
     Array.fromAsync(node.browse(`${ana.peerId}/${path}`, { signal, terminal: '' }))
 
   /** Starts a daemon with the user account "kim". Returns the daemon and that account's token. */
@@ -109,7 +109,7 @@ describe('a batch of downloads', () => {
     await ben.pause(second.id)
     await ben.cancel(first.id)
     await ben.resume(second.id)
-    ana = await net.start('ana')
+    ana = await net.join('ana')
     const { code, out } = await getting
     assert.deepEqual([code, out], [9, `${net.path('ben/downloads/2.txt')}\n`])
     assert.deepEqual(await saved(), ['2.txt'])
@@ -260,7 +260,7 @@ describe('a batch of downloads', () => {
 
     it('renames the destination if an unrelated folder has its name, and saves a file requested later in the renamed directory', async () => {
       await share(ana, 'Music', JAZZ)
-      await share(await net.start('cleo'), 'Songs', ['Queen/Jazz/other.txt'])
+      await share(await net.join('cleo'), 'Songs', ['Queen/Jazz/other.txt'])
       await ben.get({ target: 'cleo/Songs/Queen/Jazz', parents: true })
       const items = await selection('Music/Queen/Jazz')
       const { downloads } = await ben.api.getBatch(items.slice(1), { signal })
@@ -316,7 +316,7 @@ describe('a batch of downloads', () => {
       await share(ana, 'Music', JAZZ)
       const items = await selection('Music/Queen/Jazz')
       await ana.kill()
-      await share(await net.start('cleo'), 'Mirror', JAZZ)
+      await share(await net.join('cleo'), 'Mirror', JAZZ)
       await finish(await ben.api.getBatch(items, { signal }))
       assert.deepEqual(await saved(), JAZZ)
     })

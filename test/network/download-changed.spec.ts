@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs'
 import { rm } from 'node:fs/promises'
 import { TRASH_FOLDER } from '../../src/node/download/saving/trash-rules.ts'
 import { eventually } from '../../src/testnet/index.ts'
-import { BackupNodes, WITHIN } from './backup-nodes.ts'
+import { LocalNodes, WITHIN } from './local-nodes.ts'
 import { change, type Files, finished, queue, SLOW, startOwner } from './saving-nodes.ts'
 
 const BARN = 'ben/downloads/Barn'
@@ -14,16 +14,16 @@ function version(label: string, names: string[]): Files {
 }
 
 /** Starts downloading the folder and returns once the files in `last` are saved. A large file keeps the download running. */
-async function beginBarn(net: BackupNodes, names: string[], last = names) {
+async function beginBarn(net: LocalNodes, names: string[], last = names) {
   const ana = await startOwner(net, 'ana', version('old', names), SLOW)
   await change(net, ana, { 'Barn/long.bin': randomBytes(30_000_000) })
-  const ben = await net.start('ben')
+  const ben = await net.join('ben')
   const { id } = await queue(ben, { target: 'ana/Music/Barn' })
   await eventually(() => last.every(name => existsSync(net.path(`${BARN}/${name}`))), WITHIN)
   return { ana, ben, id }
 }
 
-async function savedAndTrashed(net: BackupNodes): Promise<[Files, string[]]> {
+async function savedAndTrashed(net: LocalNodes): Promise<[Files, string[]]> {
   const all = Object.entries(await net.read(BARN))
   const isTrashed = ([path]: [string, string]) => path.startsWith(TRASH_FOLDER)
   const trashed = all.filter(each => isTrashed(each) && each[0].endsWith('.txt'))
@@ -32,7 +32,7 @@ async function savedAndTrashed(net: BackupNodes): Promise<[Files, string[]]> {
 
 describe('A download whose source folder changes midway', () => {
   it('moves outdated files that it has saved to the trash, and keeps all other files', async () => {
-    await using net = await BackupNodes.inVirtualTime()
+    await using net = await LocalNodes.inVirtualTime()
     await net.write(`${BARN}/mine.txt`, 'old mine.txt')
     await net.write(`${BARN}/taken.txt`, 'my own')
     const replaced = ['edited.txt', 'mine.txt', 'retagged.txt', 'taken.txt']
@@ -63,7 +63,7 @@ describe('A download whose source folder changes midway', () => {
   })
 
   it('moves an outdated file to the trash each time the source changes, and still reports the trash folder after a restart', async () => {
-    await using net = await BackupNodes.inVirtualTime()
+    await using net = await LocalNodes.inVirtualTime()
     const { ana, ben, id } = await beginBarn(net, ['1.txt'])
     for (const label of ['second', 'third']) {
       await change(net, ana, { ...version(label, ['1.txt']), 'Barn/long.bin': randomBytes(30_000_000) })
@@ -75,7 +75,7 @@ describe('A download whose source folder changes midway', () => {
     await ben.kill()
     await change(net, ana, { 'Barn/long.bin': 'short' })
 
-    assert.ok((await finished(await net.start('ben'), id)).trash)
+    assert.ok((await finished(await net.join('ben'), id)).trash)
     assert.deepEqual(await savedAndTrashed(net), [
       { '1.txt': 'third 1.txt', 'long.bin': 'short' },
       ['old 1.txt', 'second 1.txt']
@@ -83,7 +83,7 @@ describe('A download whose source folder changes midway', () => {
   })
 
   it('reports no trash folder if it replaced no file', async () => {
-    await using net = await BackupNodes.inVirtualTime()
+    await using net = await LocalNodes.inVirtualTime()
     const { ana, ben, id } = await beginBarn(net, ['1.txt'])
     await change(net, ana, { 'Barn/long.bin': 'short' })
     const { changed, trash } = await finished(ben, id)

@@ -4,7 +4,7 @@ import { relative, sep } from 'node:path'
 import type { GetRequest } from '../../src/node/api/api.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { perTest } from '../support/per-test.ts'
-import { type BackupNode, BackupNodes, WITHIN } from './backup-nodes.ts'
+import { type LocalNode, LocalNodes, WITHIN } from './local-nodes.ts'
 import { change, type Files, sharedPaths, startOwner, tracks } from './saving-nodes.ts'
 
 const project = (folder: string, main: string): Files => ({
@@ -16,8 +16,8 @@ const project = (folder: string, main: string): Files => ({
 describe('A directory of downloads', function () {
   this.timeout(90_000)
   const test = perTest()
-  let net: BackupNodes
-  let ben: BackupNode
+  let net: LocalNodes
+  let ben: LocalNode
 
   const saved = async () =>
     Object.fromEntries(
@@ -27,8 +27,8 @@ describe('A directory of downloads', function () {
     relative(net.path('ben/downloads'), (await ben.get({ target, ...options })).path).replaceAll(sep, '/')
 
   beforeEach(async () => {
-    net = test.use(await BackupNodes.create())
-    ben = await net.start('ben')
+    net = test.use(await LocalNodes.onLoopback())
+    ben = await net.join('ben')
   })
 
   it("holds one student's project, and is labelled by what tells the others apart", async () => {
@@ -62,12 +62,12 @@ describe('A directory of downloads', function () {
   for (const added of [{}, { 'lab/notes.md': 'notes' }] as Files[])
     it(`passes from a classmate's download to its original, with ${Object.keys(added).length} more files`, async () => {
       const ana = await startOwner(net, 'ana', project('lab', 'old'))
-      await (await net.start('cleo')).get({ target: 'ana/Music/lab' })
+      await (await net.join('cleo')).get({ target: 'ana/Music/lab' })
       await change(net, ana, added)
       assert.deepEqual([await get('cleo/lab'), await get('ana/Music/lab')], ['lab', 'lab'])
 
       await ben.kill()
-      ben = await net.start('ben')
+      ben = await net.join('ben')
       await change(net, ana, project('lab', 'new'))
       await get('ana/Music/lab', { update: true })
       assert.deepEqual(await saved(), { ...project('lab', 'new'), ...added })
@@ -180,7 +180,7 @@ describe('A directory of downloads', function () {
     await get('ana/Music/lab')
     await ben.kill()
     await rm(net.path('ben/data/placed.db'))
-    ben = await net.start('ben')
+    ben = await net.join('ben')
 
     assert.deepEqual([await get('cleo/Music/lab'), await get('ana/Music/lab')], ['lab (cleo)', 'lab'])
   })

@@ -2,18 +2,18 @@ import assert from 'node:assert/strict'
 import { readdir, readFile, rename, rm, writeFile } from 'node:fs/promises'
 import { basename, dirname, join, relative, sep } from 'node:path'
 import { eventually } from '../../src/testnet/index.ts'
-import { type BackupNode, BackupNodes, WITHIN } from './backup-nodes.ts'
+import { type LocalNode, LocalNodes, WITHIN } from './local-nodes.ts'
 
 const { signal } = new AbortController()
 const MUSIC = ['Queen/Hits/q1.mp3', 'Queen/Hits/q2.mp3', 'Queen/Jazz/j1.mp3', 'ABBA/Hits/a1.mp3']
 
-async function share(net: BackupNodes, node: BackupNode, root: string, paths: string[], ...flags: string[]) {
+async function share(net: LocalNodes, node: LocalNode, root: string, paths: string[], ...flags: string[]) {
   for (const path of paths) await net.write(`${root}/${path}`, basename(path))
   assert.equal((await node.cli('share', '--wait', net.path(root), ...flags)).code, 0)
 }
 
-async function startPeers(net: BackupNodes) {
-  const [ana, ben, cleo] = [await net.start('ana'), await net.start('ben'), await net.start('cleo')]
+async function startPeers(net: LocalNodes) {
+  const [ana, ben, cleo] = [await net.join('ana'), await net.join('ben'), await net.join('cleo')]
   await share(net, ana, 'Music', MUSIC)
   const downloads = ben.api.status().downloads
   const get = async (...words: string[]) => {
@@ -31,7 +31,7 @@ async function startPeers(net: BackupNodes) {
 
 describe('Downloads that recreate their parent folders (--parents)', () => {
   it('are reshared as one tree, without private or unrelated files, also after a restart', async () => {
-    await using net = await BackupNodes.create()
+    await using net = await LocalNodes.onLoopback()
     const { ana, ben, cleo, downloads, get, offered } = await startPeers(net)
     await share(net, ana, 'Private', ['Queen/Demo/d1.mp3'], '--to', 'ben')
     assert.equal(await get('--parents', 'ana/Music/Queen/Hits'), 'Queen/Hits')
@@ -46,14 +46,14 @@ describe('Downloads that recreate their parent folders (--parents)', () => {
 
     await ana.kill()
     await ben.kill()
-    await (await net.start('ben')).api.scan(undefined, { signal })
+    await (await net.join('ben')).api.scan(undefined, { signal })
     await eventually(async () => assert.deepEqual(await offered(), all), WITHIN)
     const { out } = await cleo.cli('get', 'ben/Downloads/Queen')
     assert.equal(await readFile(join(out.trim(), 'Jazz', 'j1.mp3'), 'utf8'), 'j1.mp3')
   })
 
   it('are removed from the reshared tree when they are unshared, edited, deleted or shared with fewer peers', async () => {
-    await using net = await BackupNodes.create()
+    await using net = await LocalNodes.onLoopback()
     const { ana, ben, downloads, get, offered } = await startPeers(net)
     for (const path of ['Queen/Hits', 'Queen/Jazz', 'ABBA/Hits']) await get('--parents', `ana/Music/${path}`)
     assert.equal((await ben.cli('unshare', 'Downloads/Queen/Jazz')).code, 0)
@@ -80,7 +80,7 @@ describe('Downloads that recreate their parent folders (--parents)', () => {
   })
 
   it("use a common artist folder for two peers' albums, but save different albums of the same name in separate directories", async () => {
-    await using net = await BackupNodes.create()
+    await using net = await LocalNodes.onLoopback()
     const { cleo, downloads, get } = await startPeers(net)
     await share(net, cleo, 'Records', ['Queen/Hits/c1.mp3', 'ABBA/Hits/c2.mp3', 'ABBA/Live/c3.mp3'])
     await get('--parents', 'ana/Music/Queen/Hits')
@@ -97,7 +97,7 @@ describe('Downloads that recreate their parent folders (--parents)', () => {
   })
 
   it("rename a parent folder whose name is taken or unsafe, and refuse a path that leads into the node's data folder", async () => {
-    await using net = await BackupNodes.create()
+    await using net = await LocalNodes.onLoopback()
     const { ana, ben, downloads, get } = await startPeers(net)
     assert.equal((await ben.cli('follow', 'ana/Music/Queen')).code, 0)
     assert.equal(await get('--parents', 'ana/Music/Queen/Jazz'), 'Queen (2)/Jazz')
@@ -116,7 +116,7 @@ describe('Downloads that recreate their parent folders (--parents)', () => {
 
 describe('A reshared download with the same name as a share', () => {
   it('is listed with a suffix, so that the share keeps the plain name', async () => {
-    await using net = await BackupNodes.create()
+    await using net = await LocalNodes.onLoopback()
     const { ben, cleo, get } = await startPeers(net)
     await share(net, ben, 'own/Music', ['mine.txt'])
     await get('ana/Music')

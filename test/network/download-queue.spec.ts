@@ -9,37 +9,37 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { sample, seededRandom } from '../../src/base/random.ts'
 import type { Download, GetRequest } from '../../src/node/api/api.ts'
 import { eventually } from '../../src/testnet/index.ts'
-import { type BackupNode, BackupNodes, WITHIN } from './backup-nodes.ts'
+import { type LocalNode, LocalNodes, WITHIN } from './local-nodes.ts'
 
 const { signal } = new AbortController()
 const SLOW = { rates: { upload: 200_000, peerUpload: null, download: null } }
 
-async function scan(node: BackupNode): Promise<void> {
+async function scan(node: LocalNode): Promise<void> {
   await node.api.scan(undefined, { signal })
 }
 
 /** Files with the same name have the same content. */
-async function share(net: BackupNodes, node: BackupNode, root: string, paths: string[], bytes?: number) {
+async function share(net: LocalNodes, node: LocalNode, root: string, paths: string[], bytes?: number) {
   for (const path of paths) await net.write(`${root}/${path}`, bytes ? randomBytes(bytes) : basename(path))
   await node.share(net.path(root))
   await scan(node)
 }
 
-async function queue(node: BackupNode, target: string, more: Partial<GetRequest> = {}): Promise<Download> {
+async function queue(node: LocalNode, target: string, more: Partial<GetRequest> = {}): Promise<Download> {
   for await (const event of node.api.get({ target, ...more }, { signal })) return event
   throw new Error('no event')
 }
 
-async function get(node: BackupNode, ...words: string[]): Promise<string> {
+async function get(node: LocalNode, ...words: string[]): Promise<string> {
   const { code, out, err } = await node.cli('get', ...words)
   assert.equal(code, 0, err)
   return basename(out.trim())
 }
 
-const rowOf = (node: BackupNode, id: string) => node.api.downloads().find(each => each.id === id) as Download
-const running = (node: BackupNode) =>
+const rowOf = (node: LocalNode, id: string) => node.api.downloads().find(each => each.id === id) as Download
+const running = (node: LocalNode) =>
   node.api.downloads().flatMap(({ name, state }) => (state === 'downloading' ? name : []))
-const isDone = (node: BackupNode, id: string) =>
+const isDone = (node: LocalNode, id: string) =>
   eventually(() => assert.equal(rowOf(node, id).state, 'done'), WITHIN)
 const films = (count: number) => Array.from({ length: count }, (_, i) => `${i + 1}.mkv`)
 
@@ -47,9 +47,9 @@ describe('The download queue', function () {
   this.timeout(90_000)
 
   it("runs four downloads from a slow peer in order, without delaying another peer's downloads or a streaming read", async () => {
-    await using net = await BackupNodes.create()
-    const [ana, cleo] = [await net.start('ana', SLOW), await net.start('cleo')]
-    let ben = await net.start('ben')
+    await using net = await LocalNodes.onLoopback()
+    const [ana, cleo] = [await net.join('ana', SLOW), await net.join('cleo')]
+    let ben = await net.join('ben')
     await share(net, ana, 'Films', films(7), 4_000_000)
     await share(net, ana, 'Texts', ['poem.txt'])
     await share(net, cleo, 'Notes', ['note.txt'])
@@ -69,7 +69,7 @@ describe('The download queue', function () {
 
     assert.equal((await ben.cli('resume', '--first', rows[6] as string)).code, 0)
     await ben.kill()
-    ben = await net.start('ben')
+    ben = await net.join('ben')
     assert.deepEqual(
       ben.api
         .downloads()
@@ -82,8 +82,8 @@ describe('The download queue', function () {
   })
 
   it('batches the database syncs of 40 concurrent small downloads, and still lists and reshares each download separately', async () => {
-    await using net = await BackupNodes.inVirtualTime()
-    const [ana, ben] = [await net.start('ana'), await net.start('ben')]
+    await using net = await LocalNodes.inVirtualTime()
+    const [ana, ben] = [await net.join('ana'), await net.join('ben')]
     await share(net, ana, 'Clips', films(40))
     await eventually(async () => (await ben.search('ext:mkv')).hits.length === 40, WITHIN)
     const exec = mock.method(DatabaseSync.prototype, 'exec')
@@ -95,12 +95,12 @@ describe('The download queue', function () {
   })
 
   it('completes 200 downloads across a restart, from five peers that are slow, go offline, return and edit their files', async () => {
-    await using net = await BackupNodes.inVirtualTime()
+    await using net = await LocalNodes.inVirtualTime()
     const random = seededRandom(7)
     const names = ['ana', 'bo', 'cleo', 'dan', 'eve']
-    const start = (name: string) => net.start(name, name === 'ana' ? SLOW : {})
-    const peers = new Map<string, BackupNode>()
-    let me = await net.start('me')
+    const start = (name: string) => net.join(name, name === 'ana' ? SLOW : {})
+    const peers = new Map<string, LocalNode>()
+    let me = await net.join('me')
     const wanted = new Map<string, { peer: string; path: string; isFolder: boolean }>()
     for (const name of names) {
       const peer = await start(name)
@@ -121,7 +121,7 @@ describe('The download queue', function () {
       if (i === 60) await peers.get('cleo')?.kill()
       if (i === 120) {
         await me.kill()
-        me = await net.start('me')
+        me = await net.join('me')
       }
       const { peer, path } = wanted.get(source)!
       ids.set(source, (await queue(me, `${peers.get(peer)?.peerId}/Music/${path}`)).id)
@@ -134,7 +134,7 @@ describe('The download queue', function () {
     for (const source of edited)
       await net.write(wanted.get(source)?.isFolder ? `${source}/cover.txt` : source, 'new')
     for (const name of ['bo', 'cleo']) {
-      const peer = await net.start(name, {}, [])
+      const peer = await net.join(name, {}, [])
       await scan(peer)
       await peer.connect(me.address)
     }
@@ -161,8 +161,8 @@ describe('The download queue', function () {
   }).timeout(180_000)
 
   it('fetches the current version of a folder or file that changed while it was queued', async () => {
-    await using net = await BackupNodes.inVirtualTime()
-    const [ana, ben] = [await net.start('ana', SLOW), await net.start('ben')]
+    await using net = await LocalNodes.inVirtualTime()
+    const [ana, ben] = [await net.join('ana', SLOW), await net.join('ben')]
     await share(net, ana, 'Films', films(4), 4_000_000)
     await share(net, ana, 'Music', ['Barn/1.txt', 'Barn/2.txt', 'Gone/3.txt', 'list.txt'])
     const first = []
@@ -191,10 +191,10 @@ describe('The download queue', function () {
   })
 
   it('continues with the new version of a folder that changes during its download', async () => {
-    await using net = await BackupNodes.inVirtualTime()
+    await using net = await LocalNodes.inVirtualTime()
     const [ana, ben] = [
-      await net.start('ana', { rates: { ...SLOW.rates, upload: 1_500_000 } }),
-      await net.start('ben')
+      await net.join('ana', { rates: { ...SLOW.rates, upload: 1_500_000 } }),
+      await net.join('ben')
     ]
     await share(net, ana, 'Music', ['Barn/1.txt'])
     await net.write('Music/Barn/long.bin', randomBytes(30_000_000))
@@ -209,9 +209,9 @@ describe('The download queue', function () {
   })
 
   it('keeps the folder downloads of an offline peer across a restart, and saves them in separate directories when it returns', async () => {
-    await using net = await BackupNodes.create()
-    const ana = await net.start('ana')
-    let ben = await net.start('ben')
+    await using net = await LocalNodes.onLoopback()
+    const ana = await net.join('ana')
+    let ben = await net.join('ben')
     await share(net, ana, 'Music', ['Larks/Hits/dawn.txt', 'Owls/Hits/dusk.txt'])
     await ana.kill()
     for (const folder of ['Larks/Hits', 'Larks/Hits', 'Owls/Hits', 'Typo']) {
@@ -219,8 +219,8 @@ describe('The download queue', function () {
       assert.deepEqual([code, /continues in the background/.test(err)], [4, true], err)
     }
     await ben.kill()
-    ben = await net.start('ben')
-    await net.start('ana')
+    ben = await net.join('ben')
+    await net.join('ana')
     await eventually(
       () =>
         assert.deepEqual(
@@ -236,25 +236,25 @@ describe('The download queue', function () {
   })
 
   it('gives the plain name to the folder that was queued first, also just after a failed dial', async () => {
-    await using net = await BackupNodes.inVirtualTime()
-    const ana = await net.start('ana')
-    const before = await net.start('ben')
+    await using net = await LocalNodes.inVirtualTime()
+    const ana = await net.join('ana')
+    const before = await net.join('ben')
     await share(net, ana, 'Music', ['Larks/Hits/dawn.txt', 'Owls/Hits/dusk.txt'])
     await ana.kill()
     for (const artist of ['Larks', 'Owls'])
       await assert.rejects(before.get({ target: `${ana.peerId}/Music/${artist}/Hits`, timeoutMs: 100 }))
     await before.kill()
 
-    const ben = await net.start('ben')
+    const ben = await net.join('ben')
     await sleep(1_100)
-    await net.start('ana')
+    await net.join('ana')
     await eventually(() => ben.api.downloads().every(({ state }) => state === 'done'))
     assert.deepEqual(Object.keys(await net.read('ben/downloads/Hits')), ['dawn.txt'])
   })
 
   it('merges folders with matching content but not unrelated folders of the same name, and reuses each directory after `downloads clear`', async () => {
-    await using net = await BackupNodes.create()
-    const [ana, ben, cleo] = [await net.start('ana'), await net.start('ben'), await net.start('cleo')]
+    await using net = await LocalNodes.onLoopback()
+    const [ana, ben, cleo] = [await net.join('ana'), await net.join('ben'), await net.join('cleo')]
     await share(net, ana, 'Music', [
       'Larks/Hits/1.mp3',
       'Larks/Hits/2.mp3',
@@ -280,8 +280,8 @@ describe('The download queue', function () {
   })
 
   it('saves same-named folders in separate directories, even after a download is removed from the list or a directory is reused', async () => {
-    await using net = await BackupNodes.create()
-    const [ana, ben] = [await net.start('ana'), await net.start('ben')]
+    await using net = await LocalNodes.onLoopback()
+    const [ana, ben] = [await net.join('ana'), await net.join('ben')]
     await share(net, ana, 'Music', ['Larks/Hits/1.txt', 'Owls/Hits/2.txt', 'Wrens/Hits/3.txt'])
     const getHits = (artist: string) => get(ben, `ana/Music/${artist}/Hits`)
     await getHits('Larks')
@@ -293,9 +293,9 @@ describe('The download queue', function () {
   })
 
   it("does not save an unrelated folder of the same name into a cancelled download's directory, even after a restart", async () => {
-    await using net = await BackupNodes.create()
-    const [ana, cleo] = [await net.start('ana', SLOW), await net.start('cleo')]
-    let ben = await net.start('ben')
+    await using net = await LocalNodes.onLoopback()
+    const [ana, cleo] = [await net.join('ana', SLOW), await net.join('cleo')]
+    let ben = await net.join('ben')
     await net.write('Music/Larks/Hits/long.bin', randomBytes(8_000_000))
     await share(net, ana, 'Music', ['Larks/Hits/1.txt'])
     await share(net, cleo, 'Records', ['Owls/Hits/2.txt'])
@@ -303,14 +303,14 @@ describe('The download queue', function () {
     await eventually(() => rowOf(ben, id).bytesDone > 0, WITHIN)
     await ben.cancel(id)
     await ben.kill()
-    ben = await net.start('ben')
+    ben = await net.join('ben')
     assert.equal(await get(ben, 'cleo/Records/Owls/Hits'), 'Hits (Owls)')
     assert.equal(basename((await queue(ben, 'ana/Music/Larks/Hits')).path), 'Hits')
   })
 
   it('marks a finished folder as incomplete when one of its files is deleted, until it is fetched again', async () => {
-    await using net = await BackupNodes.create()
-    const [ana, ben] = [await net.start('ana'), await net.start('ben')]
+    await using net = await LocalNodes.onLoopback()
+    const [ana, ben] = [await net.join('ana'), await net.join('ben')]
     await share(net, ana, 'Music', ['Barn/1.txt', 'Barn/2.txt'])
     const isIncomplete = (expected: true | undefined) =>
       eventually(async () => {
@@ -325,8 +325,8 @@ describe('The download queue', function () {
   })
 
   it('stops resharing a deleted folder without a warning, and can fetch it again', async () => {
-    await using net = await BackupNodes.create()
-    const [ana, ben] = [await net.start('ana'), await net.start('ben')]
+    await using net = await LocalNodes.onLoopback()
+    const [ana, ben] = [await net.join('ana'), await net.join('ben')]
     await share(net, ana, 'Music', ['Barn/1.txt', 'song.txt'])
     for (const name of ['Barn', 'song.txt']) await get(ben, `ana/Music/${name}`)
     for (const name of ['Barn', 'song.txt']) await rm(net.path(`ben/downloads/${name}`), { recursive: true })
@@ -344,8 +344,8 @@ describe('The download queue', function () {
   })
 
   it('stops resharing every download inside an unshared directory, and warns of other shares there', async () => {
-    await using net = await BackupNodes.create()
-    const [ana, ben] = [await net.start('ana'), await net.start('ben')]
+    await using net = await LocalNodes.onLoopback()
+    const [ana, ben] = [await net.join('ana'), await net.join('ben')]
     await share(net, ana, 'Music', ['Barn/1.txt', 'Larks/Hits/2.txt', 'Live/3.txt'])
     await share(net, ben, 'usb/Mine', ['4.txt'])
     await get(ben, 'ana/Music/Barn')
@@ -364,10 +364,10 @@ describe('The download queue', function () {
   })
 
   it('does not serve a running download whose destination is shared with a restricted audience', async () => {
-    await using net = await BackupNodes.create()
+    await using net = await LocalNodes.onLoopback()
     const [ana, ben] = [
-      await net.start('ana', { rates: { ...SLOW.rates, upload: 600_000 } }),
-      await net.start('ben')
+      await net.join('ana', { rates: { ...SLOW.rates, upload: 600_000 } }),
+      await net.join('ben')
     ]
     await net.write('Music/Larks/long.bin', randomBytes(30_000_000))
     await share(net, ana, 'Music', ['Larks/1.txt'])
@@ -385,8 +385,8 @@ describe('The download queue', function () {
   })
 
   it("keeps a track of one rip apart from a later download or follow of another peer's rip", async () => {
-    await using net = await BackupNodes.create()
-    const [ana, ben, cleo] = [await net.start('ana'), await net.start('ben'), await net.start('cleo')]
+    await using net = await LocalNodes.onLoopback()
+    const [ana, ben, cleo] = [await net.join('ana'), await net.join('ben'), await net.join('cleo')]
     await net.write('Records/Larks/Hits/1.txt', 'another rip')
     await share(net, cleo, 'Records', ['Larks/Live/3.txt'])
     await share(net, ana, 'Music', ['Larks/Hits/1.txt', 'Larks/Hits/2.txt', 'Larks/Live/3.txt'])
@@ -401,8 +401,8 @@ describe('The download queue', function () {
   })
 
   it("keeps a track of one rip apart from the album in another peer's artist folder", async () => {
-    await using net = await BackupNodes.create()
-    const [ana, ben, cleo] = [await net.start('ana'), await net.start('ben'), await net.start('cleo')]
+    await using net = await LocalNodes.onLoopback()
+    const [ana, ben, cleo] = [await net.join('ana'), await net.join('ben'), await net.join('cleo')]
     await net.write('Records/Larks/Hits/1.mp3', 'another rip')
     await share(net, cleo, 'Records', [])
     await share(net, ana, 'Music', ['Larks/Hits/1.mp3', 'Larks/Live/2.mp3'])
@@ -416,8 +416,8 @@ describe('The download queue', function () {
   })
 
   it('separates folders of the same name in follows, and inside `output` only on request', async () => {
-    await using net = await BackupNodes.create()
-    const [ana, ben] = [await net.start('ana'), await net.start('ben')]
+    await using net = await LocalNodes.onLoopback()
+    const [ana, ben] = [await net.join('ana'), await net.join('ben')]
     await share(net, ana, 'Music', ['Larks/Hits/1.txt', 'Owls/Hits/2.txt'])
     const targets = ['ana/Music/Larks/Hits', 'ana/Music/Owls/Hits']
     for (const target of targets) await get(ben, target, '-o', `${net.path('mixed')}/`)
@@ -434,22 +434,22 @@ describe('The download queue', function () {
   })
 
   it('warns if subfolders have the same name as a share that is requested by name', async () => {
-    await using net = await BackupNodes.create()
-    const [ana, ben] = [await net.start('ana'), await net.start('ben')]
+    await using net = await LocalNodes.onLoopback()
+    const [ana, ben] = [await net.join('ana'), await net.join('ben')]
     await share(net, ana, 'Music', ['Owls/Hits/1.txt', 'Owls/Music/2.txt'])
     await share(net, ana, 'Hits', ['3.txt'])
     await eventually(async () => (await ben.search('ext:txt')).hits.length === 3, WITHIN)
     assert.match((await ben.cli('get', 'Hits')).err, /other folders are also named Hits/)
     assert.doesNotMatch((await ben.cli('get', 'Music')).err, /other folders/)
 
-    await share(net, await net.start('cy'), 'Hits', ['4.txt'])
+    await share(net, await net.join('cy'), 'Hits', ['4.txt'])
     await eventually(async () => (await ben.search('ext:txt')).hits.length === 4, WITHIN)
     assert.match((await ben.cli('get', 'Hits')).err, /2 different.*subfolders also have this name/s)
   })
 
   it('marks the intact files of an unshared download as present in searches and listings, and plays them without a source', async () => {
-    await using net = await BackupNodes.create()
-    const [ana, ben] = [await net.start('ana'), await net.start('ben')]
+    await using net = await LocalNodes.onLoopback()
+    const [ana, ben] = [await net.join('ana'), await net.join('ben')]
     await share(net, ana, 'Music', ['Barn/1.txt', 'Barn/2.txt'])
     await eventually(async () => (await ben.search('ext:txt')).hits.length === 2, WITHIN)
     await get(ben, 'ana/Music/Barn')
@@ -478,8 +478,8 @@ describe('The download queue', function () {
   })
 
   it('does not reshare downloads that were still queued when their directory was unshared', async () => {
-    await using net = await BackupNodes.create()
-    let [ana, ben] = [await net.start('ana'), await net.start('ben')]
+    await using net = await LocalNodes.onLoopback()
+    let [ana, ben] = [await net.join('ana'), await net.join('ben')]
     await share(net, ana, 'Music', ['Barn/1.txt', 'Live/2.txt', '3.txt'])
     await get(ben, 'ana/Music/Barn')
     const { peerId } = ana.api.status()
@@ -487,15 +487,15 @@ describe('The download queue', function () {
     const queued = [await queue(ben, `${peerId}/Music/Live`), await queue(ben, `${peerId}/Music/3.txt`)]
     await ben.cli('unshare', net.path('ben/downloads'))
     await ben.kill()
-    ben = await net.start('ben')
-    ana = await net.start('ana')
+    ben = await net.join('ben')
+    ana = await net.join('ana')
     for (const { id } of queued) await isDone(ben, id)
     assert.deepEqual(await ben.shares(), [])
   })
 
   it('keeps a folder unshared if it was unshared in the queue, cancelled and fetched again', async () => {
-    await using net = await BackupNodes.create()
-    const [ana, ben] = [await net.start('ana', SLOW), await net.start('ben')]
+    await using net = await LocalNodes.onLoopback()
+    const [ana, ben] = [await net.join('ana', SLOW), await net.join('ben')]
     await net.write('Music/Larks/long.bin', randomBytes(20_000_000))
     await share(net, ana, 'Music', ['Larks/Hits/1.txt'])
     const output = net.path('usb')
@@ -509,8 +509,8 @@ describe('The download queue', function () {
   })
 
   it('keeps the files and folders of an offline peer unshared if they are cancelled and fetched again', async () => {
-    await using net = await BackupNodes.create()
-    const [ana, ben] = [await net.start('ana'), await net.start('ben')]
+    await using net = await LocalNodes.onLoopback()
+    const [ana, ben] = [await net.join('ana'), await net.join('ben')]
     await share(net, ana, 'Music', ['Barn/1.txt', 'Live/2.txt', '3.txt'])
     await get(ben, 'ana/Music/Barn')
     const targets = ['Live', '3.txt'].map(name => `${ana.api.status().peerId}/Music/${name}`)
@@ -518,15 +518,15 @@ describe('The download queue', function () {
     const queued = await Promise.all(targets.map(target => queue(ben, target)))
     await ben.cli('unshare', net.path('ben/downloads'))
     for (const { id } of queued) await ben.cancel(id)
-    await net.start('ana')
+    await net.join('ana')
     for (const target of targets) await isDone(ben, (await queue(ben, target)).id)
     assert.deepEqual(await ben.shares(), [])
   })
 
   for (const flags of [['--parents'], []])
     it(`keeps a folder unshared if it is followed or fetched to another directory, after get ${flags}`, async () => {
-      await using net = await BackupNodes.create()
-      const [ana, ben] = [await net.start('ana'), await net.start('ben')]
+      await using net = await LocalNodes.onLoopback()
+      const [ana, ben] = [await net.join('ana'), await net.join('ben')]
       await share(net, ana, 'Music', ['Larks/Hits/1.txt', 'Larks/Live/2.txt', 'Owls/Hits/3.txt'])
       for (const album of ['Hits', 'Live'])
         await get(ben, ...flags, `ana/Music/Larks/${album}`, '-o', net.path('usb/'))
@@ -543,8 +543,8 @@ describe('The download queue', function () {
     })
 
   it('keeps a folder that is known only by its cid unshared after its download is removed from the list', async () => {
-    await using net = await BackupNodes.create()
-    const [ana, ben] = [await net.start('ana'), await net.start('ben')]
+    await using net = await LocalNodes.onLoopback()
+    const [ana, ben] = [await net.join('ana'), await net.join('ben')]
     await share(net, ana, 'Hits', ['1.txt'])
     const target = (await ana.shares())[0]!.cid!
     const { id, path } = await ben.get({ target })
@@ -557,8 +557,8 @@ describe('The download queue', function () {
   })
 
   it('says that the cancelled update of a followed folder will start again, and how to stop that', async () => {
-    await using net = await BackupNodes.create()
-    const [ana, ben] = [await net.start('ana', SLOW), await net.start('ben')]
+    await using net = await LocalNodes.onLoopback()
+    const [ana, ben] = [await net.join('ana', SLOW), await net.join('ben')]
     await share(net, ana, 'Long', ['long.bin'], 20_000_000)
     await ben.follow({ target: 'ana/Long' })
     await eventually(() => ben.api.downloads().length === 1, WITHIN)
@@ -569,8 +569,8 @@ describe('The download queue', function () {
 
   for (const isUnshared of [false, true])
     it(`does not follow a folder into another ${isUnshared ? 'unshared' : 'reshared'} download of the same name that was removed from the list`, async () => {
-      await using net = await BackupNodes.create()
-      const [ana, ben] = [await net.start('ana'), await net.start('ben')]
+      await using net = await LocalNodes.onLoopback()
+      const [ana, ben] = [await net.join('ana'), await net.join('ben')]
       await share(net, ana, 'Music', ['Larks/Hits/1.txt', 'Owls/Hits/2.txt'])
       const { id, path } = await ben.get({ target: 'ana/Music/Larks/Hits' })
       if (isUnshared) assert.equal((await ben.cli('unshare', path)).code, 0)
@@ -580,8 +580,8 @@ describe('The download queue', function () {
     })
 
   it('follows a folder in its earlier download, which was saved with a label because its name was taken', async () => {
-    await using net = await BackupNodes.inVirtualTime()
-    const [ana, ben] = [await net.start('ana'), await net.start('ben')]
+    await using net = await LocalNodes.inVirtualTime()
+    const [ana, ben] = [await net.join('ana'), await net.join('ben')]
     await share(net, ana, 'Music', ['Larks/Hits/1.txt', 'Owls/Hits/2.txt', 'Wrens/Hits/3.txt'])
     const { path } = await ben.get({ target: 'ana/Music/Larks/Hits' })
     const [owls, wrens] = [{ target: 'ana/Music/Owls/Hits' }, { target: 'ana/Music/Wrens/Hits' }]
@@ -595,8 +595,8 @@ describe('The download queue', function () {
   })
 
   it("does not follow a folder into a copy that the user named, or into the user's folder with one of its files", async () => {
-    await using net = await BackupNodes.inVirtualTime()
-    const [ana, ben] = [await net.start('ana'), await net.start('ben')]
+    await using net = await LocalNodes.inVirtualTime()
+    const [ana, ben] = [await net.join('ana'), await net.join('ben')]
     await share(net, ana, 'Music', ['Larks/Hits/1.txt', 'Owls/Hits/2.txt', 'Owls/Hits/3.txt'])
     const { path } = await ben.get({ target: 'ana/Music/Larks/Hits' })
     const target = 'ana/Music/Owls/Hits'
@@ -607,8 +607,8 @@ describe('The download queue', function () {
   })
 
   it("does not follow an artist into the parent folder of another peer's album that was removed from the list", async () => {
-    await using net = await BackupNodes.inVirtualTime()
-    const [ana, ben, cleo] = [await net.start('ana'), await net.start('ben'), await net.start('cleo')]
+    await using net = await LocalNodes.inVirtualTime()
+    const [ana, ben, cleo] = [await net.join('ana'), await net.join('ben'), await net.join('cleo')]
     await share(net, ana, 'Music', ['Larks/Hits/1.txt'])
     await share(net, cleo, 'Tunes', ['Larks/Hits/2.txt'])
     await ben.cancel((await ben.get({ target: 'ana/Music/Larks/Hits', parents: true })).id)
@@ -616,8 +616,8 @@ describe('The download queue', function () {
   })
 
   it('keeps cancelled folders of the same name unshared if they are fetched again in reverse order', async () => {
-    await using net = await BackupNodes.create()
-    const [ana, ben] = [await net.start('ana', SLOW), await net.start('ben')]
+    await using net = await LocalNodes.onLoopback()
+    const [ana, ben] = [await net.join('ana', SLOW), await net.join('ben')]
     await net.write('Music/Long/long.bin', randomBytes(20_000_000))
     await share(net, ana, 'Music', ['Larks/Hits/1.bin', 'Owls/Hits/2.bin'], 300_000)
     const targets = ['ana/Music/Larks/Hits', 'ana/Music/Owls/Hits']
@@ -629,16 +629,16 @@ describe('The download queue', function () {
   })
 
   it('follows a downloaded folder in place although it has a subfolder of its own name', async () => {
-    await using net = await BackupNodes.inVirtualTime()
-    const [ana, ben] = [await net.start('ana'), await net.start('ben')]
+    await using net = await LocalNodes.inVirtualTime()
+    const [ana, ben] = [await net.join('ana'), await net.join('ben')]
     await share(net, ana, 'Music', ['Larks/Larks/1.txt'])
     const { path } = await ben.get({ target: 'ana/Music/Larks' })
     assert.equal((await ben.follow({ target: 'ana/Music/Larks', output: path })).path, path)
   })
 
   it('applies the audience of Downloads to earlier and later downloads and follows inside it', async () => {
-    await using net = await BackupNodes.create()
-    const [ana, ben] = [await net.start('ana'), await net.start('ben')]
+    await using net = await LocalNodes.onLoopback()
+    const [ana, ben] = [await net.join('ana'), await net.join('ben')]
     await share(net, ana, 'Music', ['Barn/1.txt', 'Larks/Hits/2.txt', 'Live/3.txt'])
     await get(ben, '--parents', 'ana/Music/Larks/Hits')
     await get(ben, 'ana/Music/Barn')
@@ -654,10 +654,10 @@ describe('The download queue', function () {
   })
 
   it('reshares the files that a cancelled download saved once the folder is fetched again', async () => {
-    await using net = await BackupNodes.create()
+    await using net = await LocalNodes.onLoopback()
     const [ana, ben] = [
-      await net.start('ana', { rates: { ...SLOW.rates, upload: 1_000_000 } }),
-      await net.start('ben')
+      await net.join('ana', { rates: { ...SLOW.rates, upload: 1_000_000 } }),
+      await net.join('ben')
     ]
     await net.write('Music/Hits/long.bin', randomBytes(4_000_000))
     await share(net, ana, 'Music', ['Hits/1.txt'])
@@ -669,8 +669,8 @@ describe('The download queue', function () {
   })
 
   it('skips the parent folders that `browse` did not show when it fetches a range of rows', async () => {
-    await using net = await BackupNodes.create()
-    const [ana, ben] = [await net.start('ana'), await net.start('ben')]
+    await using net = await LocalNodes.onLoopback()
+    const [ana, ben] = [await net.join('ana'), await net.join('ben')]
     await share(net, ana, 'Music', ['Larks/Hits/1.txt', 'Owls/2.txt'])
     assert.match((await ben.cli('browse', 'ana/Music/Larks/Hits')).out, /^ +4 .*Hits\/$/m)
     await get(ben, '1-4')
@@ -678,8 +678,8 @@ describe('The download queue', function () {
   })
 
   it('does not fetch a match of a saved search if the file is already in a local share', async () => {
-    await using net = await BackupNodes.inVirtualTime()
-    const [ana, ben] = [await net.start('ana'), await net.start('ben')]
+    await using net = await LocalNodes.inVirtualTime()
+    const [ana, ben] = [await net.join('ana'), await net.join('ben')]
     await share(net, ben, 'Mine', ['lark 1.txt'])
     await share(net, ana, 'Music', ['lark 1.txt', 'lark 2.txt'])
     await eventually(async () => (await ben.search('lark')).hits.length === 2, WITHIN)

@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { Download, GetRequest } from '../../src/node/api/api.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { BLOCK_BYTES } from '../../src/wire/limits.ts'
-import { type BackupNode, BackupNodes, WITHIN } from './backup-nodes.ts'
+import { type LocalNode, LocalNodes, WITHIN } from './local-nodes.ts'
 import { SmallDisk, smallDiskSkipReason } from './torture-disk.ts'
 
 const { signal } = new AbortController()
@@ -16,7 +16,7 @@ const TRACK = 1_100_000
 /** A file size too large to finish downloading from a slow peer during any test. */
 const ENDLESS = 40_000_000
 
-async function share(net: BackupNodes, node: BackupNode, root: string, sizes: Record<string, number> = {}) {
+async function share(net: LocalNodes, node: LocalNode, root: string, sizes: Record<string, number> = {}) {
   for (const [path, size] of Object.entries(sizes)) await net.write(`${root}/${path}`, randomBytes(size))
   await node.share(net.path(root))
   await node.api.scan(undefined, { signal })
@@ -26,7 +26,7 @@ const album = (name: string, tracks: number, size: number) =>
   Object.fromEntries(Array.from({ length: tracks }, (_, i) => [`${name}/${i + 1}.mp3`, size]))
 
 async function queue(
-  node: BackupNode,
+  node: LocalNode,
   target: string,
   more: Partial<GetRequest> = {}
 ): Promise<() => Download> {
@@ -39,15 +39,15 @@ const becomes = (row: () => Download, expected: object) =>
   eventually(() => assert.partialDeepStrictEqual(row(), expected), WITHIN)
 const BUSY = { state: 'queued', waitReason: 'source-busy', waitingFor: [{ nickname: 'ana' }] }
 const DONE = { state: 'done' }
-const hasListed = (node: BackupNode, words: string, providers: number) =>
+const hasListed = (node: LocalNode, words: string, providers: number) =>
   eventually(async () => (await node.search(words)).hits[0]?.providers.length === providers, WITHIN)
 
 describe('The download scheduler, with real nodes', function () {
   this.timeout(90_000)
 
   it('finishes the album downloads from a slow peer one after the other', async () => {
-    await using net = await BackupNodes.inVirtualTime()
-    const [ana, ben] = [await net.start('ana', uploading(2_000_000)), await net.start('ben')]
+    await using net = await LocalNodes.inVirtualTime()
+    const [ana, ben] = [await net.join('ana', uploading(2_000_000)), await net.join('ben')]
     await share(net, ana, 'Music', {
       ...album('A', 4, TRACK),
       ...album('B', 16, 300_000),
@@ -66,8 +66,8 @@ describe('The download scheduler, with real nodes', function () {
   })
 
   it('lets a small file, a small folder, a followed folder and a folder moved to the front overtake a running folder download', async () => {
-    await using net = await BackupNodes.inVirtualTime()
-    const [ana, ben] = [await net.start('ana', uploading(600_000)), await net.start('ben')]
+    await using net = await LocalNodes.inVirtualTime()
+    const [ana, ben] = [await net.join('ana', uploading(600_000)), await net.join('ben')]
     await share(net, ana, 'Music', {
       'Long/1.mp3': ENDLESS,
       'list.txt': 99,
@@ -93,8 +93,8 @@ describe('The download scheduler, with real nodes', function () {
   })
 
   it('fetches at most four small files from a peer concurrently', async () => {
-    await using net = await BackupNodes.inVirtualTime()
-    const [ana, ben] = [await net.start('ana', uploading(20_000)), await net.start('ben')]
+    await using net = await LocalNodes.inVirtualTime()
+    const [ana, ben] = [await net.join('ana', uploading(20_000)), await net.join('ben')]
     await share(net, ana, 'Photos', album('.', 5, 900_000))
     for (const n of [1, 2, 3, 4])
       await becomes(await queue(ben, `ana/Photos/${n}.mp3`), { sources: [{ state: 'active' }] })
@@ -102,11 +102,11 @@ describe('The download scheduler, with real nodes', function () {
   })
 
   it('fetches the album files that an idle peer also has from that peer, and fetches the remaining files once the busy owner is free', async () => {
-    await using net = await BackupNodes.inVirtualTime()
+    await using net = await LocalNodes.inVirtualTime()
     const [ana, ben, cleo] = [
-      await net.start('ana', uploading(600_000)),
-      await net.start('ben'),
-      await net.start('cleo')
+      await net.join('ana', uploading(600_000)),
+      await net.join('ben'),
+      await net.join('cleo')
     ]
     const equal = { ...album('Equal', 2, TRACK), 'Equal/cover.jpg': 500 }
     await share(net, ana, 'Music', {
@@ -131,8 +131,8 @@ describe('The download scheduler, with real nodes', function () {
   })
 
   it('finishes a queued album download from a peer that comes online after the original source has left', async () => {
-    await using net = await BackupNodes.inVirtualTime()
-    const [ana, ben] = [await net.start('ana', uploading(200_000)), await net.start('ben')]
+    await using net = await LocalNodes.inVirtualTime()
+    const [ana, ben] = [await net.join('ana', uploading(200_000)), await net.join('ben')]
     await share(net, ana, 'Music', {
       'Long/1.mp3': ENDLESS,
       ...album('Meadow', 2, TRACK),
@@ -144,27 +144,27 @@ describe('The download scheduler, with real nodes', function () {
     await ana.kill()
     await becomes(meadow, { state: 'finding', waitReason: 'no-source', waitingFor: [{ peerId: ana.peerId }] })
     await cp(net.path('Music/Meadow'), net.path('Records/Meadow'), { recursive: true })
-    await share(net, await net.start('cleo'), 'Records', { 'Meadow/notes.txt': 9 })
+    await share(net, await net.join('cleo'), 'Records', { 'Meadow/notes.txt': 9 })
     await becomes(meadow, DONE)
   })
 
   it('adds a source to a running album download when a peer with some of the files comes online', async () => {
-    await using net = await BackupNodes.inVirtualTime()
-    const [ana, ben] = [await net.start('ana', uploading(20_000)), await net.start('ben')]
+    await using net = await LocalNodes.inVirtualTime()
+    const [ana, ben] = [await net.join('ana', uploading(20_000)), await net.join('ben')]
     await share(net, ana, 'Music', album('Meadow', 8, 500_000))
     const meadow = await queue(ben, 'ana/Music/Meadow')
     await becomes(meadow, { state: 'downloading' })
     await cp(net.path('Music/Meadow'), net.path('Records/Meadow'), { recursive: true })
-    await share(net, await net.start('cleo'), 'Records', { 'Meadow/notes.txt': 9 })
+    await share(net, await net.join('cleo'), 'Records', { 'Meadow/notes.txt': 9 })
     await becomes(meadow, DONE)
   })
 
   it('requests the files of a restricted album from no other peer', async () => {
-    await using net = await BackupNodes.create()
+    await using net = await LocalNodes.onLoopback()
     const [ana, ben, cleo] = [
-      await net.start('ana', uploading(2_000_000)),
-      await net.start('ben'),
-      await net.start('cleo')
+      await net.join('ana', uploading(2_000_000)),
+      await net.join('ben'),
+      await net.join('cleo')
     ]
     await share(net, cleo, 'Records', album('Demo', 6, 300_000))
     await cp(net.path('Records/Demo'), net.path('Private/Demo'), { recursive: true })
@@ -177,8 +177,8 @@ describe('The download scheduler, with real nodes', function () {
   })
 
   it('saves each track once when an artist folder, one of its albums and a track are queued together', async () => {
-    await using net = await BackupNodes.inVirtualTime()
-    const [ana, ben] = [await net.start('ana', uploading(1_000_000)), await net.start('ben')]
+    await using net = await LocalNodes.inVirtualTime()
+    const [ana, ben] = [await net.join('ana', uploading(1_000_000)), await net.join('ben')]
     await share(net, ana, 'Music', { ...album('Larks/Meadow', 6, 300_000), 'Larks/Harbour/1.mp3': TRACK })
     const paths = ['Larks/Meadow', 'Larks', 'Larks/Meadow/1.mp3', 'Larks/Harbour/1.mp3']
     const reasons = new Set<unknown>()
@@ -198,11 +198,11 @@ describe('The download scheduler, with real nodes', function () {
       ;(this.test as Mocha.Test).title += ` [skipped: ${why}]`
       this.skip()
     }
-    await using net = await BackupNodes.create()
+    await using net = await LocalNodes.onLoopback()
     await using _disk = await SmallDisk.mount(net.path('disk'), 16_000_000)
     const [ana, ben] = [
-      await net.start('ana', uploading(8_000_000)),
-      await net.start('ben', { downloads: net.path('disk') })
+      await net.join('ana', uploading(8_000_000)),
+      await net.join('ben', { downloads: net.path('disk') })
     ]
     await share(net, ana, 'Films', {
       ...album('.', 4, 5_000_000),
@@ -224,8 +224,8 @@ describe('The download scheduler, with real nodes', function () {
   })
 
   it("reports an error when the user moves a partly downloaded album's folder, and fetches the whole album again on resume", async () => {
-    await using net = await BackupNodes.inVirtualTime()
-    const [ana, ben] = [await net.start('ana', uploading(3_000_000)), await net.start('ben')]
+    await using net = await LocalNodes.inVirtualTime()
+    const [ana, ben] = [await net.join('ana', uploading(3_000_000)), await net.join('ben')]
     await share(net, ana, 'Music', album('Cave', 8, TRACK))
     const cave = await queue(ben, 'ana/Music/Cave')
     await eventually(() => cave().bytesDone > 0, WITHIN)
@@ -237,15 +237,15 @@ describe('The download scheduler, with real nodes', function () {
   })
 
   it('tells the user to pass one path at a time when `get` is given several', async () => {
-    await using net = await BackupNodes.create()
-    const [ana, ben] = [await net.start('ana'), await net.start('ben')]
+    await using net = await LocalNodes.onLoopback()
+    const [ana, ben] = [await net.join('ana'), await net.join('ben')]
     await share(net, ana, 'Music', { 'A/1.mp3': 9, 'B/1.mp3': 9 })
     assert.match((await ben.cli('get', 'ana/Music/A', 'ana/Music/B')).err, /get one path at a time/)
   })
 
   it('delays other downloads while a streaming reader lacks its next blocks', async () => {
-    await using net = await BackupNodes.inVirtualTime()
-    const [ana, ben] = [await net.start('ana', uploading(2_000_000)), await net.start('ben')]
+    await using net = await LocalNodes.inVirtualTime()
+    const [ana, ben] = [await net.join('ana', uploading(2_000_000)), await net.join('ben')]
     await share(net, ana, 'Media', { ...album('Films', 4, ENDLESS / 4), 'track.flac': 8 * BLOCK_BYTES })
     const films: Array<() => Download> = []
     for (const name of Object.keys(album('Films', 4, 0))) films.push(await queue(ben, `ana/Media/${name}`))
@@ -266,8 +266,8 @@ describe('The download scheduler, with real nodes', function () {
   })
 
   it('does not delay a running download for a track that the player is only prefetching', async () => {
-    await using net = await BackupNodes.inVirtualTime()
-    const [ana, ben] = [await net.start('ana', uploading(4_000_000)), await net.start('ben')]
+    await using net = await LocalNodes.inVirtualTime()
+    const [ana, ben] = [await net.join('ana', uploading(4_000_000)), await net.join('ben')]
     await share(net, ana, 'Media', { 'next.flac': 6 * BLOCK_BYTES, 'film.mkv': 20 * BLOCK_BYTES })
     const film = await queue(ben, 'ana/Media/film.mkv')
     await eventually(() => film().bytesDone > 0, WITHIN)
@@ -280,8 +280,8 @@ describe('The download scheduler, with real nodes', function () {
   })
 
   it('keeps the buffered blocks of the last three tracks through a long pause', async () => {
-    await using net = await BackupNodes.inVirtualTime()
-    const [ana, ben] = [await net.start('ana', uploading(4_000_000)), await net.start('ben')]
+    await using net = await LocalNodes.inVirtualTime()
+    const [ana, ben] = [await net.join('ana', uploading(4_000_000)), await net.join('ben')]
     await share(net, ana, 'Media', { 'long.flac': 8 * BLOCK_BYTES, '1.mp3': 1, '2.mp3': 2, '3.mp3': 3 })
     const play = async (name: string, end?: number) => {
       const content = await ben.api.openContent({ target: `ana/Media/${name}`, preview: true }, { signal })
@@ -303,8 +303,8 @@ describe('The download scheduler, with real nodes', function () {
   })
 
   it('stops fetching a track when its reader closes, and resumes from the buffer for the next reader', async () => {
-    await using net = await BackupNodes.inVirtualTime()
-    const [ana, ben] = [await net.start('ana', uploading(2_000_000)), await net.start('ben')]
+    await using net = await LocalNodes.inVirtualTime()
+    const [ana, ben] = [await net.join('ana', uploading(2_000_000)), await net.join('ben')]
     await share(net, ana, 'Media', { 'skipped.flac': 10 * BLOCK_BYTES, 'film.mkv': 8 * BLOCK_BYTES })
     const play = async (end?: number) => {
       const content = await ben.api.openContent(

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
 import { readdir, rm } from 'node:fs/promises'
 import { eventually } from '../../src/testnet/index.ts'
-import { BackupNodes, WITHIN } from './backup-nodes.ts'
+import { LocalNodes, WITHIN } from './local-nodes.ts'
 import {
   change,
   type Files,
@@ -27,13 +27,13 @@ const selection = (names: string[], more: { parents?: boolean; update?: boolean 
 describe('A download of selected files from a folder', () => {
   for (const parents of [true, false])
     it(`fetches and reshares exactly the selected files, ${parents ? 'with' : 'without'} parent folders`, async () => {
-      await using net = await BackupNodes.inVirtualTime()
+      await using net = await LocalNodes.inVirtualTime()
       const ana = await startOwner(net, 'ana', BARN)
       await change(net, ana, {
         'Larks/Barn/a.bin': randomBytes(2_000_000),
         'Larks/Barn/b.bin': randomBytes(2_000_000)
       })
-      const [ben, cleo] = [await net.start('ben'), await net.start('cleo')]
+      const [ben, cleo] = [await net.join('ben'), await net.join('cleo')]
       const present = ['1.mp3', 'Caf\u00e9.mp3', '[1].txt', 'a.bin']
       const unmatched = ['2.TXT', '?.txt', 'Live']
       const download = await ben.get(selection([...present, ...unmatched], { parents }))
@@ -45,10 +45,10 @@ describe('A download of selected files from a folder', () => {
     })
 
   it('saves into the same directory as other downloads of that folder, and stays out of a same-named directory with different content', async () => {
-    await using net = await BackupNodes.inVirtualTime()
+    await using net = await LocalNodes.inVirtualTime()
     await startOwner(net, 'ana', BARN)
     await startOwner(net, 'cleo', tracks('vinyl', 'Larks/Barn'))
-    const ben = await net.start('ben')
+    const ben = await net.join('ben')
     await ben.get({ target: 'cleo/Music/Larks/Barn', parents: true })
     const ids: string[] = []
     for (const names of [
@@ -71,20 +71,20 @@ describe('A download of selected files from a folder', () => {
   })
 
   it('remembers which files were selected across a restart', async () => {
-    await using net = await BackupNodes.inVirtualTime()
+    await using net = await LocalNodes.inVirtualTime()
     const owner = await startOwner(net, 'ana', BARN, SLOW)
-    const node = await net.start('ben')
+    const node = await net.join('ben')
     const { id } = await queuePaused(net, { owner, node }, selection(['2.mp3']))
     await node.kill()
-    const ben = await net.start('ben')
+    const ben = await net.join('ben')
     await finished(ben, (await ben.resume(id)).id)
     assert.deepEqual(await net.read('ben/downloads'), { 'Barn/2.mp3': 'barn 2.mp3' })
   })
 
   it('also fetches the unselected files when the user later requests the folder with the `update` option', async () => {
-    await using net = await BackupNodes.inVirtualTime()
+    await using net = await LocalNodes.inVirtualTime()
     const ana = await startOwner(net, 'ana', tracks('old', 'Larks/Barn', 'Larks/Barn/Live'))
-    const ben = await net.start('ben')
+    const ben = await net.join('ben')
     const saved = async () =>
       Object.entries(await net.read('ben/downloads/Barn'))
         .flatMap(([path, text]) => (path.startsWith('.') ? [] : text))

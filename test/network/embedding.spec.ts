@@ -8,7 +8,7 @@ import { buffer, text } from 'node:stream/consumers'
 import type { Registrar } from '@libp2p/interface-internal'
 import { multiaddr } from '@multiformats/multiaddr'
 import { eventually, type TestNode, Testnet } from '../../src/testnet/index.ts'
-import { SendNodes } from './send-nodes.ts'
+import { LocalNodes } from './local-nodes.ts'
 
 const ECHO = '/example/echo/1.0.0'
 const echo = ({ registrar }: { registrar: Registrar }) => ({
@@ -27,7 +27,7 @@ async function openEcho(from: TestNode, to: TestNode) {
 
 describe('An embedded node', () => {
   it('adds strings, bytes and streams, whose ranges a peer reads without saving them', async () => {
-    await using nodes = await SendNodes.inVirtualTime()
+    await using nodes = await LocalNodes.inVirtualTime()
     const ana = await nodes.start('ana')
     const { node: ben } = await nodes.start('ben', [ana])
     const film = randomBytes(3_500_000)
@@ -57,7 +57,7 @@ describe('An embedded node', () => {
   })
 
   it('refuses invalid content and ranges, and a name that shares exclude', async () => {
-    await using nodes = await SendNodes.inVirtualTime()
+    await using nodes = await LocalNodes.inVirtualTime()
     const { node } = await nodes.start('ana')
     await assert.rejects(node.add('a.json', {} as never), { code: 'bad-input' })
     await assert.rejects(text(node.cat('a.json', { start: -1 })), { code: 'bad-input' })
@@ -66,7 +66,7 @@ describe('An embedded node', () => {
   })
 
   it('needs no signals', async () => {
-    await using nodes = await SendNodes.inVirtualTime()
+    await using nodes = await LocalNodes.inVirtualTime()
     const [{ node: ana }, { node: ben }] = [await nodes.start('ana'), await nodes.start('ben')]
     const { cid } = await ana.add('notes.txt', 'notes')
     await ben.connect(ana.status().addresses[0]!)
@@ -80,7 +80,7 @@ describe('An embedded node', () => {
   })
 
   it('builds a new host with the added services at a restart, and refuses the names of its own', async () => {
-    await using nodes = await SendNodes.inVirtualTime()
+    await using nodes = await LocalNodes.inVirtualTime()
     let taken: string[] = []
     const spy = (components: object) => {
       taken = Object.keys(Reflect.get(components, 'components')).filter(name => name !== 'echo')

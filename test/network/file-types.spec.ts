@@ -3,7 +3,8 @@ import { randomBytes } from 'node:crypto'
 import { dirname, join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { getSent, SendNodes } from './send-nodes.ts'
+import { LocalNodes } from './local-nodes.ts'
+import { getSent } from './send-nodes.ts'
 
 const TYPES = {
   README: 'text/plain',
@@ -15,7 +16,7 @@ const TYPES = {
 
 describe('A node whose index has outdated file types', () => {
   it('corrects its shares and reshares without hashing them again', async () => {
-    await using nodes = await SendNodes.inVirtualTime()
+    await using nodes = await LocalNodes.inVirtualTime()
     const paths = await Promise.all(
       Object.keys(TYPES).map(name => nodes.write(`Mixed/${name}`, randomBytes(1_100_000)))
     )

@@ -5,7 +5,7 @@ import type { RunningNode } from '../../src/daemon.ts'
 import type { Follow } from '../../src/node/api/api.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { writeTree } from '../support/file-tree.ts'
-import { SendNodes } from './send-nodes.ts'
+import { LocalNodes } from './local-nodes.ts'
 
 type Files = Record<string, string>
 
@@ -15,7 +15,7 @@ const { signal } = new AbortController()
 
 describe('A follow', function () {
   this.timeout(120_000)
-  let nodes: SendNodes
+  let nodes: LocalNodes
   let ana: RunningNode
   let ben: RunningNode
   const at = (path: string): string => join(nodes.folder, path)
@@ -36,7 +36,7 @@ describe('A follow', function () {
   }
 
   beforeEach(async () => {
-    nodes = await SendNodes.create()
+    nodes = await LocalNodes.inMemory()
     ana = await nodes.start('ana')
     ben = await nodes.start('ben', [ana])
     await writeTree(at(OWN), FILES)

@@ -5,7 +5,7 @@ import { cidText, formatLink, parsePastedLink, sha256 } from '../../src/content/
 import type { RunningNode } from '../../src/daemon.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { writeTree } from '../support/file-tree.ts'
-import { SendNodes } from './send-nodes.ts'
+import { LocalNodes } from './local-nodes.ts'
 
 const SOON = { within: 30_000 }
 const UNRECORDED = cidText('dag-pb', sha256(Buffer.from('an earlier version')))
@@ -22,7 +22,7 @@ function withoutFolder(text: string, cid?: string): string {
 
 describe('A request to follow a remote folder', function () {
   this.timeout(90_000)
-  let nodes: SendNodes
+  let nodes: LocalNodes
   let ana: RunningNode
   let ben: RunningNode
   let count = 0
@@ -38,7 +38,7 @@ describe('A request to follow a remote folder', function () {
   }
 
   beforeEach(async () => {
-    nodes = await SendNodes.inVirtualTime()
+    nodes = await LocalNodes.inVirtualTime()
     ana = await nodes.start('ana')
     ben = await nodes.start('ben', [ana])
     await writeTree(at(''), { 'Work/Photos/site': 'site', 'Work/plan': 'plan', 'Photos/beach': 'beach' })

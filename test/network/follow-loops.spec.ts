@@ -6,7 +6,7 @@ import type { Follow } from '../../src/node/api/api.ts'
 import { LoopDetector } from '../../src/node/follow/loop-detector.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { writeTree } from '../support/file-tree.ts'
-import { SendNodes } from './send-nodes.ts'
+import { LocalNodes } from './local-nodes.ts'
 
 const SOON = { within: 30_000 }
 const LOOP = { reason: 'follow-loop', message: /group folder/ }
@@ -14,7 +14,7 @@ const { signal } = new AbortController()
 
 describe('Loop detection for folder subscriptions (follows)', function () {
   this.timeout(90_000)
-  let nodes: SendNodes
+  let nodes: LocalNodes
   let all: Map<string, RunningNode>
   /** Returns the absolute form of a path that begins with the name of its node. */
   const at = (path: string): string => join(nodes.folder, path)
@@ -38,7 +38,7 @@ describe('Loop detection for folder subscriptions (follows)', function () {
   }
 
   beforeEach(async () => {
-    nodes = await SendNodes.inVirtualTime()
+    nodes = await LocalNodes.inVirtualTime()
     all = new Map()
     await start('ana', 'ben')
   })

@@ -7,7 +7,8 @@ import type { Download } from '../../src/node/api/api.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { BLOCK_BYTES } from '../../src/wire/limits.ts'
 import { writeTree } from '../support/file-tree.ts'
-import { getSent, SendNodes } from './send-nodes.ts'
+import { LocalNodes } from './local-nodes.ts'
+import { getSent } from './send-nodes.ts'
 
 const SOON = { within: 25_000 }
 /** A download rate at which the film cannot finish within a test's timeout. */
@@ -16,7 +17,7 @@ const FILM_BYTES = 64 * BLOCK_BYTES
 const { signal } = new AbortController()
 
 describe('A folder subscription (follow) that is fetching a large file', () => {
-  let nodes: SendNodes
+  let nodes: LocalNodes
   let ana: RunningNode
   let ben: RunningNode
   let folder: string
@@ -32,7 +33,7 @@ describe('A folder subscription (follow) that is fetching a large file', () => {
   }
 
   beforeEach(async () => {
-    nodes = await SendNodes.inVirtualTime()
+    nodes = await LocalNodes.inVirtualTime()
     ana = await nodes.start('ana')
     ben = await nodes.start('ben', [ana], SLOW)
     folder = join(nodes.folder, 'Docs')
@@ -42,7 +43,7 @@ describe('A folder subscription (follow) that is fetching a large file', () => {
     copy = (await ben.node.follows.add({ target: (await ana.node.link(folder)).plainLink })).path
     await reaches('up-to-date')
     await nodes.write('films/film', randomBytes(FILM_BYTES))
-    await rename(join(nodes.folder, 'files/films'), join(folder, 'films'))
+    await rename(nodes.path('films'), join(folder, 'films'))
     await ana.node.scan(undefined, { signal })
     await eventually(() => update().bytesDone > BLOCK_BYTES, SOON)
   })

@@ -3,14 +3,14 @@ import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { eventually } from '../../src/testnet/index.ts'
 import { writeTree } from '../support/file-tree.ts'
-import { SendNodes } from './send-nodes.ts'
+import { LocalNodes } from './local-nodes.ts'
 
 const SOON = { within: 20_000 }
 const { signal } = new AbortController()
 
 describe('A folder subscription (follow) after a crash', () => {
   it('becomes up to date if all files were written but the download had not yet been recorded as finished', async () => {
-    await using nodes = await SendNodes.create()
+    await using nodes = await LocalNodes.inMemory()
     const ana = await nodes.start('ana')
     let ben = await nodes.start('ben', [ana])
     const folder = join(nodes.folder, 'Photos')

@@ -2,14 +2,14 @@ import assert from 'node:assert/strict'
 import { mkdir, readdir, rmdir } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { eventually } from '../../src/testnet/index.ts'
-import { SendNodes } from './send-nodes.ts'
+import { LocalNodes } from './local-nodes.ts'
 
 const SOON = { within: 20_000 }
 const { signal } = new AbortController()
 
 describe('An author that cannot store the version number of a followed folder', () => {
   it('reports the folder as unavailable, and publishes it once the disk is writable', async () => {
-    await using nodes = await SendNodes.create()
+    await using nodes = await LocalNodes.inMemory()
     const ana = await nodes.start('ana')
     const ben = await nodes.start('ben', [ana])
     const folder = dirname(await nodes.write('Trip/a', 'a'))

@@ -11,7 +11,7 @@ import type { RunningNode } from '../../src/daemon.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { peerToBytes } from '../../src/wire/ids.ts'
 import { IS_WINDOWS } from '../support/platform.ts'
-import { SendNodes } from './send-nodes.ts'
+import { LocalNodes } from './local-nodes.ts'
 
 const SOON = { within: 30_000 }
 const log = pino({ level: 'silent' })
@@ -19,7 +19,7 @@ const { signal } = new AbortController()
 
 describe('a group founder on a new machine', function () {
   this.timeout(60_000)
-  let nodes: SendNodes
+  let nodes: LocalNodes
   let ana: RunningNode
   let file: string
   const start = (name: string) => nodes.start(name, [], { dial: true })
@@ -30,14 +30,14 @@ describe('a group founder on a new machine', function () {
     return running
   }
   async function sharePhotos(): Promise<string> {
-    const photos = dirname(await nodes.write('Photos/a.txt', 'a'))
+    const photos = dirname(await nodes.write('files/Photos/a.txt', 'a'))
     await ana.node.share(photos)
     await ana.node.scan(undefined, { signal })
     return photos
   }
 
   beforeEach(async () => {
-    nodes = await SendNodes.create()
+    nodes = await LocalNodes.inMemory()
     file = join(nodes.folder, 'family.key')
     ana = await start('ana')
     await ana.node.group.create('family')

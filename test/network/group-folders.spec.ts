@@ -7,12 +7,12 @@ import type { RunningNode } from '../../src/daemon.ts'
 import { GroupFolderDirectories } from '../../src/node/group-folders/folder-directory.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { MAX_GROUP_FOLDERS } from '../../src/wire/members-message.ts'
-import { SendNodes } from './send-nodes.ts'
+import { LocalNodes } from './local-nodes.ts'
 
 const signal = new AbortController().signal
 const within = { within: 30_000 }
 
-async function family(net: SendNodes) {
+async function family(net: LocalNodes) {
   const ana = await net.start('ana')
   await ana.node.group.create('family')
   const member = async (label: string, name = label) =>
@@ -51,7 +51,7 @@ describe('a group folder', function () {
   this.timeout(90_000)
 
   it("delivers all members' files to every member, including a member who joins while an author is offline", async () => {
-    await using net = await SendNodes.inVirtualTime()
+    await using net = await LocalNodes.inVirtualTime()
     const { ana, member } = await family(net)
     const ben = await member('ben')
     const atAna = await ana.node.groupFolders.create('Holiday')
@@ -87,7 +87,7 @@ describe('a group folder', function () {
   it("tracks the copy of another member's files with one watcher and no scan, and keeps only the unedited files searchable and reshared", async () => {
     const [watch, scan] = [mock.method(Watcher.prototype, 'watch'), mock.method(Scanner.prototype, 'scan')]
     using _spies = { [Symbol.dispose]: () => mock.restoreAll() }
-    await using net = await SendNodes.create()
+    await using net = await LocalNodes.inMemory()
     const { ana, member } = await family(net)
     const ben = await member('ben')
     const { id, path } = await ana.node.groupFolders.create('Holiday')
@@ -120,7 +120,7 @@ describe('a group folder', function () {
   })
 
   it("gives duplicate and hostile member names distinct subfolders, and moves stray files into this member's subfolder", async () => {
-    await using net = await SendNodes.inVirtualTime()
+    await using net = await LocalNodes.inVirtualTime()
     const { ana, member } = await family(net)
     const { path, own } = await ana.node.groupFolders.create('../Holiday')
     assert.equal(basename(dirname(path!)), basename(ana.node.status().downloads))
@@ -146,7 +146,7 @@ describe('a group folder', function () {
   })
 
   it('keeps the files of a member who leaves, returns with an empty subfolder, or is removed', async () => {
-    await using net = await SendNodes.inVirtualTime()
+    await using net = await LocalNodes.inVirtualTime()
     const { ana, member } = await family(net)
     const ben = await member('ben')
     const { path } = await ana.node.groupFolders.create('Holiday')
@@ -190,7 +190,7 @@ describe('a group folder', function () {
   })
 
   it('keeps downloads and other group folders out of its directory, and must be joined by id if its name is ambiguous', async () => {
-    await using net = await SendNodes.inVirtualTime()
+    await using net = await LocalNodes.inVirtualTime()
     const { ana, member } = await family(net)
     const ben = await member('ben')
     await ben.stop()
@@ -215,7 +215,7 @@ describe('a group folder', function () {
   })
 
   it('in inbox mode, delivers files only to its creator', async () => {
-    await using net = await SendNodes.inVirtualTime()
+    await using net = await LocalNodes.inVirtualTime()
     const { ana, member } = await family(net)
     const [ben, carla] = [await member('ben'), await member('carla')]
     const inbox = await ana.node.groupFolders.create('Homework', { inbox: true })
@@ -235,7 +235,7 @@ describe('a group folder', function () {
   })
 
   it("reports that a member's local directory is missing, and does not delete that member's files on other nodes when the member rejoins", async () => {
-    await using net = await SendNodes.inVirtualTime()
+    await using net = await LocalNodes.inVirtualTime()
     const { ana, member } = await family(net)
     const ben = await member('ben')
     await mkdir(ana.node.status().downloads, { recursive: true })
@@ -256,7 +256,7 @@ describe('a group folder', function () {
   })
 
   it('shares received files again after rejoining, and stays joined after a restore on another machine', async () => {
-    await using net = await SendNodes.create()
+    await using net = await LocalNodes.inMemory()
     const { ana, member } = await family(net)
     const ben = await member('ben')
     const { path } = await ana.node.groupFolders.create('Holiday')
@@ -282,7 +282,7 @@ describe('a group folder', function () {
   })
 
   it("propagates the deletion of a member's only file to the folder's creator, in both inbox mode and album mode", async () => {
-    await using net = await SendNodes.inVirtualTime()
+    await using net = await LocalNodes.inVirtualTime()
     const { ana, member } = await family(net)
     for (const [name, inbox] of [
       ['ben', true],
@@ -305,7 +305,7 @@ describe('a group folder', function () {
   })
 
   it('does not recreate a local directory that the user renamed, and resumes syncing once the user rejoins with the new path', async () => {
-    await using net = await SendNodes.create()
+    await using net = await LocalNodes.inMemory()
     const { ana, member } = await family(net)
     const ben = await member('ben')
     const atAna = await ana.node.groupFolders.create('Holiday')
@@ -331,7 +331,7 @@ describe('a group folder', function () {
     ['back to an earlier place', ['a', 'b', 'a'], 0]
   ] as const)
     it(`applies corrections in an inbox that was moved ${when}`, async () => {
-      await using net = await SendNodes.inVirtualTime()
+      await using net = await LocalNodes.inVirtualTime()
       const { ana, member } = await family(net)
       let { path } = await ana.node.groupFolders.create('Homework', { inbox: true })
       const { own } = await joins(await member('ben'))
@@ -370,7 +370,7 @@ describe('a group folder', function () {
     })
 
   it('can have a maximum-length name, and cannot be created once 32 group folders exist', async () => {
-    await using net = await SendNodes.inVirtualTime()
+    await using net = await LocalNodes.inVirtualTime()
     const { ana, member } = await family(net)
     const create = (i: number) => ana.node.groupFolders.create(`${'夏'.repeat(62)}${i}`, { inbox: true })
     for (let i = 0; i < MAX_GROUP_FOLDERS; i++) await create(i)
@@ -386,7 +386,7 @@ describe('a group folder', function () {
     ['Pictures/Summer', 'ana', true]
   ] as const)
     it(`resumes syncing on a member's replacement device named ${name} that, of the old device's files, has ${copy ?? 'no copy'}${isMarked ? '' : ', without its hidden files'}`, async () => {
-      await using net = await SendNodes.inVirtualTime()
+      await using net = await LocalNodes.inVirtualTime()
       const { ana } = await family(net)
       const invited = { dial: true, join: (await ana.node.group.invite('ben')).link }
       const old = await net.start('ben', [], invited)
@@ -440,7 +440,7 @@ describe('a group folder', function () {
     })
 
   it('in inbox mode shows a member which submitted files the creator has received, even on a new device or while the creator is offline', async () => {
-    await using net = await SendNodes.inVirtualTime()
+    await using net = await LocalNodes.inVirtualTime()
     const { ana } = await family(net)
     const invited = { dial: true, join: (await ana.node.group.invite('ben')).link }
     let ben = await net.start('ben', [], invited)
@@ -491,7 +491,7 @@ describe('a group folder', function () {
 
   for (const age of ['older', 'newer'])
     it(`withdraws the received status of handed-in files when the teacher loses them and restores a backup ${age} than the inbox`, async () => {
-      await using net = await SendNodes.create()
+      await using net = await LocalNodes.inMemory()
       const { ana, member } = await family(net)
       const ben = await member('ben')
       const shows = (state: string) =>
@@ -512,7 +512,7 @@ describe('a group folder', function () {
     })
 
   it('requires the node to be in a group', async () => {
-    await using net = await SendNodes.inVirtualTime()
+    await using net = await LocalNodes.inVirtualTime()
     const { node } = await net.start('ana')
     assert.deepEqual(await node.groupFolders.list(), [])
     await assert.rejects(node.groupFolders.create('Holiday'), { reason: 'not-in-group' })

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
 import { mkdir } from 'node:fs/promises'
 import { eventually } from '../../src/testnet/index.ts'
-import { type BackupNode, BackupNodes, WITHIN } from './backup-nodes.ts'
+import { type LocalNode, LocalNodes, WITHIN } from './local-nodes.ts'
 
 describe('the output of the `group` and `block` commands', () => {
-  let net: BackupNodes
-  let ana: BackupNode
+  let net: LocalNodes
+  let ana: LocalNode
   const refusal = async (...words: string[]): Promise<string> => {
     const { code, err } = await ana.cli(...words)
     assert.equal(code, 2, err)
@@ -13,8 +13,8 @@ describe('the output of the `group` and `block` commands', () => {
   }
 
   before(async () => {
-    net = await BackupNodes.create()
-    ana = await net.start('ana', { dial: true })
+    net = await LocalNodes.onLoopback()
+    ana = await net.join('ana', { dial: true })
     await ana.api.group.create('family')
   })
   after(() => net[Symbol.asyncDispose]())
@@ -46,7 +46,7 @@ describe('the output of the `group` and `block` commands', () => {
   })
 
   it("suggests the exact `unblock` command when a followed peer is blocked, and shows the peer's name once it is unblocked", async () => {
-    const cy = await net.start('cy', { dial: true }, [])
+    const cy = await net.join('cy', { dial: true }, [])
     await cy.api.group.join((await ana.api.group.invite('cy')).link)
     await net.write('notes/a.txt')
     await cy.share(net.path('notes'))

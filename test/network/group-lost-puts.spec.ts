@@ -1,20 +1,20 @@
 import assert from 'node:assert/strict'
 import { eventually } from '../../src/testnet/index.ts'
 import { requires } from '../support/platform.ts'
-import { type BackupNode, BackupNodes, FAST, HOLDER, WITHIN } from './backup-nodes.ts'
+import { FAST, HOLDER, type LocalNode, LocalNodes, WITHIN } from './local-nodes.ts'
 
 describe('a file that a group member has replicated to a peer and then unshared', () => {
-  let net: BackupNodes
-  let ana: BackupNode
-  let ben: BackupNode
+  let net: LocalNodes
+  let ana: LocalNode
+  let ben: LocalNode
   let cid: string
   const untilLost = (): Promise<boolean> =>
     eventually(async () => (await ana.replica(cid))?.state === 'lost', WITHIN)
 
   beforeEach(async () => {
-    net = await BackupNodes.create()
-    ana = await net.start('ana', { ...FAST, dial: true })
-    ben = await net.start('ben', { ...HOLDER, dial: true }, [])
+    net = await LocalNodes.onLoopback()
+    ana = await net.join('ana', { ...FAST, dial: true })
+    ben = await net.join('ben', { ...HOLDER, dial: true }, [])
     await ana.api.group.create('family')
     await ben.api.group.join((await ana.api.group.invite('ben')).link)
     const path = await net.write('will.txt')
@@ -27,7 +27,7 @@ describe('a file that a group member has replicated to a peer and then unshared'
     requires(this, 'POSIX tools')
     await ben.kill()
     net.rot(ben.held()[0])
-    await net.start('ben', { ...HOLDER, dial: true }, [])
+    await net.join('ben', { ...HOLDER, dial: true }, [])
     await eventually(async () => (await ana.replica(cid))?.holders[0]?.isDamaged === true, WITHIN)
     assert.deepEqual((await ana.api.group.remove('ben')).lastCopies, [])
     await ana.api.group.leave()

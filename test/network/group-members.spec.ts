@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path'
 import type { RunningNode } from '../../src/daemon.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { collectSearch } from '../../src/testnet/test-node.ts'
-import { SendNodes } from './send-nodes.ts'
+import { LocalNodes } from './local-nodes.ts'
 
 const signal = new AbortController().signal
 
@@ -30,7 +30,7 @@ async function expectRemovalError({ node }: RunningNode): Promise<void> {
 
 describe('the members of a group', () => {
   it('are listed by name with their online status, whether or not they are connected', async () => {
-    await using net = await SendNodes.inVirtualTime()
+    await using net = await LocalNodes.inVirtualTime()
     const ana = await net.start('ana')
     await ana.node.group.create('family')
     const member = async (name: string) =>
@@ -56,7 +56,7 @@ describe('the members of a group', () => {
   })
 
   it('can join at startup with --join-file and restart with the same flag, but fail to start with an invitation to another group', async () => {
-    await using net = await SendNodes.inVirtualTime()
+    await using net = await LocalNodes.inVirtualTime()
     const [ana, outsider] = [await net.start('ana'), await net.start('outsider')]
     await ana.node.group.create('family')
     const joinFile = join(net.folder, 'invitation.txt')
@@ -100,7 +100,7 @@ describe('the members of a group', () => {
 
 describe('a peer known only from the catalog', () => {
   it('can be addressed by nickname, and is reported as unreachable if it cannot be dialled', async () => {
-    await using net = await SendNodes.inVirtualTime()
+    await using net = await LocalNodes.inVirtualTime()
     const hub = await net.start('hub')
     const [ana, ben] = [await net.start('ana', [hub]), await net.start('ben', [hub])]
     await ana.node.share(dirname(await net.write('project/plan.md', 'plan')))

@@ -3,10 +3,10 @@ import { readdir, readFile, symlink } from 'node:fs/promises'
 import { join } from 'node:path'
 import { eventually } from '../../src/testnet/index.ts'
 import { writeFiles } from '../support/page-samples.ts'
-import { SendNodes } from './send-nodes.ts'
+import { LocalNodes } from './local-nodes.ts'
 
 describe('the trash of a group folder', () => {
-  async function album(net: SendNodes, files: Record<string, string>) {
+  async function album(net: LocalNodes, files: Record<string, string>) {
     const { node } = await net.start('ana')
     await node.group.create('family')
     const root = (await node.groupFolders.create('Holiday')).path!
@@ -15,7 +15,7 @@ describe('the trash of a group folder', () => {
   }
 
   it('restores files without overwriting newer ones', async () => {
-    await using net = await SendNodes.create()
+    await using net = await LocalNodes.inMemory()
     const decomposed = 'ana/León/hill.jpg'.normalize('NFD')
     const { trash, root, read } = await album(net, { 'ana/lake.jpg': 'old', [decomposed]: 'hill' })
     const { paths } = await trash.add('Holiday', ['ana/lake.jpg', decomposed.normalize()])
@@ -30,7 +30,7 @@ describe('the trash of a group folder', () => {
   })
 
   it("rejects a whole deletion request if any path in it is not a file in the requesting member's own subfolder", async () => {
-    await using net = await SendNodes.create()
+    await using net = await LocalNodes.inMemory()
     const { trash, root, read } = await album(net, {
       'ana/a.jpg': 'a',
       'ana/old.jpg': 'old',
@@ -48,7 +48,7 @@ describe('the trash of a group folder', () => {
 describe('a device that the user has hidden', () => {
   it('stays hidden after a restart, until it is online again', async function () {
     this.timeout(90_000)
-    await using net = await SendNodes.create()
+    await using net = await LocalNodes.inMemory()
     let ana = await net.start('ana')
     await ana.node.group.create('family')
     const ben = await net.start('ben', [], { dial: true, join: (await ana.node.group.invite('ben')).link })

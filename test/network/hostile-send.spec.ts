@@ -18,7 +18,8 @@ import { eventually } from '../../src/testnet/index.ts'
 import { decodeSearchMessage, encodeSearchMessage } from '../../src/wire/search-message.ts'
 import { decodeSendMessage, encodeSendMessage } from '../../src/wire/send-message.ts'
 import { HostileHost, type RawStream, varint } from '../support/hostile-host.ts'
-import { getSent, SendNodes, send } from './send-nodes.ts'
+import { LocalNodes } from './local-nodes.ts'
+import { getSent, send } from './send-nodes.ts'
 
 const SEARCH = '/p2pnode/search/1.0.0'
 const SEND = '/p2pnode/send/1.0.0'
@@ -60,7 +61,7 @@ describe('a transfer code among hostile peers', function () {
   }
 
   it('reaches the real sender although an impostor without the code responds first', async () => {
-    await using nodes = await SendNodes.create()
+    await using nodes = await LocalNodes.inMemory()
     const ann = await nodes.start('ann', [], TCP)
     const bob = await nodes.start('bob', [], TCP)
     const sent = await send(ann, [await nodes.write('letter.txt', 'dear bob')])
@@ -91,7 +92,7 @@ describe('a transfer code among hostile peers', function () {
   })
 
   it("fails with code-busy for the real receiver while attackers' unfinished handshakes occupy all the attempts that the sender allows", async () => {
-    await using nodes = await SendNodes.create()
+    await using nodes = await LocalNodes.inMemory()
     await using hosts = new AsyncDisposableStack()
     const ann = await nodes.start('ann', [], TCP)
     const bob = await nodes.start('bob', [ann], TCP)
@@ -118,7 +119,7 @@ describe('a transfer code among hostile peers', function () {
   })
 
   it('cannot be used by a man in the middle that relays the handshake', async () => {
-    await using nodes = await SendNodes.create()
+    await using nodes = await LocalNodes.inMemory()
     const ann = await nodes.start('ann', [], TCP)
     const bob = await nodes.start('bob', [], TCP)
     const sent = await send(ann, [await nodes.write('letter.txt', 'dear bob')])
@@ -150,7 +151,7 @@ describe('a transfer code among hostile peers', function () {
   })
 
   it('reveals no file name, cid or size to a neighbour of both nodes', async () => {
-    await using nodes = await SendNodes.create()
+    await using nodes = await LocalNodes.inMemory()
     const ann = await nodes.start('ann', [], TCP)
     const bob = await nodes.start('bob', [ann], TCP)
     await using eve = await HostileHost.start()

@@ -14,7 +14,7 @@ import { eventually } from '../../src/testnet/index.ts'
 import { formatInvitation, parseInvitation } from '../../src/wire/group-message.ts'
 import { membershipOf } from '../support/group-tickets.ts'
 import { ifDht, useDht } from './internet-nodes.ts'
-import { SendNodes } from './send-nodes.ts'
+import { LocalNodes } from './local-nodes.ts'
 
 const signal = new AbortController().signal
 const TCP = { listen: ['/ip4/127.0.0.1/tcp/0'] }
@@ -40,7 +40,7 @@ describe(`a group with the Internet option${ifDht}`, () => {
   const dht = useDht()
 
   it('forms by invitation without any address, serves no LAN share, and reconnects after a restart', async () => {
-    await using net = await SendNodes.create()
+    await using net = await LocalNodes.inMemory()
     const ana = await dht.start(net, 'ana', { trustLan: ['any'] })
     const internet = { state: 'on', rendezvous: [dht.address] }
     assert.deepEqual((await ana.node.group.create('family', { internet: true })).internet, internet)
@@ -75,7 +75,7 @@ describe(`a group with the Internet option${ifDht}`, () => {
   })
 
   it('refuses streams to a non-member or a removed member that knows a DHT key, and refuses a join with a revoked invitation', async () => {
-    await using net = await SendNodes.create()
+    await using net = await LocalNodes.inMemory()
     const ana = await dht.start(net, 'ana')
     await ana.node.group.create('family', { internet: true })
     const [valid, revoked] = [await invite(ana, 'ben'), await invite(ana, 'mallory')]
@@ -107,7 +107,7 @@ describe(`a group with the Internet option${ifDht}`, () => {
   })
 
   it('asks an existing member for consent once, sends nothing to the DHT without consent, and lets the option be switched off for all members', async () => {
-    await using net = await SendNodes.create()
+    await using net = await LocalNodes.inMemory()
     await using watched = createSocket('udp4').bind(0, '127.0.0.1')
     await once(watched, 'listening')
     let packets = 0
@@ -144,7 +144,7 @@ describe(`a group with the Internet option${ifDht}`, () => {
   })
 
   it('lets a member look up the group again after the option was switched off and on', async () => {
-    await using net = await SendNodes.create()
+    await using net = await LocalNodes.inMemory()
     const ana = await dht.start(net, 'ana', { rendezvous: [] })
     const choice = { rendezvous: [dht.address] }
     await ana.node.group.create('family', { internet: true, ...choice })
@@ -158,7 +158,7 @@ describe(`a group with the Internet option${ifDht}`, () => {
   })
 
   it('is neither created nor joined while its DHT cannot be reached', async () => {
-    await using net = await SendNodes.create()
+    await using net = await LocalNodes.inMemory()
     const ana = await dht.start(net, 'ana', { rendezvous: [] })
     await assert.rejects(ana.node.group.create('family', { internet: true }), {
       reason: 'rendezvous-unreachable'

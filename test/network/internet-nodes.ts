@@ -3,7 +3,7 @@
  */
 import type { NodeOptions, RunningNode } from '../../src/daemon.ts'
 import { type PrivateDht, startPrivateDht, whyNoDht } from '../../src/testnet/index.ts'
-import type { SendNodes } from './send-nodes.ts'
+import type { LocalNodes } from './local-nodes.ts'
 
 const skipReason = whyNoDht()
 
@@ -12,7 +12,7 @@ export const ifDht = skipReason === undefined ? '' : ` (skipped: ${skipReason})`
 export interface InternetNodes {
   /** The address of the DHT. */
   address: string
-  start(net: SendNodes, name: string, more?: Partial<NodeOptions>): Promise<RunningNode>
+  start(net: LocalNodes, name: string, more?: Partial<NodeOptions>): Promise<RunningNode>
 }
 
 /** Starts one private DHT for all tests of the enclosing `describe`. */

@@ -9,7 +9,8 @@ import type { RunningNode } from '../../src/daemon.ts'
 import type { GetRequest, SendRequest } from '../../src/node/api/api.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { ifDht, useDht } from './internet-nodes.ts'
-import { SendNodes, send as sendPaths } from './send-nodes.ts'
+import { LocalNodes } from './local-nodes.ts'
+import { send as sendPaths } from './send-nodes.ts'
 
 const signal = new AbortController().signal
 
@@ -25,7 +26,7 @@ describe(`a transfer code for sending over the Internet${ifDht}`, () => {
   const dht = useDht()
 
   it('delivers a folder between two groups, under identities that neither node uses otherwise', async () => {
-    await using net = await SendNodes.create()
+    await using net = await LocalNodes.inMemory()
     const [ana, ben] = [await dht.start(net, 'ana'), await dht.start(net, 'ben')]
     await ana.node.group.create('family')
     await ben.node.group.create('team')
@@ -52,7 +53,7 @@ describe(`a transfer code for sending over the Internet${ifDht}`, () => {
   })
 
   it('resumes its download after the receiver restarts, using the DHT that the `get` request specified', async () => {
-    await using net = await SendNodes.create()
+    await using net = await LocalNodes.inMemory()
     const ana = await dht.start(net, 'ana')
     const slow = await dht.start(net, 'ben', { rendezvous: [], rates: { download: 500_000 } })
     const content = randomBytes(6_000_000)
@@ -66,7 +67,7 @@ describe(`a transfer code for sending over the Internet${ifDht}`, () => {
   })
 
   it('distinguishes a wrong secret from an unknown code', async () => {
-    await using net = await SendNodes.create()
+    await using net = await LocalNodes.inMemory()
     const [ana, ben] = [await dht.start(net, 'ana'), await dht.start(net, 'ben')]
     const sent = await send(ana, { paths: [await net.write('a.txt', 'a')], internet: true })
     const wrong = sent.code.replace(/[a-z]+$/, last => (last === 'fox' ? 'violin' : 'fox'))
@@ -78,7 +79,7 @@ describe(`a transfer code for sending over the Internet${ifDht}`, () => {
   })
 
   it('fails with the cause when the DHT cannot be used, and never falls back to the public DHT', async () => {
-    await using net = await SendNodes.create()
+    await using net = await LocalNodes.inMemory()
     const ana = await dht.start(net, 'ana', { rendezvous: [] })
     const request = { paths: [await net.write('a.txt', 'a')], internet: true }
     await using silent = createSocket('udp4').bind(0, '127.0.0.1')
@@ -98,7 +99,7 @@ describe(`a transfer code for sending over the Internet${ifDht}`, () => {
   })
 
   it('is not needed to send from a group to a non-member on the local network, and `send` marks an ordinary code as local-only', async () => {
-    await using net = await SendNodes.create()
+    await using net = await LocalNodes.inMemory()
     const ben = await net.start('ben', [], { dial: true })
     const ana = await net.start('ana', [], { bootstrap: ben.node.status().addresses, dial: true })
     await ana.node.group.create('family')

@@ -7,45 +7,45 @@ import type { SearchQuery } from '../../src/node/api/api.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { BLOCK_BYTES } from '../../src/wire/limits.ts'
 import { taggedMp3 } from '../support/tagged-mp3.ts'
-import { type BackupNode, BackupNodes, WITHIN } from './backup-nodes.ts'
+import { type LocalNode, LocalNodes, WITHIN } from './local-nodes.ts'
 
 const { signal } = new AbortController()
 const MEADOW = { '01 Dawn.mp3': 'd'.repeat(BLOCK_BYTES + 1), '02 Noon.mp3': 'noon' }
 
 describe('The store for the catalogs of offline group members', () => {
-  let net: BackupNodes
-  let ana: BackupNode
-  let ben: BackupNode
+  let net: LocalNodes
+  let ana: LocalNode
+  let ben: LocalNode
 
-  async function share(node: BackupNode, root: string, files: Record<string, string>, ...flags: string[]) {
+  async function share(node: LocalNode, root: string, files: Record<string, string>, ...flags: string[]) {
     for (const [path, text] of Object.entries(files)) await net.write(`${root}/${path}`, text)
     const { code, err } = await node.cli('share', '--wait', net.path(root), ...flags)
     assert.equal(code, 0, err)
   }
   const inside = (folder: string, files: Record<string, string>) =>
     Object.fromEntries(Object.entries(files).map(([path, text]) => [`${folder}/${path}`, text]))
-  async function admit(name: string, link: string, through: BackupNode, options = {}) {
-    const node = await net.start(name, options, [])
+  async function admit(name: string, link: string, through: LocalNode, options = {}) {
+    const node = await net.join(name, options, [])
     await node.group.join(link)
     await eventually(() => node.connect(through.api.status().addresses[0]!), WITHIN)
     await eventually(() => node.api.status().neighbours > 0 && through.api.status().neighbours > 0, WITHIN)
     return node
   }
   const invite = async (name: string) => (await ana.group.invite(name)).link
-  async function stop(node: BackupNode, keep = true) {
+  async function stop(node: LocalNode, keep = true) {
     await node.api.leave({ keep })
     await node.kill()
   }
-  async function restart(name: string, peers: BackupNode[] = []) {
-    const node = await net.start(name, {}, [])
+  async function restart(name: string, peers: LocalNode[] = []) {
+    const node = await net.join(name, {}, [])
     for (const peer of peers) await node.connect(peer.api.status().addresses[0]!)
     return node
   }
-  const found = async (node: BackupNode, text: string, more: Partial<SearchQuery> = {}) =>
+  const found = async (node: LocalNode, text: string, more: Partial<SearchQuery> = {}) =>
     (await node.search({ text, offline: true, ...more })).hits.map(({ path }) => path).sort()
-  const expectHits = (node: BackupNode, text: string, count: number) =>
+  const expectHits = (node: LocalNode, text: string, count: number) =>
     eventually(async () => assert.equal((await found(node, text)).length, count), WITHIN)
-  const expectKeptEntries = (node: BackupNode, count: number) =>
+  const expectKeptEntries = (node: LocalNode, count: number) =>
     eventually(async () => assert.equal((await node.stats()).catalogue?.['kept-entries'], count), WITHIN)
   /** Also gives Ben another neighbour, because a node without one does not resolve paths from kept lists. */
   async function stopAnaWithKeptEntries(count: number) {
@@ -59,8 +59,8 @@ describe('The store for the catalogs of offline group members', () => {
   }
 
   beforeEach(async () => {
-    net = await BackupNodes.create()
-    ana = await net.start('ana')
+    net = await LocalNodes.onLoopback()
+    ana = await net.join('ana')
     await ana.group.create('club')
     // Ben's cache is too small for any file list, which simulates large libraries.
     ben = await admit('ben', await invite('ben'), ana, { cachedEntries: 1 })
@@ -273,7 +273,7 @@ describe('The store for the catalogs of offline group members', () => {
     const served = async () => (await ana.stats()).catalogue?.['served-pages'] as number
     await ben.kill()
     const before = await served()
-    ben = await net.start('ben', { cachedEntries: 1 }, [])
+    ben = await net.join('ben', { cachedEntries: 1 }, [])
     await ben.connect(ana.api.status().addresses[0]!)
     await net.write('Music/new')
     await ana.api.scan(undefined, { signal })

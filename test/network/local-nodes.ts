@@ -1,5 +1,5 @@
 /**
- * Real nodes in this process, on loopback, driven through the command line.
+ * Real nodes in this process, driven through the library or the command line.
  */
 
 import assert from 'node:assert/strict'
@@ -12,7 +12,7 @@ import { dirname, join, relative, sep } from 'node:path'
 import { newToken, startApi, writeApiFile } from '../../src/adapters/http/index.ts'
 import { packageVersion } from '../../src/adapters/system/version.ts'
 import { run } from '../../src/cli/main.ts'
-import { createNode, type NodeOptions } from '../../src/daemon.ts'
+import { createNode, type NodeOptions, type RunningNode } from '../../src/daemon.ts'
 import type { NodeApi, PutEvent, PutRequest, Replica } from '../../src/node/api/api.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { lastOf, type TestApi, testApi } from '../../src/testnet/test-node.ts'
@@ -25,7 +25,7 @@ export const FAST = { replicaTimes: { pollMs: 100, checkMs: 200 } }
 
 export type PutDone = Extract<PutEvent, { type: 'done' }>
 
-export interface BackupNode extends TestApi {
+export interface LocalNode extends TestApi {
   api: NodeApi
   peerId: string
   address: string
@@ -39,28 +39,35 @@ export interface BackupNode extends TestApi {
   kill(): Promise<void>
 }
 
-export class BackupNodes implements AsyncDisposable {
-  readonly #folder: string
-  readonly #running = new Set<BackupNode>()
+export class LocalNodes implements AsyncDisposable {
+  readonly folder: string
+  readonly #listen: () => string
+  readonly #started: RunningNode[] = []
+  readonly #joined = new Set<LocalNode>()
   #time: VirtualTime | undefined
 
-  private constructor(folder: string) {
-    this.#folder = folder
+  private constructor(folder: string, listen: () => string) {
+    this.folder = folder
+    this.#listen = listen
+  }
+
+  static async inMemory(): Promise<LocalNodes> {
+    return new LocalNodes(await newFolder(), () => `/memory/${randomUUID()}`)
+  }
+
+  static async onLoopback(): Promise<LocalNodes> {
+    return new LocalNodes(await newFolder(), () => '/ip4/127.0.0.1/tcp/0')
   }
 
   /** For a test that mostly waits, and uses neither the command line nor any other socket. */
-  static async inVirtualTime(): Promise<BackupNodes> {
-    const nodes = await BackupNodes.create()
+  static async inVirtualTime(): Promise<LocalNodes> {
+    const nodes = await LocalNodes.inMemory()
     nodes.#time = VirtualTime.start()
     return nodes
   }
 
-  static async create(): Promise<BackupNodes> {
-    return new BackupNodes(await realpath(await mkdtemp(join(tmpdir(), 'p2pnode-backup-'))))
-  }
-
   path(name: string): string {
-    return join(this.#folder, name)
+    return join(this.folder, name)
   }
 
   async write(name: string, content: string | Uint8Array = name): Promise<string> {
@@ -80,29 +87,44 @@ export class BackupNodes implements AsyncDisposable {
     return texts
   }
 
-  /** Starts a node, reusing the data folder of any earlier node called `name`, and connects it to `peers`. */
+  /** Starts a node that bootstraps from `neighbours`. It reuses the data folder of any earlier node called `name`. */
   async start(
     name: string,
-    options: Partial<NodeOptions> = {},
-    peers: BackupNode[] = [...this.#running]
-  ): Promise<BackupNode> {
-    const data = this.path(`${name}/data`)
-    const listen = [this.#time ? `/memory/${randomUUID()}` : '/ip4/127.0.0.1/tcp/0']
-    const isolated = { listen, lan: false, dht: false, dial: false }
+    neighbours: RunningNode[] = [],
+    options: Partial<NodeOptions> = {}
+  ): Promise<RunningNode> {
     const running = await createNode({
       name,
-      data,
+      data: this.path(`${name}/data`),
       downloads: this.path(`${name}/downloads`),
-      ...isolated,
+      listen: [this.#listen()],
+      bootstrap: neighbours.flatMap(({ node }) => node.status().addresses.slice(0, 1)),
+      lan: false,
+      dht: false,
+      dial: false,
       ...options
     })
+    this.#started.push(running)
+    const isLinked = () => running.node.status().neighbours >= neighbours.length
+    await eventually(isLinked, { ...WITHIN, what: `neighbours of ${name}` })
+    return running
+  }
+
+  /** Starts a node with a command line, and connects it to `peers`: by default, all running nodes that have joined. */
+  async join(
+    name: string,
+    options: Partial<NodeOptions> = {},
+    peers: LocalNode[] = [...this.#joined]
+  ): Promise<LocalNode> {
+    const data = this.path(`${name}/data`)
+    const running = await this.start(name, [], options)
     const { node: api, peerId } = running
     let server: ReturnType<typeof serve> | undefined
     const closed = running.closed.then(async () => {
-      this.#running.delete(node)
+      this.#joined.delete(node)
       await (await server)?.close()
     })
-    const node: BackupNode = {
+    const node: LocalNode = {
       ...testApi(api),
       api,
       peerId,
@@ -136,7 +158,7 @@ export class BackupNodes implements AsyncDisposable {
         await closed
       }
     }
-    this.#running.add(node)
+    this.#joined.add(node)
     for (const peer of peers) {
       await node.connect(peer.address)
       await eventually(
@@ -148,7 +170,7 @@ export class BackupNodes implements AsyncDisposable {
   }
 
   /** Kills a node, and deletes everything but its key. */
-  async loseDisk(node: BackupNode): Promise<void> {
+  async loseDisk(node: LocalNode): Promise<void> {
     await node.kill()
     const key = await readFile(join(node.data, 'key'))
     await rm(dirname(node.data), { recursive: true })
@@ -168,13 +190,14 @@ export class BackupNodes implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     using _time = this.#time
-    await Promise.all([...this.#running].map(node => node.kill()))
-    await rm(this.#folder, { recursive: true, force: true, maxRetries: 5 })
+    await Promise.all([...this.#joined].map(node => node.kill()))
+    await Promise.all(this.#started.map(running => running.stop()))
+    await rm(this.folder, { recursive: true, force: true, maxRetries: 5 })
   }
 }
 
 /** Waits until a put is safe and every holder has been audited since this call. */
-export async function nextAudit(author: BackupNode, cid: string): Promise<void> {
+export async function nextAudit(author: LocalNode, cid: string): Promise<void> {
   const now = Date.now()
   await eventually(async () => {
     const replica = await author.replica(cid)
@@ -183,6 +206,10 @@ export async function nextAudit(author: BackupNode, cid: string): Promise<void> 
       JSON.stringify(replica)
     )
   }, WITHIN)
+}
+
+async function newFolder(): Promise<string> {
+  return realpath(await mkdtemp(join(tmpdir(), 'p2pnode-nodes-')))
 }
 
 async function serve(node: NodeApi, data: string): Promise<{ close(): Promise<void> }> {

@@ -4,11 +4,11 @@ import { daemonOptions } from '../../src/cli/input/start-options.ts'
 import { runDaemon } from '../../src/daemon.ts'
 import { EXAMPLE_CODE } from '../../src/send/index.ts'
 import { aProcessContext } from '../support/cli-context.ts'
-import { SendNodes } from './send-nodes.ts'
+import { LocalNodes } from './local-nodes.ts'
 
 describe('The log of a node', () => {
   it('redacts transfer codes and decryption keys', async () => {
-    await using nodes = await SendNodes.create()
+    await using nodes = await LocalNodes.inMemory()
     const share = [EXAMPLE_CODE, `p2pe:cid+key=${'k'.repeat(43)}+size=1`, '2024-summer-holiday-photos']
     const flags = { share, lan: false, listen: ['/ip4/127.0.0.1/tcp/0'], api: '127.0.0.1:0' }
     const options = daemonOptions(flags, join(nodes.folder, 'data'), aProcessContext({ home: nodes.folder }))

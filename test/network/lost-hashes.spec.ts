@@ -5,12 +5,13 @@ import { dirname, join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { followDetails } from '../../src/cli/commands/follows.ts'
 import { eventually } from '../../src/testnet/index.ts'
-import { getSent, SendNodes } from './send-nodes.ts'
+import { LocalNodes } from './local-nodes.ts'
+import { getSent } from './send-nodes.ts'
 
 const SOON = { within: 20_000 }
 const { signal } = new AbortController()
 /** Adds a multi-block file to Ana's share, then deletes its block digests from her index. */
-async function shareFilm(nodes: SendNodes) {
+async function shareFilm(nodes: LocalNodes) {
   let ana = await nodes.start('ana')
   const note = await nodes.write('Trip/note', 'note')
   await ana.node.share(dirname(note))
@@ -31,7 +32,7 @@ async function shareFilm(nodes: SendNodes) {
 
 describe('A shared file whose block digests were lost', () => {
   it('is delivered to a peer that follows its folder', async () => {
-    await using nodes = await SendNodes.inVirtualTime()
+    await using nodes = await LocalNodes.inVirtualTime()
     const { ben, bytes, folder } = await shareFilm(nodes)
     const { path } = await ben.node.follows.add({ target: folder })
     await eventually(() => assert.equal(ben.node.follows.list()[0]!.state, 'up-to-date'), SOON)
@@ -39,7 +40,7 @@ describe('A shared file whose block digests were lost', () => {
   })
 
   it('makes a peer that follows its folder report a stalled update until the file is rehashed and served', async () => {
-    await using nodes = await SendNodes.inVirtualTime()
+    await using nodes = await LocalNodes.inVirtualTime()
     const { ana, ben, folder } = await shareFilm(nodes)
     ana.node.pauseHashing()
     await ben.node.follows.add({ target: folder })
@@ -52,7 +53,7 @@ describe('A shared file whose block digests were lost', () => {
   })
 
   it('is refused during a slow rehash, which runs only once, and is served afterwards', async () => {
-    await using nodes = await SendNodes.inVirtualTime()
+    await using nodes = await LocalNodes.inVirtualTime()
     const { ana, ben, bytes, film } = await shareFilm(nodes)
     const hashed = async () => (await ana.node.stats()).hashing!.bytes!
     const before = await hashed()

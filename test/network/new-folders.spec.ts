@@ -4,15 +4,15 @@ import { join } from 'node:path'
 import type { GuestApi } from '../../src/node/api/api.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { perTest } from '../support/per-test.ts'
-import { type BackupNode, BackupNodes, WITHIN } from './backup-nodes.ts'
+import { type LocalNode, LocalNodes, WITHIN } from './local-nodes.ts'
 
 describe('the list of folders that peers have recently added', function () {
   this.timeout(90_000)
   const test = perTest()
   const options = { signal: new AbortController().signal }
-  let nodes: BackupNodes
-  let ana: BackupNode
-  let ben: BackupNode
+  let nodes: LocalNodes
+  let ana: LocalNode
+  let ben: LocalNode
   const expectFolders = async (api: GuestApi, ...paths: string[]) => {
     await eventually(async () => {
       const { folders, unanswered } = await api.news(options)
@@ -26,9 +26,9 @@ describe('the list of folders that peers have recently added', function () {
   }
 
   beforeEach(async () => {
-    nodes = test.use(await BackupNodes.create())
-    ana = await nodes.start('ana')
-    ben = await nodes.start('ben')
+    nodes = test.use(await LocalNodes.onLoopback())
+    ana = await nodes.join('ana')
+    ben = await nodes.join('ben')
     await nodes.write('Music/Old/1.mp3')
     await ana.cli('share', '--wait', nodes.path('Music'))
   })
@@ -42,7 +42,7 @@ describe('the list of folders that peers have recently added', function () {
     await ana.kill()
     await expectFolders(ben.api)
     await rename(nodes.path('Music/Older'), nodes.path('Music/Oldest'))
-    ana = await nodes.start('ana')
+    ana = await nodes.join('ana')
     assert.deepEqual(
       (await expectFolders(ben.api, 'Music/New', 'Music/Oldest')).map(({ since }) => since),
       times
@@ -51,7 +51,7 @@ describe('the list of folders that peers have recently added', function () {
     await ana.kill()
     for (const name of await readdir(ana.data))
       if (name.startsWith('files.db')) await rm(join(ana.data, name))
-    ana = await nodes.start('ana')
+    ana = await nodes.join('ana')
     await add()
     await add('Music/Newest/1.mp3')
     await expectFolders(ben.api, 'Music/Newest')
@@ -76,7 +76,7 @@ describe('the list of folders that peers have recently added', function () {
   })
 
   it('hides a restricted folder from peers outside its audience, and from non-admin accounts, which cannot see its name in the upload list either', async () => {
-    const cleo = await nodes.start('cleo')
+    const cleo = await nodes.join('cleo')
     await nodes.write('Tax/2025/return.txt')
     await ana.share(nodes.path('Tax'), { to: [ben.peerId] })
     await add()
@@ -115,7 +115,7 @@ describe('the list of folders that peers have recently added', function () {
   })
 
   it('keeps projects apart that have only a sound in common', async () => {
-    const cleo = await nodes.start('cleo')
+    const cleo = await nodes.join('cleo')
     for (const [name, node] of Object.entries({ Ana: ana, Ben: ben, Cleo: cleo })) {
       await nodes.write(`${name}/game/beep.wav`, 'beep')
       await nodes.write(`${name}/game/main.py`)

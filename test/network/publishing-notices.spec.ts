@@ -3,11 +3,12 @@ import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { eventually } from '../../src/testnet/index.ts'
 import { startDaemon } from '../support/running-daemon.ts'
-import { SendNodes, send } from './send-nodes.ts'
+import { LocalNodes } from './local-nodes.ts'
+import { send } from './send-nodes.ts'
 
 describe('A command that publishes as a side effect', () => {
   it('first warns that the files will be public, even with --quiet', async () => {
-    await using nodes = await SendNodes.create()
+    await using nodes = await LocalNodes.inMemory()
     await using ana = await startDaemon(join(nodes.folder, 'ana'))
     const ben = await nodes.start('ben', [], {
       listen: ['/ip4/127.0.0.1/tcp/0'],

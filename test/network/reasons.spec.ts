@@ -3,13 +3,13 @@ import { buildApi } from '../../src/adapters/http/index.ts'
 import { EXAMPLE_CODE } from '../../src/send/index.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { requires } from '../support/platform.ts'
-import { type BackupNode, BackupNodes } from './backup-nodes.ts'
+import { type LocalNode, LocalNodes } from './local-nodes.ts'
 
 const { signal } = new AbortController()
 
 describe('A real node reports an error reason', () => {
-  let net: BackupNodes
-  let ana: BackupNode
+  let net: LocalNodes
+  let ana: LocalNode
 
   async function reasonFor(command: string, ...words: string[]): Promise<unknown> {
     const { out, err } = await ana.cli(command, '--json', ...words)
@@ -18,7 +18,7 @@ describe('A real node reports an error reason', () => {
   }
 
   async function sharedByNewNode(name: string): Promise<string> {
-    const node = await net.start(name)
+    const node = await net.join(name)
     const path = await net.write(`${name}.txt`)
     await node.share(path)
     await node.api.scan(undefined, { signal })
@@ -26,8 +26,8 @@ describe('A real node reports an error reason', () => {
   }
 
   beforeEach(async () => {
-    net = await BackupNodes.create()
-    ana = await net.start('ana')
+    net = await LocalNodes.onLoopback()
+    ana = await net.join('ana')
   })
   afterEach(() => net[Symbol.asyncDispose]())
 
@@ -56,7 +56,7 @@ describe('A real node reports an error reason', () => {
   it('for an expired search, a missing sender and a failed connection', async () => {
     await assert.rejects(ana.search({ after: 'last' }), { reason: 'search-expired' })
     await assert.rejects(ana.get({ target: EXAMPLE_CODE, timeoutMs: 100 }), { reason: 'sender-not-found' })
-    const ben = await net.start('ben', {}, [])
+    const ben = await net.join('ben', {}, [])
     await ben.kill()
     assert.equal(await reasonFor('connect', ben.address), 'connection-failed')
   })

@@ -14,16 +14,16 @@ import { BLOCK_BYTES } from '../../src/wire/limits.ts'
 import { SkippingClock } from '../support/manual-clock.ts'
 import { requires } from '../support/platform.ts'
 import { beginUpload, resultOf, upload, uploadUrl } from '../support/uploads.ts'
-import { SendNodes } from './send-nodes.ts'
+import { LocalNodes } from './local-nodes.ts'
 
 const never = { signal: new AbortController().signal }
 
 describe('the server that receives uploads from a browser', () => {
-  let nodes: SendNodes
+  let nodes: LocalNodes
   let ann: RunningNode
   let folder: string
   beforeEach(async () => {
-    nodes = await SendNodes.create()
+    nodes = await LocalNodes.inMemory()
     ann = await nodes.start('ann')
     folder = join(nodes.folder, 'files')
     await mkdir(folder)
@@ -103,7 +103,7 @@ describe('the server that receives uploads from a browser', () => {
   })
 
   it('does not save an upload at the path of a deleted shared file', async () => {
-    await ann.node.share(await nodes.write('a.txt', 'public'))
+    await ann.node.share(await nodes.write('files/a.txt', 'public'))
     await shared()
     await rm(join(folder, 'a.txt'))
     assert.deepEqual(await upload((await receive()).url, 'a.txt', 'secret'), { name: 'a (2).txt' })
@@ -113,7 +113,7 @@ describe('the server that receives uploads from a browser', () => {
     requires(this, 'symbolic links')
     await symlink(join(nodes.folder, 'ann', 'data'), join(folder, 'link'))
     await assert.rejects(receive(join(folder, 'link', 'new')), /inside the data folder/)
-    await assert.rejects(receive(await nodes.write('file', '')), /not a folder/)
+    await assert.rejects(receive(await nodes.write('files/file', '')), /not a folder/)
     await assert.rejects(receive('relative'), /not an absolute path/)
   })
 

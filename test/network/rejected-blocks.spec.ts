@@ -4,7 +4,7 @@ import { DiskReader } from '../../src/adapters/files/share/disk-reader.ts'
 import { fileMetadataOf } from '../../src/adapters/files/share/file-metadata.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { BLOCK_BYTES } from '../../src/wire/limits.ts'
-import { SendNodes } from './send-nodes.ts'
+import { LocalNodes } from './local-nodes.ts'
 import { fetched, folderOf, numbered, servedFolder } from './transfer-folders.ts'
 import {
   type Content,
@@ -28,7 +28,7 @@ async function openForServing(
   files: Record<string, Content>,
   damaged: Record<string, number>
 ) {
-  const nodes = stack.use(await SendNodes.create())
+  const nodes = stack.use(await LocalNodes.inMemory())
   const reader = stack.adopt(new DiskReader(() => undefined), each => each.stop())
   const stale: string[] = []
   const held = []

@@ -2,17 +2,17 @@ import assert from 'node:assert/strict'
 import { rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { eventually } from '../../src/testnet/index.ts'
-import { type BackupNode, BackupNodes, WITHIN } from './backup-nodes.ts'
+import { type LocalNode, LocalNodes, WITHIN } from './local-nodes.ts'
 
 const { signal } = new AbortController()
 
 describe('A reshare rule', function () {
   this.timeout(90_000)
-  let net: BackupNodes
-  let ana: BackupNode
-  let ben: BackupNode
+  let net: LocalNodes
+  let ana: LocalNode
+  let ben: LocalNode
 
-  async function run(node: BackupNode, ...words: string[]): Promise<string> {
+  async function run(node: LocalNode, ...words: string[]): Promise<string> {
     const { code, out, err } = await node.cli(...words)
     assert.equal(code, 0, err)
     return out.trim()
@@ -31,13 +31,13 @@ describe('A reshare rule', function () {
   async function restart(meanwhile?: () => Promise<void>): Promise<void> {
     await ben.kill()
     await meanwhile?.()
-    ben = await net.start('ben')
+    ben = await net.join('ben')
   }
 
   beforeEach(async () => {
-    net = await BackupNodes.create()
-    ana = await net.start('ana')
-    ben = await net.start('ben')
+    net = await LocalNodes.onLoopback()
+    ana = await net.join('ana')
+    ben = await net.join('ben')
     for (const path of ['Larks/Hits/a', 'Larks/Hits/b', 'Larks/Live/c', 'd'])
       await net.write(`Music/${path}.txt`, path)
     await run(ana, 'share', '--wait', net.path('Music'))
@@ -132,7 +132,7 @@ describe('A reshare rule', function () {
       const { cid } = await ana.api.link(net.path('Music/Larks/Hits'))
       await run(ben, 'unshare', join(await get('Larks', ...flags), 'Hits'))
       await ana.kill()
-      const cleo = await net.start('cleo')
+      const cleo = await net.join('cleo')
       await cleo.cli('get', '--timeout', '2s', cid)
       assert.partialDeepStrictEqual(cleo.api.downloads(), [{ size: null }])
     })

@@ -6,7 +6,8 @@ import type { RunningNode } from '../../src/daemon.ts'
 import type { Hit } from '../../src/node/api/api.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { writeTree } from '../support/file-tree.ts'
-import { getSent, SendNodes } from './send-nodes.ts'
+import { LocalNodes } from './local-nodes.ts'
+import { getSent } from './send-nodes.ts'
 
 const never = { signal: new AbortController().signal }
 
@@ -16,7 +17,7 @@ async function hits(node: Pick<RunningNode['node'], 'search'>, text: string): Pr
 }
 
 describe("A downloaded copy of a peer's folder", () => {
-  let nodes: SendNodes
+  let nodes: LocalNodes
   let ana: RunningNode
   let ben: RunningNode
   let folder: string
@@ -40,7 +41,7 @@ describe("A downloaded copy of a peer's folder", () => {
   }
 
   beforeEach(async () => {
-    nodes = await SendNodes.inVirtualTime()
+    nodes = await LocalNodes.inVirtualTime()
     ana = await nodes.start('ana')
     ben = await nodes.start('ben', [ana])
     folder = join(nodes.folder, 'Docs')

@@ -4,11 +4,11 @@ import { basename, join } from 'node:path'
 import type { RunningNode } from '../../src/daemon.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { writeTree } from '../support/file-tree.ts'
-import { SendNodes } from './send-nodes.ts'
+import { LocalNodes } from './local-nodes.ts'
 
 describe('Restoring a group member from a backup', function () {
   this.timeout(180_000)
-  let nodes: SendNodes
+  let nodes: LocalNodes
   let ana: RunningNode
   let ben: RunningNode
   const at = (path: string): string => join(nodes.folder, path)
@@ -49,7 +49,7 @@ describe('Restoring a group member from a backup', function () {
   }
 
   beforeEach(async () => {
-    nodes = await SendNodes.create()
+    nodes = await LocalNodes.inMemory()
     ana = await nodes.start('ana')
     await ana.node.group.create('family')
     ben = await nodes.start('ben', [], { dial: true, join: (await ana.node.group.invite('ben')).link })

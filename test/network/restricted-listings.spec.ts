@@ -5,7 +5,8 @@ import type { RunningNode } from '../../src/daemon.ts'
 import type { Hit, SearchRequest } from '../../src/node/api/api.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import type { ListedEntry } from '../../src/wire/entry.ts'
-import { getSent, SendNodes } from './send-nodes.ts'
+import { LocalNodes } from './local-nodes.ts'
+import { getSent } from './send-nodes.ts'
 
 const SOON = { within: 30_000, what: 'the expected state' }
 /** Enough files to fill more than two pages. */
@@ -22,13 +23,13 @@ async function search({ node }: RunningNode, request: SearchRequest): Promise<Hi
 
 describe('A restricted share', function () {
   this.timeout(60_000)
-  let nodes: SendNodes
+  let nodes: LocalNodes
   let owner: RunningNode
   let friend: RunningNode
   let outsider: RunningNode
 
   before(async () => {
-    nodes = await SendNodes.create()
+    nodes = await LocalNodes.inMemory()
     owner = await nodes.start('owner')
     outsider = await nodes.start('stranger', [owner])
     friend = await nodes.start('friend', [owner, outsider])

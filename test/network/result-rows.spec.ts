@@ -4,7 +4,7 @@ import { basename } from 'node:path'
 import { run } from '../../src/cli/main.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { aProcessContext } from '../support/cli-context.ts'
-import { type BackupNode, BackupNodes, WITHIN } from './backup-nodes.ts'
+import { type LocalNode, LocalNodes, WITHIN } from './local-nodes.ts'
 
 const tracks = (folder: string, name: string, count: number, ending = 'mp3') =>
   Array.from({ length: count }, (_, i) => `${folder}/${name}${i + 1}.${ending}`)
@@ -28,13 +28,13 @@ const LIBRARIES = {
 
 describe('Search results from peers with overlapping files', function () {
   this.timeout(90_000)
-  let net: BackupNodes
-  let ben: BackupNode
+  let net: LocalNodes
+  let ben: LocalNode
 
   before(async () => {
-    net = await BackupNodes.create()
+    net = await LocalNodes.onLoopback()
     for (const [name, paths] of Object.entries(LIBRARIES)) {
-      ben = await net.start(name, { reshare: false })
+      ben = await net.join(name, { reshare: false })
       for (const path of paths) await net.write(`${name}/Music/${path}`, basename(path))
       await ben.cli('share', '--wait', net.path(`${name}/Music`))
     }

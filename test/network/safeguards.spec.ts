@@ -16,24 +16,24 @@ import { setTimeout as wait } from 'node:timers/promises'
 import { MAX_TRASH_BYTES } from '../../src/node/download/saving/trash-rules.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { requires } from '../support/platform.ts'
-import { type BackupNode, BackupNodes, WITHIN } from './backup-nodes.ts'
+import { type LocalNode, LocalNodes, WITHIN } from './local-nodes.ts'
 
 const { signal } = new AbortController()
 const numbered = (name: string, count: number) => Array.from({ length: count }, (_, i) => `${name}${i}`)
 
 describe('A node that guards against data loss and exposure', () => {
-  let net: BackupNodes
-  let ana: BackupNode
-  let ben: BackupNode
+  let net: LocalNodes
+  let ana: LocalNode
+  let ben: LocalNode
 
   beforeEach(async () => {
-    net = await BackupNodes.create()
-    ana = await net.start('ana')
-    ben = await net.start('ben')
+    net = await LocalNodes.onLoopback()
+    ana = await net.join('ana')
+    ben = await net.join('ben')
   })
   afterEach(() => net[Symbol.asyncDispose]())
 
-  async function run(node: BackupNode, ...words: string[]) {
+  async function run(node: LocalNode, ...words: string[]) {
     const result = await node.cli(...words)
     assert.equal(result.code, 0, result.err)
     return result
@@ -45,7 +45,7 @@ describe('A node that guards against data loss and exposure', () => {
     await write(root, paths)
     await run(ana, 'share', '--wait', net.path(root), ...flags)
   }
-  async function sharedPaths(node: BackupNode) {
+  async function sharedPaths(node: LocalNode) {
     await node.api.scan(undefined, { signal })
     return node.api
       .entries()
@@ -89,7 +89,7 @@ describe('A node that guards against data loss and exposure', () => {
     await write('Photos', ['bad', ...added])
     await waitForFiles(COPY, [...good, ...bad, ...added], 'needs-confirmation')
     await ben.kill()
-    ben = await net.start('ben')
+    ben = await net.join('ben')
     await write('Photos', ['last'])
     await waitForFiles(COPY, [...good, ...bad, ...added, 'last'], 'needs-confirmation')
     assert.equal((await net.read(COPY)).good0, 'edited')
@@ -190,9 +190,9 @@ describe('A node that guards against data loss and exposure', () => {
       await run(ben, 'get', '--update', ...flags, await linkOf('Queen'), '-o', net.path('ben/Music/'))
       assert.ok(existsSync(join(root, 'Hits/f')))
       await Promise.all([ana.kill(), ben.kill()])
-      ben = await net.start('ben')
+      ben = await net.join('ben')
       assert.deepEqual((await names()).sort(), [...kept, 'g'])
-      const cleo = await net.start('cleo')
+      const cleo = await net.join('cleo')
       const reads = cids.map(cid => cleo.cli('cat', '--timeout', '2s', cid))
       assert.deepEqual(
         (await Promise.all(reads)).map(({ out }) => out),
@@ -222,7 +222,7 @@ describe('A node that guards against data loss and exposure', () => {
     )
     await run(ana, 'unshare', 'Taxes')
     await ana.kill()
-    ana = await net.start('ana')
+    ana = await net.join('ana')
     assert.deepEqual(await sharedPaths(ana), ['Documents/flyer'])
     await write('Documents', ['Old/2025/new', 'later'])
     await eventually(() => ana.api.entries().some(({ name }) => name === 'later'), WITHIN)
@@ -277,7 +277,7 @@ describe('A node that guards against data loss and exposure', () => {
     await ana.api.groupFolders.join('Trip')
     await waitForFiles('ana/downloads/Trip/ana', ['a', 'b'])
     await ana.kill()
-    assert.equal((await sharedPaths(await net.start('ana', {}, []))).length, 2)
+    assert.equal((await sharedPaths(await net.join('ana', {}, []))).length, 2)
   })
 
   it("shares the user's pre-existing file even if identical content later arrives privately, but withholds a file copied from the private download", async () => {
@@ -298,7 +298,7 @@ describe('A node that guards against data loss and exposure', () => {
     await wait(3_200)
     chmodSync(join(ana.data, 'witnesses/original'), 0o600)
     await write('ana/downloads/A', ['after chmod'])
-    ana = await net.start('ana')
+    ana = await net.join('ana')
     assert.ok((await sharedPaths(ana)).includes('A/after chmod'))
 
     await ana.kill()
@@ -307,7 +307,7 @@ describe('A node that guards against data loss and exposure', () => {
     await write('ana/downloads', ['A/new', 'B/new'])
     move('Photos', 'Former')
     await write('Photos', ['old'])
-    ana = await net.start('ana')
+    ana = await net.join('ana')
     const newPaths = async () => (await sharedPaths(ana)).filter(path => path.endsWith('/new'))
     assert.deepEqual(await newPaths(), [])
     assert.equal(ana.api.status().warnings.filter(text => /shares --confirm \w{8}$/.test(text)).length, 3)
@@ -331,7 +331,7 @@ describe('A node that guards against data loss and exposure', () => {
     await run(ben, 'group', 'backup', net.path('backup.key'))
     await ben.kill()
     move('ben/downloads', 'disk')
-    ben = await net.start('laptop', { name: undefined }, [])
+    ben = await net.join('laptop', { name: undefined }, [])
     await run(
       ben,
       'group',

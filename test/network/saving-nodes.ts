@@ -7,7 +7,7 @@ import { basename } from 'node:path'
 import type { NodeOptions } from '../../src/daemon.ts'
 import type { Download, GetRequest } from '../../src/node/api/api.ts'
 import { eventually } from '../../src/testnet/index.ts'
-import { type BackupNode, type BackupNodes, WITHIN } from './backup-nodes.ts'
+import { type LocalNode, type LocalNodes, WITHIN } from './local-nodes.ts'
 
 const { signal } = new AbortController()
 export const SLOW = { rates: { upload: 200_000, peerUpload: null, download: null } }
@@ -26,12 +26,12 @@ export function tracks(rip: string, ...albums: string[]): Files {
 
 /** Starts a node that shares `files` as `Music`. */
 export async function startOwner(
-  net: BackupNodes,
+  net: LocalNodes,
   name: string,
   files: Files,
   options?: Partial<NodeOptions>
-): Promise<BackupNode> {
-  const node = await net.start(name, options)
+): Promise<LocalNode> {
+  const node = await net.join(name, options)
   for (const [path, text] of Object.entries(files)) await net.write(`${name}/Music/${path}`, text)
   await node.share(net.path(`${name}/Music`))
   await node.api.scan(undefined, { signal })
@@ -40,8 +40,8 @@ export async function startOwner(
 
 /** Adds or replaces files in the share of an owner. */
 export async function change(
-  net: BackupNodes,
-  owner: BackupNode,
+  net: LocalNodes,
+  owner: LocalNode,
   files: Record<string, string | Uint8Array>
 ): Promise<void> {
   const name = owner.api.status().nickname
@@ -50,15 +50,15 @@ export async function change(
 }
 
 /** Starts a download, and returns as soon as it is listed. */
-export async function queue(node: BackupNode, request: GetRequest): Promise<Download> {
+export async function queue(node: LocalNode, request: GetRequest): Promise<Download> {
   for await (const event of node.api.get(request, { signal })) return event
   throw new Error('no event')
 }
 
 /** Queues a download behind four large files of a slow owner, and pauses it before it has a plan. */
 export async function queuePaused(
-  net: BackupNodes,
-  { owner, node }: { owner: BackupNode; node: BackupNode },
+  net: LocalNodes,
+  { owner, node }: { owner: LocalNode; node: LocalNode },
   request: GetRequest
 ): Promise<Download> {
   const films = ['1.mkv', '2.mkv', '3.mkv', '4.mkv']
@@ -70,7 +70,7 @@ export async function queuePaused(
   return paused
 }
 
-export async function finished(node: BackupNode, id: string): Promise<Download> {
+export async function finished(node: LocalNode, id: string): Promise<Download> {
   return await eventually(() => {
     const download = node.api.downloads().find(each => each.id === id)
     assert.equal(download?.state, 'done')
@@ -79,7 +79,7 @@ export async function finished(node: BackupNode, id: string): Promise<Download> 
 }
 
 /** Returns the paths of the files that `node` shares with `to`, without the share names. */
-export async function sharedPaths(node: BackupNode, to: BackupNode): Promise<string[]> {
+export async function sharedPaths(node: LocalNode, to: LocalNode): Promise<string[]> {
   const files = (await to.browse(node.peerId)).filter(({ mime }) => mime !== 'inode/directory')
   return files.map(({ path }) => path.slice(path.indexOf('/') + 1)).sort()
 }

@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict'
 import { relative, sep } from 'node:path'
 import { eventually } from '../../src/testnet/index.ts'
-import { type BackupNode, BackupNodes, WITHIN } from './backup-nodes.ts'
+import { type LocalNode, LocalNodes, WITHIN } from './local-nodes.ts'
 import { change, startOwner } from './saving-nodes.ts'
 
 const OPERATIONS = ['get', 'parents', 'update', 'follow'] as const
@@ -30,10 +30,10 @@ export async function savingPairs(folder: (typeof SECOND_FOLDERS)[number]): Prom
       )
     )
 
-  await using net = await BackupNodes.create()
+  await using net = await LocalNodes.onLoopback()
   const ana = await startOwner(net, 'ana', projects('first'))
   const cleo = await startOwner(net, 'cleo', folder === 'other' ? projects('second') : { 'note.txt': '' })
-  let ben = await net.start('ben')
+  let ben = await net.join('ben')
   const secondOwner = folder === 'other' ? cleo : ana
 
   const followsAreCurrent = () =>
@@ -45,7 +45,7 @@ export async function savingPairs(folder: (typeof SECOND_FOLDERS)[number]): Prom
         ),
       { within: 90_000 }
     )
-  const save = async (operation: Operation, owner: BackupNode, inside: string): Promise<string> => {
+  const save = async (operation: Operation, owner: LocalNode, inside: string): Promise<string> => {
     const target = `${owner.peerId}/Music/${inside}`
     const options = {
       ...(operation === 'parents' && { parents: true }),
@@ -57,7 +57,7 @@ export async function savingPairs(folder: (typeof SECOND_FOLDERS)[number]): Prom
       error => error.code
     )
   }
-  const mainCidsOf = async (owner: BackupNode) =>
+  const mainCidsOf = async (owner: LocalNode) =>
     new Map((await ben.browse(owner.peerId)).map(({ path, cid }) => [path, cid]))
 
   for (const each of cases) each.paths.push(await save(each.first, ana, each.inside))
@@ -86,7 +86,7 @@ export async function savingPairs(folder: (typeof SECOND_FOLDERS)[number]): Prom
   }
 
   for (const isRestarted of [false, true]) {
-    if (isRestarted) ben = await ben.kill().then(() => net.start('ben'))
+    if (isRestarted) ben = await ben.kill().then(() => net.join('ben'))
     await followsAreCurrent()
     for (const each of cases.filter(({ step }) => (step === 'restart') === isRestarted))
       each.paths.push(await save(each.second, secondOwner, each.inside))
@@ -95,7 +95,7 @@ export async function savingPairs(folder: (typeof SECOND_FOLDERS)[number]): Prom
 
   await ben.api.scan(undefined, { signal: AbortSignal.timeout(60_000) })
   const secondCids = await mainCidsOf(secondOwner)
-  const seenBy = async (peer: BackupNode) => new Set((await peer.browse(ben.peerId)).map(({ cid }) => cid))
+  const seenBy = async (peer: LocalNode) => new Set((await peer.browse(ben.peerId)).map(({ cid }) => cid))
   const audiences = [
     ['all', await seenBy(cleo)],
     ['ana', await seenBy(ana)]

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { eventually } from '../../src/testnet/index.ts'
-import { type BackupNode, BackupNodes } from './backup-nodes.ts'
+import { type LocalNode, LocalNodes } from './local-nodes.ts'
 
 /** Starts an owner that lists two files of Trip, whose hashes are cached, and is paused before hashing the third. */
-async function startScan(nodes: BackupNodes): Promise<BackupNode> {
-  const owner = await nodes.start('ana')
+async function startScan(nodes: LocalNodes): Promise<LocalNode> {
+  const owner = await nodes.join('ana')
   const trip = nodes.path('Trip')
   for (const name of ['a', 'b']) await nodes.write(`Trip/day/${name}.txt`)
   const { id } = await owner.share(trip)
@@ -18,13 +18,13 @@ async function startScan(nodes: BackupNodes): Promise<BackupNode> {
   return owner
 }
 
-const names = async (node: BackupNode) => (await node.browse('ana')).map(({ name }) => name).sort()
+const names = async (node: LocalNode) => (await node.browse('ana')).map(({ name }) => name).sort()
 
 describe('A peer that is still scanning a share', () => {
   it('is reported as scanning in listings and errors, and serves no partial ZIP', async () => {
-    await using nodes = await BackupNodes.inVirtualTime()
+    await using nodes = await LocalNodes.inVirtualTime()
     await startScan(nodes)
-    const other = await nodes.start('ben', { dial: true })
+    const other = await nodes.join('ben', { dial: true })
     await eventually(async () => assert.deepEqual(await names(other), ['a.txt', 'b.txt']))
     const options = { signal: new AbortController().signal, summary: {} }
     const trip = { place: 'ana', path: 'Trip' }
@@ -39,9 +39,9 @@ describe('A peer that is still scanning a share', () => {
 describe('A download of a folder that its owner is still scanning', () => {
   for (const target of ['ana/Trip', 'ana/Trip/day'])
     it(`waits for all files of ${target}`, async () => {
-      await using nodes = await BackupNodes.inVirtualTime()
+      await using nodes = await LocalNodes.inVirtualTime()
       const owner = await startScan(nodes)
-      const other = await nodes.start('ben', { dial: true })
+      const other = await nodes.join('ben', { dial: true })
       await eventually(async () => assert.deepEqual(await names(other), ['a.txt', 'b.txt']))
       const responseCount = async () => (await owner.stats()).search?.['list-answered'] ?? 0
       const before = await responseCount()
@@ -53,9 +53,9 @@ describe('A download of a folder that its owner is still scanning', () => {
     })
 
   it('waits for a path that the scan has not reached', async () => {
-    await using nodes = await BackupNodes.inVirtualTime()
+    await using nodes = await LocalNodes.inVirtualTime()
     const owner = await startScan(nodes)
-    const other = await nodes.start('ben', { dial: true })
+    const other = await nodes.join('ben', { dial: true })
     const done = other.get({ target: `${owner.peerId}/Trip/day/c.txt` })
     const resumed = eventually(async () => (await owner.stats()).search?.['list-answered']).then(() =>
       owner.api.resumeHashing()
@@ -64,9 +64,9 @@ describe('A download of a folder that its owner is still scanning', () => {
   })
 
   it('stays queued if it was requested while the owner was offline, however long the scan takes', async () => {
-    await using nodes = await BackupNodes.inVirtualTime()
+    await using nodes = await LocalNodes.inVirtualTime()
     const owner = await startScan(nodes)
-    const other = await nodes.start('ben', {}, [])
+    const other = await nodes.join('ben', {}, [])
     await assert.rejects(
       other.get({ target: `${owner.peerId}/Trip/day/c.txt`, timeoutMs: 1 }),
       /cannot be reached/
@@ -82,9 +82,9 @@ describe('A download of a folder that its owner is still scanning', () => {
   })
 
   it('reports the cause when the scan takes too long, and leaves no download behind', async () => {
-    await using nodes = await BackupNodes.inVirtualTime()
+    await using nodes = await LocalNodes.inVirtualTime()
     await startScan(nodes)
-    const other = await nodes.start('ben', { dial: true })
+    const other = await nodes.join('ben', { dial: true })
     await eventually(async () => assert.deepEqual(await names(other), ['a.txt', 'b.txt']))
     await assert.rejects(other.get({ target: 'ana/Trip' }), /Trip is still being scanned/)
     assert.deepEqual(await other.downloads(), [])

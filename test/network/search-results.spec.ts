@@ -5,7 +5,7 @@ import type { Audience, FolderResult, SearchQuery } from '../../src/node/api/api
 import { eventually } from '../../src/testnet/index.ts'
 import { collectSearch } from '../../src/testnet/test-node.ts'
 import { taggedMp3 } from '../support/tagged-mp3.ts'
-import { type BackupNode, BackupNodes, WITHIN } from './backup-nodes.ts'
+import { type LocalNode, LocalNodes, WITHIN } from './local-nodes.ts'
 
 /** The searcher's cache, and whether it is in the audience, decide how a provider is searched. */
 const SEARCH_MODES: Record<string, { searcher?: Partial<NodeOptions>; isRestricted?: true; tags?: true }> = {
@@ -22,8 +22,8 @@ const tracks = (count: number, folder: string, ending = 'txt') =>
 
 /** Writes and shares `paths`. By default, files with the same name have the same content; `contentOf` overrides that. */
 async function share(
-  net: BackupNodes,
-  node: BackupNode,
+  net: LocalNodes,
+  node: LocalNode,
   root: string,
   paths: string[],
   {
@@ -37,7 +37,7 @@ async function share(
 }
 
 /** Waits until a complete search returns `providerEntries` provider entries in total. */
-function waitForResults(node: BackupNode, text: string, providerEntries: number) {
+function waitForResults(node: LocalNode, text: string, providerEntries: number) {
   return eventually(async () => {
     const { hits, done } = await node.search({ text, all: true })
     assert.deepEqual([hits.flatMap(({ providers }) => providers).length, done.gaps], [providerEntries, []])
@@ -50,14 +50,14 @@ function waitForResults(node: BackupNode, text: string, providerEntries: number)
   }, WITHIN)
 }
 
-async function foldersOf(node: BackupNode, text: string, more: SearchQuery = {}): Promise<FolderResult[]> {
+async function foldersOf(node: LocalNode, text: string, more: SearchQuery = {}): Promise<FolderResult[]> {
   return (await node.search({ text, group: true, ...more })).done.folders ?? []
 }
 
 const described = ({ path, files, holders }: FolderResult) =>
   `${path} ${files} ${holders.map(({ nickname }) => nickname)}`
 
-async function fetched(net: BackupNodes, node: BackupNode, { row }: FolderResult): Promise<string[]> {
+async function fetched(net: LocalNodes, node: LocalNode, { row }: FolderResult): Promise<string[]> {
   const { code, err } = await node.cli('get', String(row), '-o', `${net.path(`got${row}`)}/`)
   assert.equal(code, 0, err)
   const files = await readdir(net.path(`got${row}`), { recursive: true, withFileTypes: true })
@@ -69,14 +69,14 @@ describe('Search results', function () {
 
   for (const [way, { searcher, isRestricted, tags }] of Object.entries(SEARCH_MODES))
     describe(`of a ${way} provider`, () => {
-      let net: BackupNodes
-      let ana: BackupNode
-      let ben: BackupNode
+      let net: LocalNodes
+      let ana: LocalNode
+      let ben: LocalNode
 
       before(async () => {
-        net = await BackupNodes.create()
-        ana = await net.start('ana')
-        ben = await net.start('ben', searcher)
+        net = await LocalNodes.onLoopback()
+        ana = await net.join('ana')
+        ben = await net.join('ben', searcher)
         const options = {
           ...(isRestricted && { to: [ben.peerId] }),
           ...(tags && { tags }),
@@ -168,11 +168,11 @@ describe('Search results', function () {
     })
 
   it('show a partial album in the row of the whole one, and separately once that is offline', async () => {
-    await using net = await BackupNodes.create()
+    await using net = await LocalNodes.onLoopback()
     const [ana, ben, cleo] = [
-      await net.start('ana'),
-      await net.start('ben', { reshare: false }),
-      await net.start('cleo')
+      await net.join('ana'),
+      await net.join('ben', { reshare: false }),
+      await net.join('cleo')
     ]
     await share(net, ana, 'Music', [...tracks(7, 'Jazz/Meadow', 'mp3'), 'Jazz/Other/other.txt'])
     await share(net, cleo, 'Records', [
@@ -191,9 +191,9 @@ describe('Search results', function () {
 
   for (const way of ['cached', 'uncached']) {
     it(`merge two providers' folders into one row based on all their files, not only the files that match the query (${way} catalogs)`, async () => {
-      await using net = await BackupNodes.create()
-      const ben = await net.start('ben', SEARCH_MODES[way]?.searcher)
-      const [ana, cleo, dan] = [await net.start('ana'), await net.start('cleo'), await net.start('dan')]
+      await using net = await LocalNodes.onLoopback()
+      const ben = await net.join('ben', SEARCH_MODES[way]?.searcher)
+      const [ana, cleo, dan] = [await net.join('ana'), await net.join('cleo'), await net.join('dan')]
       const both = (folder: string) => [`${folder}/rain 1.txt`, `${folder}/rain 2.txt`]
       await share(net, ana, 'A', [...both('Album'), ...tracks(5, 'Album', 'mp3')])
       await share(net, cleo, 'C', [...both('Album'), ...tracks(7, 'Album', 'mp3')])
@@ -206,10 +206,10 @@ describe('Search results', function () {
     })
 
     it(`list a provider's two shares of the same name as separate rows (${way} catalog)`, async () => {
-      await using net = await BackupNodes.create()
+      await using net = await LocalNodes.onLoopback()
       const [ana, ben] = [
-        await net.start('ana'),
-        await net.start('ben', { ...SEARCH_MODES[way]?.searcher, reshare: false })
+        await net.join('ana'),
+        await net.join('ben', { ...SEARCH_MODES[way]?.searcher, reshare: false })
       ]
       await share(net, ana, 'one/Photos', ['Trip/beach 1.txt', 'Trip/beach 2.txt'])
       await share(net, ana, 'two/Photos', ['Trip/beach 3.txt', 'Trip/beach 4.txt', 'Trip/hill.txt'])
@@ -231,8 +231,8 @@ describe('Search results', function () {
   }
 
   it("show a folder's total file count and size in piped output, and omit parent folders that do not match the query", async () => {
-    await using net = await BackupNodes.create()
-    const [ana, ben] = [await net.start('ana'), await net.start('ben')]
+    await using net = await LocalNodes.onLoopback()
+    const [ana, ben] = [await net.join('ana'), await net.join('ben')]
     await share(net, ana, 'Music', [...tracks(3, 'Singer/Album'), 'Singer/Album/cover.txt', 'Band/other.txt'])
     await waitForResults(ben, 'tune', 3)
     const lines = (await ben.cli('search', 'tune')).out.trimEnd().split('\n')
@@ -245,8 +245,8 @@ describe('Search results', function () {
   })
 
   it('exclude parent folder rows that were never printed from a range such as `get 3-6`, unless the user also lists those rows individually', async () => {
-    await using net = await BackupNodes.create()
-    const [ana, ben] = [await net.start('ana'), await net.start('ben')]
+    await using net = await LocalNodes.onLoopback()
+    const [ana, ben] = [await net.join('ana'), await net.join('ben')]
     await share(net, ana, 'Music', [...tracks(3, 'Singer/Album'), 'Band/other.txt'])
     await waitForResults(ben, 'tune', 3)
     await ben.cli('search', 'tune')
@@ -267,18 +267,18 @@ describe('Search results', function () {
   })
 
   it('do not leak a restricted share through a suggestion or a count', async () => {
-    await using net = await BackupNodes.create()
+    await using net = await LocalNodes.onLoopback()
     const [ana, ben, cleo] = [
-      await net.start('ana'),
-      await net.start('ben', { cachedEntries: 0 }),
-      await net.start('cleo')
+      await net.join('ana'),
+      await net.join('ben', { cachedEntries: 0 }),
+      await net.join('cleo')
     ]
     await share(net, ana, 'public/Papers', tracks(2, 'Old'))
     await share(net, ana, 'secret/Papers', ['Old/divorce.txt', 'Old/9 tune.txt'], { to: [cleo.peerId] })
     await waitForResults(cleo, 'tune', 3)
     await waitForResults(ben, 'tune', 2)
     const signal = AbortSignal.timeout(30_000)
-    const suggested = async (node: BackupNode, publicOnly = false) =>
+    const suggested = async (node: LocalNode, publicOnly = false) =>
       (await collectSearch(node.api.search({ text: 'divorse' }, { signal, publicOnly }))).done.suggestions
     for (const node of [ana, cleo]) {
       assert.deepEqual(await suggested(node), ['divorce'])
@@ -289,8 +289,8 @@ describe('Search results', function () {
   })
 
   it('include the album artist, composer, duration and bitrate of a track', async () => {
-    await using net = await BackupNodes.create()
-    const [ana, ben] = [await net.start('ana'), await net.start('ben')]
+    await using net = await LocalNodes.onLoopback()
+    const [ana, ben] = [await net.join('ana'), await net.join('ben')]
     const track = taggedMp3({ artist: 'Marisol', albumArtist: 'Simon & Garfunkel', composer: 'Ravel' }, 2_000)
     await share(net, ana, 'Music', ['01.mp3'], { tags: true, contentOf: () => track })
     await waitForResults(ben, 'simon and garfunkel', 1)
@@ -307,8 +307,8 @@ describe('Search results', function () {
   })
 
   it("exclude the node's own files and given media types before the limit is applied", async () => {
-    await using net = await BackupNodes.create()
-    const [ana, ben] = [await net.start('ana'), await net.start('ben')]
+    await using net = await LocalNodes.onLoopback()
+    const [ana, ben] = [await net.join('ana'), await net.join('ben')]
     await share(net, ana, 'A', ['night.txt', 'night.jpg', 'a long night.bin'])
     await share(net, ben, 'B', ['night.txt'])
     await waitForResults(ben, 'night', 4)

@@ -12,7 +12,8 @@ import type { Download, GetRequest } from '../../src/node/api/api.ts'
 import { SEND_IDLE_TIMEOUT_MS } from '../../src/node/send/send-session.ts'
 import { awaitDownload } from '../../src/testnet/test-node.ts'
 import { requires } from '../support/platform.ts'
-import { getSent, receiverOf, SendNodes, type Sent, send } from './send-nodes.ts'
+import { LocalNodes } from './local-nodes.ts'
+import { getSent, receiverOf, type Sent, send } from './send-nodes.ts'
 
 const MIB = 1024 * 1024
 const signal = new AbortController().signal
@@ -21,14 +22,14 @@ const listing = async (folder: string): Promise<string[]> =>
 const modeOf = async (...path: string[]): Promise<number> => (await stat(join(...path))).mode & 0o777
 
 describe('the delivery of files sent with a transfer code', () => {
-  let nodes: SendNodes
+  let nodes: LocalNodes
   let ann: RunningNode
   /** A rate-limited sender, whose transfers last long enough to be interrupted. */
   let slow: RunningNode
   let bob: RunningNode
   let skippedMs = 0
   before(async () => {
-    nodes = await SendNodes.create()
+    nodes = await LocalNodes.inMemory()
     ann = await nodes.start('ann', [], { clock: { now: () => Date.now() + skippedMs } })
     slow = await nodes.start('slow', [], { rates: { upload: 4 * MIB } })
     bob = await nodes.start('bob', [ann, slow])
@@ -41,7 +42,7 @@ describe('the delivery of files sent with a transfer code', () => {
   const film = (name: string): Promise<string> => nodes.write(name, randomBytes(7 * MIB))
   async function tree(name: string, files: readonly string[]): Promise<string> {
     for (const file of files) await nodes.write(`${name}/${file}`, `${name}/${file}`)
-    return join(nodes.folder, 'files', name)
+    return nodes.path(name)
   }
 
   it('includes dotfiles, .part files and empty folders, even if a share of the same folder omits them', async () => {

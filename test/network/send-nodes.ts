@@ -2,74 +2,11 @@
  * Helpers for in-process nodes that send and receive files by code.
  */
 import assert from 'node:assert/strict'
-import { randomUUID } from 'node:crypto'
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
-import { createNode, type NodeOptions, type RunningNode } from '../../src/daemon.ts'
+import type { RunningNode } from '../../src/daemon.ts'
 import type { GetEvent, SendEvent, SendProgress, SendRequest } from '../../src/node/api/api.ts'
 import { eventually } from '../../src/testnet/index.ts'
-import { VirtualTime } from '../../src/testnet/time/virtual-time.ts'
 
 const neverAborted = new AbortController().signal
-
-/** Nodes in this process, on the memory transport. */
-export class SendNodes implements AsyncDisposable {
-  readonly folder: string
-  readonly #running: RunningNode[] = []
-  #time: VirtualTime | undefined
-
-  private constructor(folder: string) {
-    this.folder = folder
-  }
-
-  /** For a test that mostly waits, and uses neither the command line nor any other socket. */
-  static async inVirtualTime(): Promise<SendNodes> {
-    const nodes = await SendNodes.create()
-    nodes.#time = VirtualTime.start()
-    return nodes
-  }
-
-  static async create(): Promise<SendNodes> {
-    return new SendNodes(await mkdtemp(join(tmpdir(), 'p2pnode-send-')))
-  }
-
-  async start(
-    name: string,
-    neighbours: RunningNode[] = [],
-    more: Partial<NodeOptions> = {}
-  ): Promise<RunningNode> {
-    const bootstrap = neighbours.flatMap(({ node }) => node.status().addresses.slice(0, 1))
-    const running = await createNode({
-      data: join(this.folder, name, 'data'),
-      downloads: join(this.folder, name, 'downloads'),
-      listen: [`/memory/${randomUUID()}`],
-      name,
-      bootstrap,
-      lan: false,
-      dht: false,
-      dial: false,
-      ...more
-    })
-    this.#running.push(running)
-    const isLinked = () => running.node.status().neighbours >= neighbours.length
-    await eventually(async () => isLinked(), { within: 30_000, what: `neighbours of ${name}` })
-    return running
-  }
-
-  async write(name: string, content: string | Uint8Array): Promise<string> {
-    const path = join(this.folder, 'files', name)
-    await mkdir(join(path, '..'), { recursive: true })
-    await writeFile(path, content)
-    return path
-  }
-
-  async [Symbol.asyncDispose](): Promise<void> {
-    using _time = this.#time
-    await Promise.all(this.#running.map(running => running.stop()))
-    await rm(this.folder, { recursive: true, force: true, maxRetries: 5 })
-  }
-}
 
 export interface Sent {
   code: string

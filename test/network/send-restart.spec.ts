@@ -6,13 +6,14 @@ import type { RunningNode } from '../../src/daemon.ts'
 import { Downloads } from '../../src/node/download/downloads.ts'
 import { SenderLink } from '../../src/node/send/sender-link.ts'
 import { eventually } from '../../src/testnet/index.ts'
-import { getSent, receiverOf, SendNodes, send } from './send-nodes.ts'
+import { LocalNodes } from './local-nodes.ts'
+import { getSent, receiverOf, send } from './send-nodes.ts'
 
 const { signal } = new AbortController()
 
 describe('A node that receives files with a transfer code', function () {
   this.timeout(90_000)
-  let nodes: SendNodes
+  let nodes: LocalNodes
   let ana: RunningNode
   let ben: RunningNode
 
@@ -31,7 +32,7 @@ describe('A node that receives files with a transfer code', function () {
   }
 
   beforeEach(async () => {
-    nodes = await SendNodes.inVirtualTime()
+    nodes = await LocalNodes.inVirtualTime()
     ana = await nodes.start('ana', [], { rates: { upload: 500_000 } })
     ben = await nodes.start('ben', [ana])
   })

@@ -4,7 +4,7 @@ import { multiaddr } from '@multiformats/multiaddr'
 import { FrameStream, setInterceptor } from '../../src/adapters/libp2p/streams.ts'
 import type { RunningNode } from '../../src/daemon.ts'
 import { decodeFileMessage, encodeFileMessage, type FileMessage, PROTOCOL_IDS } from '../../src/wire/index.ts'
-import { SendNodes } from './send-nodes.ts'
+import { LocalNodes } from './local-nodes.ts'
 import { startRoom } from './send-room.ts'
 
 /** Returns the first response to a request. */
@@ -20,7 +20,7 @@ async function ask(from: RunningNode, to: RunningNode, request: FileMessage) {
 
 describe('The receivers of one code', () => {
   it('serve only each other, until the sender blocks one or stops', async () => {
-    await using nodes = await SendNodes.inVirtualTime()
+    await using nodes = await LocalNodes.inVirtualTime()
     const { sender, receivers, sent, receive } = await startRoom(
       nodes,
       [30e6],
@@ -67,7 +67,7 @@ describe('The receivers of one code', () => {
   })
 
   it('finish although others lie, stall or leave', async () => {
-    await using nodes = await SendNodes.inVirtualTime()
+    await using nodes = await LocalNodes.inVirtualTime()
     const { receivers, receive } = await startRoom(nodes, [12e6], Array(5).fill({}))
     const [liar, staller, leaver, ...honest] = receivers
     const misbehaved = new Set<RunningNode>()

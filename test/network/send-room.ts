@@ -7,13 +7,14 @@ import { chmod, readFile, stat, utimes } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import type { NodeOptions, RunningNode } from '../../src/daemon.ts'
 import { PROTOCOL_IDS } from '../../src/wire/index.ts'
-import { getSent, type SendNodes, send } from './send-nodes.ts'
+import type { LocalNodes } from './local-nodes.ts'
+import { getSent, send } from './send-nodes.ts'
 
 const RATE = 2_000_000
 const DATE = new Date('2020-02-02')
 export const uploadedBy = ({ node }: RunningNode) => node.stats().traffic?.[`sent ${PROTOCOL_IDS.file}`] ?? 0
 
-export async function startRoom(nodes: SendNodes, sizes: number[], options: Array<Partial<NodeOptions>>) {
+export async function startRoom(nodes: LocalNodes, sizes: number[], options: Array<Partial<NodeOptions>>) {
   const common = { dial: true, uploadRate: RATE }
   const sender = await nodes.start('teacher', [], common)
   const receivers = await Promise.all(

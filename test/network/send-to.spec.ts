@@ -6,10 +6,11 @@ import type { NodeOptions, RunningNode } from '../../src/daemon.ts'
 import type { Offer } from '../../src/node/api/api.ts'
 import { MAX_OFFERS_PER_DEVICE } from '../../src/node/send/incoming-offers.ts'
 import { eventually } from '../../src/testnet/index.ts'
-import { getSent, SendNodes, type Sent, send } from './send-nodes.ts'
+import { LocalNodes } from './local-nodes.ts'
+import { getSent, type Sent, send } from './send-nodes.ts'
 import { content, served, startGetter, startSeed } from './transfer-hosts.ts'
 
-async function family(net: SendNodes, options: Partial<NodeOptions> = {}) {
+async function family(net: LocalNodes, options: Partial<NodeOptions> = {}) {
   const ana = await net.start('ana')
   await ana.node.group.create('family')
   const member = async (label: string, more: Partial<NodeOptions>): Promise<RunningNode> => {
@@ -37,7 +38,7 @@ function waitForOfferState(sent: Sent, state: string): Promise<void> {
 
 describe('a file transfer addressed to a device of the group', () => {
   it('writes nothing before it is accepted, and ends when the files are saved in a new folder', async () => {
-    await using net = await SendNodes.inVirtualTime()
+    await using net = await LocalNodes.inVirtualTime()
     const { ana, ben, offer, downloads } = await family(net)
     const film = randomBytes(5e6)
     await net.write('trip/film.mp4', film)
@@ -54,7 +55,7 @@ describe('a file transfer addressed to a device of the group', () => {
   })
 
   it('ends if the receiver declines or cannot save the files, or if the sender cancels or restarts', async () => {
-    await using net = await SendNodes.inVirtualTime()
+    await using net = await LocalNodes.inVirtualTime()
     const { ana, ben, offer, downloads } = await family(net)
     const declined = await offer()
     await ben.node.offers.decline((await waitForOffers(ben)).id)
@@ -80,7 +81,7 @@ describe('a file transfer addressed to a device of the group', () => {
   })
 
   it('waits for an offline receiver and, once accepted, resumes without a second prompt after the receiver restarts', async () => {
-    await using net = await SendNodes.inVirtualTime()
+    await using net = await LocalNodes.inVirtualTime()
     const { ana, ben, offer } = await family(net)
     await ben.stop()
     const sent = await offer(await net.write('film.mp4', randomBytes(5e6)))
@@ -93,7 +94,7 @@ describe('a file transfer addressed to a device of the group', () => {
   })
 
   it('is accepted automatically, without overwriting files, until the receiver revokes its `always` choice or blocks the sender', async () => {
-    await using net = await SendNodes.inVirtualTime()
+    await using net = await LocalNodes.inVirtualTime()
     const { ana, ben, offer, downloads } = await family(net)
     const acceptAlways = async ({ node }: RunningNode): Promise<void> => {
       const sent = await offer()
@@ -131,7 +132,7 @@ describe('a file transfer addressed to a device of the group', () => {
   })
 
   it('refuses an ambiguous, unknown or removed recipient, and reports `busy` if the recipient has too many pending offers', async () => {
-    await using net = await SendNodes.create()
+    await using net = await LocalNodes.inMemory()
     const { ana, ben, member, file, offer } = await family(net)
     const namesake = await member('carla', { name: 'Ben' })
     await assert.rejects(offer(), { reason: 'ambiguous-name', message: /ben~\w{4}, Ben~\w{4}/ })

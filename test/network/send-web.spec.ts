@@ -10,14 +10,15 @@ import type { RunningNode } from '../../src/daemon.ts'
 import { SEND_IDLE_TIMEOUT_MS } from '../../src/node/send/send-session.ts'
 import { requires } from '../support/platform.ts'
 import { zipEntries } from '../support/zip-entries.ts'
-import { receiverOf, SendNodes, type Sent, send } from './send-nodes.ts'
+import { LocalNodes } from './local-nodes.ts'
+import { receiverOf, type Sent, send } from './send-nodes.ts'
 
 describe('a file transfer to a browser', () => {
-  let nodes: SendNodes
+  let nodes: LocalNodes
   let ann: RunningNode
   let skippedMs = 0
   before(async () => {
-    nodes = await SendNodes.create()
+    nodes = await LocalNodes.inMemory()
     ann = await nodes.start('ann', [], { clock: { now: () => Date.now() + skippedMs } })
   })
   after(() => nodes[Symbol.asyncDispose]())

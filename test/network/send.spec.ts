@@ -4,7 +4,8 @@ import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Random } from '../../src/base/ports.ts'
 import { eventually } from '../../src/testnet/index.ts'
-import { getSent, SendNodes, send } from './send-nodes.ts'
+import { LocalNodes } from './local-nodes.ts'
+import { getSent, send } from './send-nodes.ts'
 import { TWO_BLOCKS } from './transfer-outcomes.ts'
 
 const neverAborted = new AbortController().signal
@@ -29,13 +30,13 @@ describe('content sent with a transfer code', function () {
     }
   for (const [what, { paths, name, files }] of Object.entries(cases)) {
     it(`is delivered, and both sides report completion: ${what}`, async () => {
-      await using nodes = await SendNodes.create()
+      await using nodes = await LocalNodes.inMemory()
       const ann = await nodes.start('ann')
       const bob = await nodes.start('bob', [ann])
       for (const [path, content] of Object.entries(files)) await nodes.write(path, content)
       const sent = await send(
         ann,
-        paths.map(path => join(nodes.folder, 'files', path))
+        paths.map(path => nodes.path(path))
       )
       const done = await getSent(bob, sent.code)
       assert.deepEqual([done.type, done.name, done.restricted], ['done', name, true])
@@ -54,7 +55,7 @@ describe('content sent with a transfer code', function () {
   }
 
   it('is downloaded only from the sender, even if another peer shares the same file publicly', async () => {
-    await using nodes = await SendNodes.create()
+    await using nodes = await LocalNodes.inMemory()
     const ann = await nodes.start('ann')
     const eve = await nodes.start('eve', [ann])
     const bob = await nodes.start('bob', [ann, eve])
@@ -72,7 +73,7 @@ describe('content sent with a transfer code', function () {
   })
 
   it("finishes downloading from another peer's share if the sender stops and the receiver requests the content by cid", async () => {
-    await using nodes = await SendNodes.create()
+    await using nodes = await LocalNodes.inMemory()
     const content = randomBytes(6 * 1024 * 1024)
     const ann = await nodes.start('ann')
     const bob = await nodes.start('bob', [ann])
@@ -97,7 +98,7 @@ describe('content sent with a transfer code', function () {
   })
 
   it('is hidden from other peers: it cannot be browsed, searched for or fetched by its cid', async () => {
-    await using nodes = await SendNodes.create()
+    await using nodes = await LocalNodes.inMemory()
     const ann = await nodes.start('ann')
     const bob = await nodes.start('bob', [ann])
     const eve = await nodes.start('eve', [ann, bob])
@@ -117,7 +118,7 @@ describe('content sent with a transfer code', function () {
   })
 
   it('is served to several receivers with the `keep` option, until the sender stops the transfer', async () => {
-    await using nodes = await SendNodes.create()
+    await using nodes = await LocalNodes.inMemory()
     const ann = await nodes.start('ann')
     const bob = await nodes.start('bob', [ann])
     const carl = await nodes.start('carl', [ann])
@@ -138,7 +139,7 @@ describe('content sent with a transfer code', function () {
   })
 
   it('can be received by the sending node itself', async () => {
-    await using nodes = await SendNodes.create()
+    await using nodes = await LocalNodes.inMemory()
     const ann = await nodes.start('ann')
     const sent = await send(ann, [await nodes.write('letter.txt', 'dear me')])
     const done = await getSent(ann, sent.code)
@@ -147,7 +148,7 @@ describe('content sent with a transfer code', function () {
   })
 
   it('is rejected before a code is issued if the paths cannot be sent', async () => {
-    await using nodes = await SendNodes.create()
+    await using nodes = await LocalNodes.inMemory()
     const ann = await nodes.start('ann')
     await assert.rejects(send(ann, [join(nodes.folder, 'nothing')]), /nothing does not exist/)
     await assert.rejects(send(ann, [join(nodes.folder, 'ann')]), /contains the data folder/)
@@ -163,7 +164,7 @@ describe('a transfer code', function () {
   this.timeout(60_000)
 
   it('is revoked after five wrong guesses, and both sides report the reason', async () => {
-    await using nodes = await SendNodes.create()
+    await using nodes = await LocalNodes.inMemory()
     const ann = await nodes.start('ann')
     const eve = await nodes.start('eve', [ann])
     const sent = await send(ann, [await nodes.write('letter.txt', 'dear bob')])
@@ -176,7 +177,7 @@ describe('a transfer code', function () {
   })
 
   it('is refused to a second receiver while the first is downloading', async () => {
-    await using nodes = await SendNodes.create()
+    await using nodes = await LocalNodes.inMemory()
     const ann = await nodes.start('ann')
     const [bob, carl] = [await nodes.start('bob', [ann]), await nodes.start('carl', [ann])]
     await bob.node.settings.set('download-rate', TWO_BLOCKS)
@@ -194,7 +195,7 @@ describe('a transfer code', function () {
 
   it('is found in the DHT by a receiver without neighbours', async () => {
     const dhtOptions = { dht: true, dial: true, smallNetwork: 0 }
-    await using nodes = await SendNodes.inVirtualTime()
+    await using nodes = await LocalNodes.inVirtualTime()
     const ann = await nodes.start('ann', [], dhtOptions)
     const eve = await nodes.start('eve', [ann], dhtOptions)
     const sent = await send(ann, [await nodes.write('letter.txt', 'dear bob')])
@@ -209,7 +210,7 @@ describe('a transfer code', function () {
   })
 
   it('expires after a day, with the reason `code-expired`', async () => {
-    await using nodes = await SendNodes.create()
+    await using nodes = await LocalNodes.inMemory()
     let skippedMs = 0
     const clock = { now: () => Date.now() + skippedMs }
     const ann = await nodes.start('ann', [], { clock })
@@ -220,7 +221,7 @@ describe('a transfer code', function () {
 
   it('leads the receiver to the sender when they are connected only through a third node', async () => {
     const tcp = { listen: ['/ip4/127.0.0.1/tcp/0'], dht: true, dial: true }
-    await using nodes = await SendNodes.create()
+    await using nodes = await LocalNodes.inMemory()
     const eve = await nodes.start('eve', [], tcp)
     const ann = await nodes.start('ann', [eve], tcp)
     const sent = await send(ann, [await nodes.write('letter.txt', 'dear bob')])
@@ -229,7 +230,7 @@ describe('a transfer code', function () {
   })
 
   it("leads to the right sender when two senders' codes begin with the same public part", async () => {
-    await using nodes = await SendNodes.create()
+    await using nodes = await LocalNodes.inMemory()
     const senders = await Promise.all(
       ['ann', 'amy'].map((name, i) => nodes.start(name, [], { random: scriptedRandom([7, 7, i, i]) }))
     )

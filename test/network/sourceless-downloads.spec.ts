@@ -3,7 +3,7 @@ import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { eventually } from '../../src/testnet/index.ts'
 import { writeTree } from '../support/file-tree.ts'
-import { SendNodes } from './send-nodes.ts'
+import { LocalNodes } from './local-nodes.ts'
 
 const { signal } = new AbortController()
 
@@ -11,7 +11,7 @@ describe('Downloads from an offline peer', function () {
   this.timeout(90_000)
 
   it('do not block other downloads, even after a restart, and resume when the peer returns', async () => {
-    await using nodes = await SendNodes.inVirtualTime()
+    await using nodes = await LocalNodes.inVirtualTime()
     const at = (path: string): string => join(nodes.folder, 'own', path)
     const songs = Array.from({ length: 60 }, (_, i) => `Songs/${i}`)
     await writeTree(at(''), Object.fromEntries([...songs, 'Notes/a', 'Notes/b'].map(path => [path, path])))

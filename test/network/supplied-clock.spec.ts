@@ -4,7 +4,8 @@ import { readFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import type { PartialClock } from '../../src/base/ports.ts'
 import { eventually } from '../../src/testnet/index.ts'
-import { getSent, SendNodes } from './send-nodes.ts'
+import { LocalNodes } from './local-nodes.ts'
+import { getSent } from './send-nodes.ts'
 
 const START = Date.now()
 const never = () => () => undefined
@@ -17,7 +18,7 @@ describe('An injected clock that never advances', () => {
   for (const [kind, clock] of Object.entries(CLOCKS))
     it(`does not stall hashing, searches or downloads, ${kind}`, async () => {
       const signal = AbortSignal.timeout(30_000)
-      await using nodes = await SendNodes.create()
+      await using nodes = await LocalNodes.inMemory()
       const ana = await nodes.start('ana', [], { clock })
       const ben = await nodes.start('ben', [ana], { clock })
       const bytes = randomBytes(3e6)

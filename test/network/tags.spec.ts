@@ -2,13 +2,13 @@ import assert from 'node:assert/strict'
 import { rename } from 'node:fs/promises'
 import { eventually } from '../../src/testnet/index.ts'
 import { taggedMp3 } from '../support/tagged-mp3.ts'
-import { type BackupNode, BackupNodes, WITHIN } from './backup-nodes.ts'
+import { type LocalNode, LocalNodes, WITHIN } from './local-nodes.ts'
 
 const TAGS = { artist: 'Björk', album: 'Homogenic', title: 'Jóga' }
 
 /** Waits until a complete search returns exactly these paths and tags. */
 async function waitForHits(
-  node: BackupNode,
+  node: LocalNode,
   text: string,
   expected: Record<string, object | undefined>
 ): Promise<void> {
@@ -23,10 +23,10 @@ describe('Music tag indexing', function () {
   this.timeout(90_000)
 
   it('finds a track by its tags through an intermediate node, only while its share has `--tags`', async () => {
-    await using net = await BackupNodes.create()
-    const ana = await net.start('ana')
-    const ben = await net.start('ben')
-    const cy = await net.start('cy', {}, [ben])
+    await using net = await LocalNodes.onLoopback()
+    const ana = await net.join('ana')
+    const ben = await net.join('ben')
+    const cy = await net.join('cy', {}, [ben])
     const music = net.path('Music')
     await net.write('Music/Track 03.mp3', taggedMp3(TAGS))
     for (const title of 'abcd') await net.write(`Music/${title}.mp3`, taggedMp3({ title }))
@@ -57,8 +57,8 @@ describe('Music tag indexing', function () {
   })
 
   it('shows the tags of a restricted share only to its audience, although a public share has the same file', async () => {
-    await using net = await BackupNodes.create()
-    const [ana, ben, cy] = [await net.start('ana'), await net.start('ben'), await net.start('cy')]
+    await using net = await LocalNodes.onLoopback()
+    const [ana, ben, cy] = [await net.join('ana'), await net.join('ben'), await net.join('cy')]
     await ben.addWant('homogenic')
     await ana.cli(
       'share',
@@ -78,8 +78,8 @@ describe('Music tag indexing', function () {
   })
 
   it('parses each file once, and shares a file with damaged or huge tags by name only', async () => {
-    await using net = await BackupNodes.create()
-    let ana = await net.start('ana')
+    await using net = await LocalNodes.onLoopback()
+    let ana = await net.join('ana')
     await net.write('Music/good.mp3', taggedMp3(TAGS))
     await net.write('Music/long.mp3', taggedMp3({ title: `\x1b[2J\n${'é'.repeat(500)}` }))
     await net.write('Music/cut.mp3', taggedMp3(TAGS).subarray(0, 30))
@@ -95,13 +95,13 @@ describe('Music tag indexing', function () {
 
     await ana.kill()
     await rename(net.path('Music/good.mp3'), net.path('Music/moved.mp3'))
-    ana = await net.start('ana')
+    ana = await net.join('ana')
     await waitForHits(ana, 'bjork', { 'Music/moved.mp3': TAGS })
     assert.deepEqual((await ana.stats()).tags, {})
 
     await ana.kill()
     await net.write('ana/data/files.db', 'damaged'.repeat(1_000))
-    ana = await net.start('ana')
+    ana = await net.join('ana')
     await waitForHits(ana, 'bjork', { 'Music/moved.mp3': TAGS })
     await net.write('Music/moved.mp3', taggedMp3({ artist: 'Cher' }))
     await waitForHits(ana, 'artist:bjork artist:cher', { 'Music/moved.mp3': { artist: 'Cher' } })

@@ -7,21 +7,21 @@ import { eventually } from '../../src/testnet/index.ts'
 import { cameraJpeg, jpeg, landscape } from '../support/camera-jpeg.ts'
 import { picture, writeFiles } from '../support/page-samples.ts'
 import { taggedMp3 } from '../support/tagged-mp3.ts'
-import { type BackupNode, BackupNodes, WITHIN } from './backup-nodes.ts'
+import { type LocalNode, LocalNodes, WITHIN } from './local-nodes.ts'
 
 const options = { signal: new AbortController().signal }
-type Requester = Pick<BackupNode['api'], 'thumbnail'>
+type Requester = Pick<LocalNode['api'], 'thumbnail'>
 
 describe('thumbnails', () => {
-  let net: BackupNodes
-  let ana: BackupNode
-  let ben: BackupNode
-  let cleo: BackupNode
+  let net: LocalNodes
+  let ana: LocalNode
+  let ben: LocalNode
+  let cleo: LocalNode
   before(async () => {
-    net = await BackupNodes.create()
-    ana = await net.start('ana')
-    ben = await net.start('ben')
-    cleo = await net.start('cleo')
+    net = await LocalNodes.onLoopback()
+    ana = await net.join('ana')
+    ben = await net.join('ben')
+    cleo = await net.join('cleo')
   })
   after(() => net[Symbol.asyncDispose]())
 

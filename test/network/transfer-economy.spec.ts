@@ -7,15 +7,16 @@ import { buffer } from 'node:stream/consumers'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { NodeOptions } from '../../src/daemon.ts'
 import { eventually } from '../../src/testnet/index.ts'
-import { getSent, SendNodes, send } from './send-nodes.ts'
+import { LocalNodes } from './local-nodes.ts'
+import { getSent, send } from './send-nodes.ts'
 
 const MIB = 2 ** 20
 const DATE = new Date('2020-02-02')
 
 describe('A download from a single source', () => {
-  let nodes: SendNodes
+  let nodes: LocalNodes
   beforeEach(async () => {
-    nodes = await SendNodes.inVirtualTime()
+    nodes = await LocalNodes.inVirtualTime()
   })
   afterEach(() => nodes[Symbol.asyncDispose]())
 
@@ -24,7 +25,7 @@ describe('A download from a single source', () => {
     const ben = await nodes.start('ben', [ana], receiver)
     for (const [name, bytes] of Object.entries(files))
       await utimes(await nodes.write(`Course/${name}`, bytes), DATE, DATE)
-    const folder = join(nodes.folder, 'files', 'Course')
+    const folder = nodes.path('Course')
     await ana.node.share(folder)
     await eventually(() => ana.node.link(folder))
     await sleep(2_000)

@@ -3,7 +3,7 @@ import { cp, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { RunningNode } from '../../src/daemon.ts'
 import { eventually } from '../../src/testnet/index.ts'
-import { SendNodes } from './send-nodes.ts'
+import { LocalNodes } from './local-nodes.ts'
 
 const TCP = { listen: ['/ip4/127.0.0.1/tcp/0'], dial: true }
 const { signal } = new AbortController()
@@ -14,7 +14,7 @@ describe('one identity on two machines', function () {
 
   for (const network of ['the open network', 'a group'])
     it(`is reported by both nodes in ${network}, until one of them gets a new key`, async () => {
-      await using nodes = await SendNodes.create()
+      await using nodes = await LocalNodes.inMemory()
       const dataOf = (name: string): string => join(nodes.folder, name, 'data')
       const ben = await nodes.start('ben', [], TCP)
       let ana = await nodes.start('ana', [ben], TCP)

@@ -5,14 +5,14 @@ import type { RunningNode } from '../../src/daemon.ts'
 import type { GetRequest } from '../../src/node/api/api.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { writeTree } from '../support/file-tree.ts'
-import { SendNodes } from './send-nodes.ts'
+import { LocalNodes } from './local-nodes.ts'
 
 const { signal } = new AbortController()
 const [ALPHA, BETA] = ['Music/Alpha/Disc', 'Music/Beta/Disc']
 
 describe('An update of an earlier download', function () {
   this.timeout(90_000)
-  let nodes: SendNodes
+  let nodes: LocalNodes
   let ana: RunningNode
   let ben: RunningNode
   const at = (path: string): string => join(nodes.folder, 'own', path)
@@ -41,7 +41,7 @@ describe('An update of an earlier download', function () {
   }
 
   beforeEach(async () => {
-    nodes = await SendNodes.create()
+    nodes = await LocalNodes.inMemory()
     ana = await nodes.start('ana')
     ben = await nodes.start('ben', [ana])
     await publish(

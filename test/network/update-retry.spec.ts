@@ -2,13 +2,13 @@ import assert from 'node:assert/strict'
 import { readFile, rm, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { eventually } from '../../src/testnet/index.ts'
-import { SendNodes } from './send-nodes.ts'
+import { LocalNodes } from './local-nodes.ts'
 
 const signal = new AbortController().signal
 
 describe('an update that is repeated after a failure', () => {
   it('replaces a file with a folder, although the first attempt could not remove the file', async () => {
-    await using net = await SendNodes.create()
+    await using net = await LocalNodes.inMemory()
     const ana = await net.start('ana')
     const ben = await net.start('ben', [ana])
     const file = await net.write('plans/x', 'a file')

@@ -4,10 +4,11 @@ import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { RunningNode } from '../../src/daemon.ts'
-import { getSent, SendNodes, send } from './send-nodes.ts'
+import { LocalNodes } from './local-nodes.ts'
+import { getSent, send } from './send-nodes.ts'
 
 describe('The upload history', () => {
-  let nodes: SendNodes
+  let nodes: LocalNodes
   let [ana, ben, cleo] = [] as unknown as [RunningNode, RunningNode, RunningNode]
   const rows = (api: Pick<RunningNode['node'], 'uploadHistory'> = ana.node) =>
     api
@@ -18,7 +19,7 @@ describe('The upload history', () => {
   const stored = () => readFile(join(nodes.folder, 'ana', 'data', 'uploads.json'), 'utf8')
 
   beforeEach(async () => {
-    nodes = await SendNodes.inVirtualTime()
+    nodes = await LocalNodes.inVirtualTime()
     ana = await nodes.start('ana', [], { uploadRate: 500_000 })
     ben = await nodes.start('ben', [ana], { reshare: false })
     cleo = await nodes.start('cleo', [ana], { reshare: false })
@@ -27,7 +28,7 @@ describe('The upload history', () => {
       await nodes.write(`Course/Labs/${lab}/lib.py`, 'equal')
     }
     await nodes.write('Course/lecture.mkv', randomBytes(5e6))
-    await ana.node.share(join(nodes.folder, 'files', 'Course'))
+    await ana.node.share(nodes.path('Course'))
     await sleep(5_000)
   })
   afterEach(() => nodes[Symbol.asyncDispose]())
@@ -64,7 +65,7 @@ describe('The upload history', () => {
     assert.match(await stored(), /marks/)
     assert.doesNotMatch(await stored(), /letter/)
 
-    await ana.node.unshare(join(nodes.folder, 'files', 'Course'))
+    await ana.node.unshare(nodes.path('Course'))
     assert.deepEqual(rows(guest), [])
   })
 

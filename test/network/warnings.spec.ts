@@ -2,21 +2,21 @@ import assert from 'node:assert/strict'
 import { rm } from 'node:fs/promises'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { eventually, Testnet } from '../../src/testnet/index.ts'
-import { BackupNodes, WITHIN } from './backup-nodes.ts'
+import { LocalNodes, WITHIN } from './local-nodes.ts'
 
 describe('the warnings of a node', () => {
   it('are cleared when the downloads folder becomes writable', async () => {
-    await using nodes = await BackupNodes.create()
+    await using nodes = await LocalNodes.onLoopback()
     const obstacle = await nodes.write('disk')
-    const { api } = await nodes.start('ana', { downloads: nodes.path('disk/downloads') })
+    const { api } = await nodes.join('ana', { downloads: nodes.path('disk/downloads') })
     assert.ok(api.status().warningDetails.some(({ reason }) => reason === 'not-a-folder'))
     await rm(obstacle)
     await eventually(() => assert.deepEqual(api.status().warnings, []), WITHIN)
   })
 
   it('list 20 missing share paths and a count of the rest, and omit a path once it exists and is shared', async () => {
-    await using nodes = await BackupNodes.create()
-    const { api } = await nodes.start('ana', {
+    await using nodes = await LocalNodes.onLoopback()
+    const { api } = await nodes.join('ana', {
       shares: Array.from({ length: 22 }, (_, i) => nodes.path(`missing ${i}`))
     })
     assert.match(api.status().warnings[20] ?? '', /^2 more warnings/)

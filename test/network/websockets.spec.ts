@@ -25,13 +25,14 @@ import { openWebSocket } from '../../src/adapters/libp2p/host/websocket-open.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { writeTree } from '../support/file-tree.ts'
 import { selfSigned } from '../support/tls-files.ts'
-import { getSent, SendNodes } from './send-nodes.ts'
+import { LocalNodes } from './local-nodes.ts'
+import { getSent } from './send-nodes.ts'
 
 const { signal } = new AbortController()
 
 describe('A WebSocket listener', function () {
   this.timeout(60_000)
-  let nodes: SendNodes
+  let nodes: LocalNodes
   const startServer = async (options = {}) => {
     const listen = ['/ip4/127.0.0.1/tcp/0', '/ip4/127.0.0.1/tcp/0/ws']
     const server = await nodes.start('server', [], { listen, dht: true, ...options })
@@ -46,7 +47,7 @@ describe('A WebSocket listener', function () {
   }
 
   beforeEach(async () => {
-    nodes = await SendNodes.create()
+    nodes = await LocalNodes.inMemory()
   })
   afterEach(() => nodes[Symbol.asyncDispose]())
 

@@ -25,8 +25,8 @@ import type { ServedFile } from '../../src/swarm/index.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import type { ReplicaMessage } from '../../src/wire/replica-message.ts'
 import { encodeOrder, encodeRevocation } from '../../src/wire/replica-order.ts'
-import { type BackupNode, BackupNodes, FAST, HOLDER, nextAudit, WITHIN } from '../network/backup-nodes.ts'
 import { HomeNodes, ifRouters, skipWithoutRouters } from '../network/home-nodes.ts'
+import { FAST, HOLDER, type LocalNode, LocalNodes, nextAudit, WITHIN } from '../network/local-nodes.ts'
 import { content, served } from '../network/transfer-hosts.ts'
 import { openProtocols } from '../support/open-protocols.ts'
 import { perTest } from '../support/per-test.ts'
@@ -45,7 +45,7 @@ interface ScriptedPeer extends AsyncDisposable {
  * rehashes.
  */
 async function scriptedPeer(
-  node: BackupNode,
+  node: LocalNode,
   file?: ServedFile,
   onRequest?: (request: ReplicaMessage) => void
 ): Promise<ScriptedPeer> {
@@ -92,30 +92,30 @@ async function scriptedPeer(
 
 describe('replication', () => {
   const test = perTest()
-  let net: BackupNodes
+  let net: LocalNodes
 
   beforeEach(async () => {
-    net = await BackupNodes.create()
+    net = await LocalNodes.onLoopback()
   })
 
   afterEach(async () => await net[Symbol.asyncDispose]())
 
   it('does not count the replica of a peer that serves wrong bytes, and replaces that peer', async () => {
-    const ana = await net.start('ana')
+    const ana = await net.join('ana')
     const file = content(1_000)
     test.use(
       await scriptedPeer(ana, served(file, { read: async () => new Uint8Array(1_000) }), () => undefined)
     )
     const { cid, state, holders } = await ana.put({ path: await net.write('a.bin', file.bytes), replicas: 1 })
     assert.deepEqual([state, holders[0]?.isDamaged, holders[0]?.checkedAt], ['short', true, null])
-    const ben = await net.start('ben', HOLDER)
+    const ben = await net.join('ben', HOLDER)
     await eventually(async () => (await ana.replica(cid))?.state === 'safe', WITHIN)
     assert.equal(ben.held().length, 1)
   })
 
   it('makes a peer that cannot rehash its damaged replica download it again, unless the original file is damaged too', async function () {
     requires(this, 'POSIX tools')
-    const ana = await net.start('ana', FAST)
+    const ana = await net.join('ana', FAST)
     const file = content(1_100_000)
     const replica = { ...file, bytes: file.bytes.slice() }
     let drops = 0
@@ -137,7 +137,7 @@ describe('replication', () => {
   })
 
   it('discards a replica that is larger than its signed storage request states', async () => {
-    const ben = await net.start('ben', HOLDER)
+    const ben = await net.join('ben', HOLDER)
     for (const file of [content(5_000), content(1_100_000)]) {
       const author = test.use(await scriptedPeer(ben, served(file)))
       const order = {
@@ -160,8 +160,8 @@ describe('replication', () => {
   })
 
   it('allows only the author to drop or list a replica', async () => {
-    const ben = await net.start('ben', HOLDER)
-    const ana = await net.start('ana')
+    const ben = await net.join('ben', HOLDER)
+    const ana = await net.join('ana')
     const { cid, author } = await ana.backUp(await net.write('a.txt'))
     const other = test.use(await scriptedPeer(ben))
     const revocation = await other.seals.revocation.sign(

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict'
 import { rm } from 'node:fs/promises'
-import { BackupNodes, HOLDER } from '../network/backup-nodes.ts'
+import { HOLDER, LocalNodes } from '../network/local-nodes.ts'
 
 describe('a backup', () => {
   it('restores every version of every unencrypted file from the node key alone, and reports that encrypted files need their share links', async () => {
-    await using net = await BackupNodes.create()
-    await net.start('ben', HOLDER)
-    let ana = await net.start('ana')
+    await using net = await LocalNodes.onLoopback()
+    await net.join('ben', HOLDER)
+    let ana = await net.join('ana')
     assert.equal((await ana.cli('replicas', '--restore', net.path('none'))).code, 3)
     const { putAt = 0 } = await ana.backUp(await net.write('ana/a/notes.txt', 'first'))
     await ana.backUp(await net.write('ana/a/notes.txt', 'second'))
@@ -28,7 +28,7 @@ describe('a backup', () => {
     }
     await rm(net.path('all'), { recursive: true })
     await net.loseDisk(ana)
-    ana = await net.start('ana')
+    ana = await net.join('ana')
     await net.write('back/twin.txt', 'mine')
     for (const run of ['first', 'second']) {
       const { code, err } = await ana.cli('replicas', '--restore', net.path('back'))

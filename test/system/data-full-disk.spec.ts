@@ -7,16 +7,16 @@ import { copyFile, readFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { eventually } from '../../src/testnet/index.ts'
-import { SendNodes } from '../network/send-nodes.ts'
+import { LocalNodes } from '../network/local-nodes.ts'
 import { SmallDisk, smallDiskSkipReason } from '../network/torture-disk.ts'
 
 const SOON = { within: 30_000 }
 const { signal } = new AbortController()
 
 async function start(stack: AsyncDisposableStack) {
-  const outer = stack.use(await SendNodes.create())
+  const outer = stack.use(await LocalNodes.inMemory())
   const disk = stack.use(await SmallDisk.mount(join(outer.folder, 'disk'), 8e6))
-  const nodes = stack.use(await SendNodes.create())
+  const nodes = stack.use(await LocalNodes.inMemory())
   const data = join(outer.folder, 'disk', 'data')
   const ana = await nodes.start('ana')
   const ben = await nodes.start('ben', [ana], { data })

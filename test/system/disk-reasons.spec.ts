@@ -2,7 +2,8 @@ import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 import { eventually } from '../../src/testnet/index.ts'
-import { getSent, SendNodes, send } from '../network/send-nodes.ts'
+import { LocalNodes } from '../network/local-nodes.ts'
+import { getSent, send } from '../network/send-nodes.ts'
 import { SmallDisk, smallDiskSkipReason } from '../network/torture-disk.ts'
 
 const MIB = 1024 * 1024
@@ -10,9 +11,9 @@ const whyNot = await smallDiskSkipReason()
 
 /** Ben is in Ana's group, and saves his downloads on a small disk. */
 async function start(stack: AsyncDisposableStack) {
-  const downloads = join(stack.use(await SendNodes.create()).folder, 'disk')
+  const downloads = join(stack.use(await LocalNodes.inMemory()).folder, 'disk')
   const disk = stack.use(await SmallDisk.mount(downloads, 32 * MIB))
-  const nodes = stack.use(await SendNodes.create())
+  const nodes = stack.use(await LocalNodes.inMemory())
   const ana = await nodes.start('ana')
   await ana.node.group.create('family')
   const ben = await nodes.start('ben', [], { downloads, join: (await ana.node.group.invite('ben')).link })

@@ -5,7 +5,7 @@ import { buildDirectory, type DirectoryEntry, isShardedLegacy, sha256 } from '..
 import type { Download } from '../../src/node/api/api.ts'
 import type { TestNode } from '../../src/testnet/index.ts'
 import { eventually, line, Testnet } from '../../src/testnet/index.ts'
-import { BackupNodes } from '../network/backup-nodes.ts'
+import { LocalNodes } from '../network/local-nodes.ts'
 import { TWO_BLOCKS } from '../network/transfer-outcomes.ts'
 import { requires } from '../support/platform.ts'
 
@@ -173,8 +173,8 @@ describe('A folder download', () => {
   })
 
   it('pauses, resumes from the data already received, and leaves no part files when it is cancelled', async () => {
-    await using net = await BackupNodes.create()
-    const [ann, bob] = [await net.start('ann'), await net.start('bob')]
+    await using net = await LocalNodes.onLoopback()
+    const [ann, bob] = [await net.join('ann'), await net.join('bob')]
     const names = ['a', 'b', 'c']
     const linkTo = async (folder: string): Promise<string> => {
       for (const name of names) await net.write(`${folder}/${name}`, Buffer.alloc(2_500_000, folder + name))

@@ -21,7 +21,8 @@ import { IndexReader } from '../../src/adapters/sqlite/files/index-reader.ts'
 import type { RunningNode } from '../../src/daemon.ts'
 import type { Audience, Follow } from '../../src/node/api/api.ts'
 import { eventually } from '../../src/testnet/index.ts'
-import { getSent, SendNodes, send } from '../network/send-nodes.ts'
+import { LocalNodes } from '../network/local-nodes.ts'
+import { getSent, send } from '../network/send-nodes.ts'
 import { writeTree } from '../support/file-tree.ts'
 import { requires } from '../support/platform.ts'
 import { itUnprivileged } from '../support/unprivileged.ts'
@@ -42,7 +43,7 @@ async function filesIn(root: string, hidden = '.p2pnode-trash'): Promise<Record<
 
 describe('A followed folder (a synced local copy of a folder that another node, the author, shares)', function () {
   this.timeout(90_000)
-  let nodes: SendNodes
+  let nodes: LocalNodes
   let ana: RunningNode
   let ben: RunningNode
   let original: string
@@ -69,7 +70,7 @@ describe('A followed folder (a synced local copy of a folder that another node, 
   }
 
   beforeEach(async () => {
-    nodes = await SendNodes.create()
+    nodes = await LocalNodes.inMemory()
     ana = await nodes.start('ana')
     ben = await nodes.start('ben', [ana])
     original = join(nodes.folder, 'Photos')

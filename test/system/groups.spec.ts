@@ -9,7 +9,7 @@ import { GroupStorage } from '../../src/daemon/core/group-storage.ts'
 import { createNode } from '../../src/index.ts'
 import { eventually, type TestNode, Testnet } from '../../src/testnet/index.ts'
 import { formatInvitation, parseInvitation } from '../../src/wire/group-message.ts'
-import { SendNodes } from '../network/send-nodes.ts'
+import { LocalNodes } from '../network/local-nodes.ts'
 
 const TCP = { listen: ['/ip4/127.0.0.1/tcp/0'] }
 
@@ -265,7 +265,7 @@ describe('a node in a group', () => {
   })
 
   it('refuses to remove the member that stores the last replica of a file until the user has restored the file', async () => {
-    await using nodes = await SendNodes.create()
+    await using nodes = await LocalNodes.inMemory()
     const { node } = await nodes.start('ana', [], { dial: true })
     const ben = await nodes.start('ben', [], { dial: true, pledge: '1MB' })
     await node.group.create('family')

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { eventually, type ProcessNode } from '../../src/testnet/index.ts'
-import { WITHIN } from '../network/backup-nodes.ts'
+import { WITHIN } from '../network/local-nodes.ts'
 
 let files = 0
 

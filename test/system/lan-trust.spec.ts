@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
-import { HOLDER } from '../network/backup-nodes.ts'
 import { ifLan, LanNodes, skipWithoutLan, untilNeighbours } from '../network/lan-nodes.ts'
+import { HOLDER } from '../network/local-nodes.ts'
 import { perTest } from '../support/per-test.ts'
 import { rights, warnings } from './lan-rights.ts'
 
@@ -13,7 +13,7 @@ describe(`LAN trust${ifLan}`, function () {
     // The router is a third host: a node distrusts its own interface for a few seconds after that has changed.
     const net = test.use(await LanNodes.create({ hosts: 3 }))
     await net.lan.ip(0, 'route', 'add', 'default', 'via', '10.77.0.3')
-    const [owner, guest] = await Promise.all([net.start(0, HOLDER), net.start(1, HOLDER)])
+    const [owner, guest] = await Promise.all([net.join(0, HOLDER), net.join(1, HOLDER)])
     await untilNeighbours(owner, guest)
     assert.match(owner.run.stderr, /10.77.0.0\/24 is now trusted/)
     assert.deepEqual(await rights(owner, guest), [true, true, true])

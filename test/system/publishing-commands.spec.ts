@@ -11,7 +11,8 @@ import { EXIT_CODES } from '../../src/client/exit-codes.ts'
 import type { RunningNode } from '../../src/daemon.ts'
 import type { Share } from '../../src/node/api/api.ts'
 import { eventually } from '../../src/testnet/index.ts'
-import { getSent, SendNodes, send } from '../network/send-nodes.ts'
+import { LocalNodes } from '../network/local-nodes.ts'
+import { getSent, send } from '../network/send-nodes.ts'
 import { aProcessContext } from '../support/cli-context.ts'
 import { requires } from '../support/platform.ts'
 
@@ -26,13 +27,13 @@ interface Command extends AsyncDisposable {
 
 describe('Publishing from the command line', function () {
   this.timeout(60_000)
-  let nodes: SendNodes
+  let nodes: LocalNodes
   let other: RunningNode
   let home: string
   let user: string
 
   before(async () => {
-    nodes = await SendNodes.create()
+    nodes = await LocalNodes.inMemory()
     other = await nodes.start('other', [], { listen: [LOOPBACK] })
     home = dirname(await nodes.write('home/taxes.pdf', 'taxes'))
   })

@@ -3,7 +3,8 @@ import { randomBytes } from 'node:crypto'
 import { readFile, stat } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { eventually } from '../../src/testnet/index.ts'
-import { getSent, SendNodes } from '../network/send-nodes.ts'
+import { LocalNodes } from '../network/local-nodes.ts'
+import { getSent } from '../network/send-nodes.ts'
 import { bytesRead, mountExfat, mountPool } from '../support/fuse-disks.ts'
 import { requires } from '../support/platform.ts'
 
@@ -11,7 +12,7 @@ const SOON = { within: 30_000 }
 const { signal } = new AbortController()
 
 async function shareAlbum(stack: AsyncDisposableStack, count: number, size: number) {
-  const nodes = stack.use(await SendNodes.create())
+  const nodes = stack.use(await LocalNodes.inMemory())
   const files = new Map(Array.from({ length: count }, (_, i) => [`track ${i}.bin`, randomBytes(size)]))
   let folder = ''
   for (const [name, bytes] of files) folder = dirname(await nodes.write(`Album/${name}`, bytes))

@@ -5,7 +5,8 @@ import { basename, join } from 'node:path'
 import type { RunningNode } from '../../src/daemon.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { BLOCK_BYTES } from '../../src/wire/limits.ts'
-import { getSent, SendNodes } from '../network/send-nodes.ts'
+import { LocalNodes } from '../network/local-nodes.ts'
+import { getSent } from '../network/send-nodes.ts'
 import { bytesRead, mountExfat } from '../support/fuse-disks.ts'
 import { requires } from '../support/platform.ts'
 
@@ -34,7 +35,7 @@ describe('A share on an exFAT disk that is plugged in again', function () {
     dateOf: (index: number) => number
   ) {
     const disk = await mountExfat(stack)
-    const nodes = stack.use(await SendNodes.create())
+    const nodes = stack.use(await LocalNodes.inMemory())
     const folder = join(disk.path, 'Recording')
     await mkdir(folder)
     const paths = Array.from({ length: 8 }, (_, i) => join(folder, `track ${i}.wav`))
@@ -76,7 +77,7 @@ describe('A share on an exFAT disk that is plugged in again', function () {
 describe('A shared file that is edited in place, keeps its date and is renamed', function () {
   this.timeout(120_000)
 
-  async function editAndRename(nodes: SendNodes, size: number, offset: number) {
+  async function editAndRename(nodes: LocalNodes, size: number, offset: number) {
     const bytes = randomBytes(size)
     const old = await nodes.write('Music/1.mp3', bytes)
     await utimes(old, DATE_S, DATE_S)
@@ -102,14 +103,14 @@ describe('A shared file that is edited in place, keeps its date and is renamed',
   ] as const
   for (const [where, size, offset] of EDITS)
     it(`is served under a new cid after a scan, if the edit is ${where}`, async () => {
-      await using nodes = await SendNodes.create()
+      await using nodes = await LocalNodes.inMemory()
       const { ben, bytes, oldCid, cid } = await editAndRename(nodes, size, offset)
       assert.notEqual(cid, oldCid)
       assert.ok(bytes.equals(await readFile((await getSent(ben, cid)).path)))
     })
 
   it('is served under a new cid at the latest when a peer rejects a block, if the edit is in the middle of the file', async () => {
-    await using nodes = await SendNodes.create()
+    await using nodes = await LocalNodes.inMemory()
     const { ana, ben, bytes, path, oldCid, cid } = await editAndRename(nodes, LARGE, BLOCK_BYTES + 10)
     if (cid === oldCid) await assert.rejects(getSent(ben, cid, 5_000))
     await eventually(async () => assert.notEqual((await ana.node.link(path)).cid, oldCid), SOON)

@@ -6,7 +6,7 @@ import { randomBytes } from 'node:crypto'
 import { readFile, stat, utimes } from 'node:fs/promises'
 import { formatLink } from '../../src/content/index.ts'
 import { eventually } from '../../src/testnet/index.ts'
-import { type BackupNode, BackupNodes, WITHIN } from '../network/backup-nodes.ts'
+import { type LocalNode, LocalNodes, WITHIN } from '../network/local-nodes.ts'
 import { perTest } from '../support/per-test.ts'
 import { SlowLink } from '../support/slow-link.ts'
 
@@ -16,13 +16,13 @@ const FILE = '/p2pnode/file/1.0.0'
 
 describe('transfers between real nodes', () => {
   const test = perTest()
-  let net: BackupNodes
+  let net: LocalNodes
 
   beforeEach(async () => {
-    net = test.use(await BackupNodes.create())
+    net = test.use(await LocalNodes.onLoopback())
   })
 
-  async function publish(node: BackupNode, name: string) {
+  async function publish(node: LocalNode, name: string) {
     await node.share(net.path(name))
     return await eventually(() => node.link(net.path(name)), WITHIN)
   }
@@ -32,8 +32,8 @@ describe('transfers between real nodes', () => {
       await utimes(await net.write(`album/${i % 3}/${i}.jpg`, randomBytes(bytes)), SUMMER, SUMMER)
   }
 
-  const traffic = async (node: BackupNode, what: string) => (await node.stats()).traffic?.[what] ?? 0
-  const bytesDone = async (node: BackupNode) => (await node.downloads())[0]?.bytesDone ?? 0
+  const traffic = async (node: LocalNode, what: string) => (await node.stats()).traffic?.[what] ?? 0
+  const bytesDone = async (node: LocalNode) => (await node.downloads())[0]?.bytesDone ?? 0
 
   describe('in a swarm', () => {
     for (const [what, files, bytes] of [
@@ -42,11 +42,11 @@ describe('transfers between real nodes', () => {
     ] as const)
       it(`spread a folder of ${what} files among downloaders that know only the source`, async () => {
         await writeAlbum(files, bytes)
-        const seed = await net.start('seed', { rates: { upload: 2 * MIB } })
+        const seed = await net.join('seed', { rates: { upload: 2 * MIB } })
         const { link } = await publish(seed, 'album')
-        const downloaders: BackupNode[] = []
+        const downloaders: LocalNode[] = []
         for (const name of ['a', 'b', 'c', 'd'])
-          downloaders.push(await net.start(name, { dial: true, maxNeighbours: 1 }, [seed]))
+          downloaders.push(await net.join(name, { dial: true, maxNeighbours: 1 }, [seed]))
         await Promise.all(downloaders.map(node => node.get({ target: link })))
         assert.deepEqual(await net.read('d/downloads/album'), await net.read('album'))
         const copies = (await traffic(seed, `sent ${FILE}`)) / (files * bytes)
@@ -56,14 +56,14 @@ describe('transfers between real nodes', () => {
     /** Leaves Ben with part of the album and no source, then has Cem try to download it from Ben. */
     async function downloadFromPartialSource(reshare: boolean) {
       await writeAlbum(30, 200_000)
-      const seed = await net.start('seed')
+      const seed = await net.join('seed')
       const { cid, link } = await publish(seed, 'album')
-      const ben = await net.start('ben', { reshare, rates: { download: 1 } })
+      const ben = await net.join('ben', { reshare, rates: { download: 1 } })
       const first = assert.rejects(ben.get({ target: link, timeoutMs: 1_000 }), { code: 'no-source' })
       await eventually(async () => (await bytesDone(ben)) > 0, WITHIN)
       await seed.kill()
       await first
-      const cem = await net.start('cem')
+      const cem = await net.join('cem')
       const target = formatLink({ cid, name: 'album', addresses: [ben.address] })
       await assert.rejects(cem.get({ target, timeoutMs: 1_500 }))
       return { ben, cem }
@@ -87,11 +87,11 @@ describe('transfers between real nodes', () => {
 
   describe('over a slow connection', () => {
     async function connectSlowly(bytesPerSecond: number, content: Uint8Array, holdAfter?: number) {
-      const ana = await net.start('ana')
+      const ana = await net.join('ana')
       await net.write('film.bin', content)
       const { cid } = await publish(ana, 'film.bin')
       const slowLink = test.use(await SlowLink.open(ana.address, bytesPerSecond))
-      const ben = await net.start('ben', {}, [{ ...ana, address: `${slowLink.address}/p2p/${ana.peerId}` }])
+      const ben = await net.join('ben', {}, [{ ...ana, address: `${slowLink.address}/p2p/${ana.peerId}` }])
       await eventually(async () => (await ben.search('film')).hits.length > 0, WITHIN)
       if (holdAfter !== undefined) slowLink.hold(holdAfter)
       const getting = ben

@@ -6,7 +6,7 @@ import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
 import { chmod, mkdir, readdir, readFile, rename, rm, stat, symlink } from 'node:fs/promises'
 import { eventually } from '../../src/testnet/index.ts'
-import { type BackupNode, BackupNodes, WITHIN } from '../network/backup-nodes.ts'
+import { type LocalNode, LocalNodes, WITHIN } from '../network/local-nodes.ts'
 import { perTest } from '../support/per-test.ts'
 import { requires } from '../support/platform.ts'
 import { itUnprivileged } from '../support/unprivileged.ts'
@@ -15,15 +15,15 @@ const MIB = 1024 * 1024
 
 describe('updating a download', () => {
   const test = perTest()
-  let net: BackupNodes
-  let ana: BackupNode
-  let ben: BackupNode
+  let net: LocalNodes
+  let ana: LocalNode
+  let ben: LocalNode
 
   /** Without resharing, blocks can only come from the earlier version. */
   beforeEach(async () => {
-    net = test.use(await BackupNodes.create())
-    ana = await net.start('ana')
-    ben = await net.start('ben', { reshare: false })
+    net = test.use(await LocalNodes.onLoopback())
+    ana = await net.join('ana')
+    ben = await net.join('ben', { reshare: false })
   })
 
   type Files = Record<string, string | Uint8Array>
@@ -42,7 +42,7 @@ describe('updating a download', () => {
   }
 
   const update = (target: string, ...flags: string[]) => ben.cli('get', '--update', target, ...flags)
-  const sentBy = async (node: BackupNode) => (await node.uploads()).reduce((sum, { bytes }) => sum + bytes, 0)
+  const sentBy = async (node: LocalNode) => (await node.uploads()).reduce((sum, { bytes }) => sum + bytes, 0)
 
   async function saved(folder = 'album') {
     const all = Object.entries(await net.read(`ben/downloads/${folder}`))
@@ -54,7 +54,7 @@ describe('updating a download', () => {
   }
 
   it("leaves the files of another author's download of the same name alone", async () => {
-    const cleo = await net.start('cleo')
+    const cleo = await net.join('cleo')
     await ben.get({ target: await publish('album', { x: 'x', gone: 'gone', both: 'from ana' }) })
     const other = await publish('album', { y: 'y', both: 'from cleo' }, cleo)
     await ben.get({ target: other })
@@ -251,14 +251,14 @@ describe('updating a download', () => {
 
   for (const ending of ['a restart', 'cancel'])
     it(`replaces or removes the files that an interrupted update wrote (interrupted by: ${ending})`, async () => {
-      const slow = await net.start('cem', { rates: { upload: 100_000 } })
+      const slow = await net.join('cem', { rates: { upload: 100_000 } })
       await ben.get({ target: await publish('album', { a: 'a1' }, slow) })
       const stuck = await publish('album', { a: 'a2', extra: 'x', large: randomBytes(3 * MIB) }, slow)
       const interrupted = assert.rejects(ben.get({ target: stuck, update: true }))
       await eventually(async () => (await saved()).files.a === 'a2', WITHIN)
       await (ending === 'cancel' ? ben.cancel((await ben.downloads())[1]!.id) : ben.kill())
       await interrupted
-      if (ending !== 'cancel') ben = await net.start('ben', { reshare: false })
+      if (ending !== 'cancel') ben = await net.join('ben', { reshare: false })
       const { err } = await update(await publish('album', { a: 'a3' }, slow))
       assert.deepEqual((await saved()).files, { a: 'a3' }, err)
     })
@@ -292,7 +292,7 @@ describe('updating a download', () => {
     'a file of the user at the destination': secret => net.write('ben/downloads/x.bin', secret),
     'a restricted share': secret => publish('tax.bin', secret, ben, [ben.peerId]),
     'a private download from another peer': async secret => {
-      const cem = await net.start('cem')
+      const cem = await net.join('cem')
       await ben.get({ target: await publish('x.bin', secret, cem, [ben.peerId]) })
     },
     'a file of the user that an earlier download found already present': async secret => {

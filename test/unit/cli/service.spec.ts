@@ -53,7 +53,8 @@ describe('the service command', function () {
   it('exits with a code that is retried if its listen address is missing, unlike a typed command', async () => {
     // An address reserved for documentation, so no machine has it.
     const args = [`--data=${join(folder, 'data')}`, '--listen=/ip4/192.0.2.1/tcp/4801', '--no-lan']
-    const exitCode = (flags: string[], env = {}) => run(['start', ...flags, ...args], aProcessContext({ env, home: folder }))
+    const exitCode = (flags: string[], env = {}) =>
+      run(['start', ...flags, ...args], aProcessContext({ env, home: folder }))
 
     assert.equal(await exitCode([]), 2)
     assert.equal(await exitCode(['--as-service']), 4)
