@@ -187,7 +187,7 @@ describe('The database that records privately received files', () => {
     assert.equal(cids().length, 50)
   })
 
-  it('completes an upgrade that was killed at any step', async function () {
+  it('completes an upgrade that was killed at any step @long', async function () {
     this.timeout(300_000)
     const program = `
       import fs from 'node:fs'

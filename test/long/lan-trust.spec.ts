@@ -16,7 +16,7 @@ describe(`the network trust policy${ifLan}`, function () {
     const net = test.use(await LanNodes.create())
     for (const host of [0, 1])
       await net.lan.ip(host, 'address', 'add', `fd00::${host + 1}/64`, 'dev', 'eth0', 'nodad')
-    const [owner, guest] = await Promise.all([net.join(0, { dial: false }), net.join(1, { dial: false })])
+    const [owner, guest] = await Promise.all([net.start(0, { dial: false }), net.start(1, { dial: false })])
     await guest.connect('/ip6/fd00::1/tcp/4801')
     assert.equal((await owner.cli('block', '10.77.0.2')).code, 0)
     await eventually(async () => (await owner.peers()).length === 0)
@@ -26,8 +26,8 @@ describe(`the network trust policy${ifLan}`, function () {
   it('trusts a LAN with public IP addresses only if configured to or upgraded from an older release, and revokes that trust if networks.json is corrupt', async () => {
     const net = test.use(await LanNodes.create({ addresses: host => [`11.77.0.${host + 1}/24`] }))
     let [owner, guest] = await Promise.all([
-      net.join(0, HOLDER),
-      net.join(1, { ...HOLDER, trustLan: ['any'] })
+      net.start(0, HOLDER),
+      net.start(1, { ...HOLDER, trustLan: ['any'] })
     ])
     await untilNeighbours(owner, guest)
     assert.deepEqual(await rights(owner, guest), [false, false, false])
@@ -37,7 +37,7 @@ describe(`the network trust policy${ifLan}`, function () {
     await writeFile(join(owner.folder, 'data/catalogue.db'), '')
     await rm(saved)
     await rm(join(owner.folder, 'data/witnesses'), { recursive: true })
-    owner = await net.join(0, HOLDER)
+    owner = await net.start(0, HOLDER)
     await untilNeighbours(owner, guest)
     assert.match(await warnings(owner), /public network 11.77.0.0\/24 is trusted/)
     assert.partialDeepStrictEqual((await owner.status()).warningDetails, [
@@ -47,7 +47,7 @@ describe(`the network trust policy${ifLan}`, function () {
     await writeFile(saved, '{"isDe')
     for (const _ of [1, 2]) {
       await owner.kill()
-      owner = await net.join(0, HOLDER)
+      owner = await net.start(0, HOLDER)
       assert.match(await warnings(owner), /11.77.0.0\/24 is not trusted/)
       assert.partialDeepStrictEqual((await owner.status()).warningDetails, [{ reason: 'untrusted-network' }])
     }

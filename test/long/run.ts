@@ -1,6 +1,6 @@
 /**
  * Runs the long suite. Files that mostly wait run in parallel with CPU-bound files, so that the load stays even. Tests tagged
- * `@alone` need the whole machine and run last.
+ * `@alone` need the whole machine and run afterwards. The files of other suites that have `@long` tests run last.
  */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
@@ -63,4 +63,9 @@ const results = await Promise.all(
   )
 )
 results.push(await passes(alone, '--grep', '@alone'))
+// Whole files, because a test may rely on the state that an earlier one has left.
+const partlyLong = globSync('test/{unit,disk,network,system}/**/*.spec.ts').filter(path =>
+  readFileSync(path, 'utf8').includes('@long')
+)
+results.push(await passes(partlyLong, '--parallel', '--jobs', '4'))
 process.exitCode = results.every(Boolean) ? 0 : 1

@@ -163,7 +163,7 @@ describe('a batch of downloads', () => {
     assert.ok(dials < items.length / 4, `${dials} dials`)
   })
 
-  it('accepts as many items as its limit, and refuses more', async () => {
+  it('accepts as many items as its limit, and refuses more @long', async () => {
     await using cleo = await startWithAccount()
     const send = (length: number) =>
       cleo.request('POST', '/downloads/batch', {

@@ -94,7 +94,7 @@ describe('The download queue', function () {
     assert.ok(syncs.length > 0 && syncs.length < 60, `${syncs.length} syncs; one at a time takes 80`)
   })
 
-  it('completes 200 downloads across a restart, from five peers that are slow, go offline, return and edit their files', async () => {
+  it('completes 200 downloads across a restart, from five peers that are slow, go offline, return and edit their files @long', async () => {
     await using net = await LocalNodes.inVirtualTime()
     const random = seededRandom(7)
     const names = ['ana', 'bo', 'cleo', 'dan', 'eve']

@@ -101,7 +101,7 @@ describe('The download scheduler, with real nodes', function () {
     assert.partialDeepStrictEqual((await queue(ben, 'ana/Photos/5.mp3'))(), BUSY)
   })
 
-  it('fetches the album files that an idle peer also has from that peer, and fetches the remaining files once the busy owner is free', async () => {
+  it('fetches the album files that an idle peer also has from that peer, and fetches the remaining files once the busy owner is free @long', async () => {
     await using net = await LocalNodes.inVirtualTime()
     const [ana, ben, cleo] = [
       await net.join('ana', uploading(600_000)),

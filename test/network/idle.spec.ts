@@ -22,7 +22,7 @@ async function assertIdle(net: Testnet): Promise<void> {
 describe('an idle node', () => {
   const test = perTest()
 
-  it('fires few timers, also after a search and a download', async () => {
+  it('fires few timers, also after a search and a download @long', async () => {
     const net = test.use(await Testnet.start({ nodes: NODES, topology: ring, link: LINK, time: 'virtual' }))
     await assertIdle(net)
 

@@ -221,7 +221,7 @@ describe('The store for the catalogs of offline group members', () => {
       assert.equal((await ben.shares()).length, isUnshared ? 1 : 2)
     })
 
-  it('lets a folder download report which offline member it is waiting for, after an online member has supplied some of the files', async () => {
+  it('lets a folder download report which offline member it is waiting for, after an online member has supplied some of the files @long', async () => {
     const album = Object.fromEntries([1, 2, 3, 4].map(i => [`${i}.mp3`, `${i}`.repeat(BLOCK_BYTES + 1)]))
     const cleo = await admit('cleo', await invite('cleo'), ben)
     await share(ana, 'Music', inside('Larks/Meadow', album))
@@ -246,7 +246,7 @@ describe('The store for the catalogs of offline group members', () => {
     await waiting
   })
 
-  it("lets an idle member supply an offline member's album while a slow member that also has it is busy", async () => {
+  it("lets an idle member supply an offline member's album while a slow member that also has it is busy @long", async () => {
     const album = { ...MEADOW, '03 Dusk.mp3': 'k'.repeat(BLOCK_BYTES + 1) }
     const rates = { upload: 200_000, peerUpload: null, download: null }
     const slow = await admit('slow', await invite('slow'), ben, { rates })

@@ -107,7 +107,7 @@ describe('Restoring a group member from a backup', function () {
     await eventually(() => assert.equal(ana.node.shares().find(({ path }) => path === at(COPY))?.files, 3))
   })
 
-  it("recovers the member's files from peers when it rejoins an album, without bringing back deleted files from a peer's outdated copy", async () => {
+  it("recovers the member's files from peers when it rejoins an album, without bringing back deleted files from a peer's outdated copy @long", async () => {
     const join = (await ana.node.group.invite('cai')).link
     let cai = await nodes.start('cai', [], { dial: true, join })
     await eventually(() => cai.node.groupFolders.join('Trip'))
@@ -135,7 +135,7 @@ describe('Restoring a group member from a backup', function () {
     await waitForFiles({ diary: 'edited' })
   })
 
-  it("keeps recovering an album's files after the user moves the album, and saves only one numbered copy of a file whose name is taken", async () => {
+  it("keeps recovering an album's files after the user moves the album, and saves only one numbered copy of a file whose name is taken @long", async () => {
     const [name, film] = [process.platform === 'win32' ? 'film' : 'film 10:30', 'frame'.repeat(300_000)]
     const others = { may: 'may', [name.replace(':', '_')]: film }
     await writeTree(at(OWN), { [name]: film })

@@ -66,7 +66,7 @@ describe('The receivers of one code', () => {
     await ended
   })
 
-  it('finish although others lie, stall or leave', async () => {
+  it('finish although others lie, stall or leave @long', async () => {
     await using nodes = await LocalNodes.inVirtualTime()
     const { receivers, receive } = await startRoom(nodes, [12e6], Array(5).fill({}))
     const [liar, staller, leaver, ...honest] = receivers

@@ -10,7 +10,7 @@ const { signal } = new AbortController()
 describe('Downloads from an offline peer', function () {
   this.timeout(90_000)
 
-  it('do not block other downloads, even after a restart, and resume when the peer returns', async () => {
+  it('do not block other downloads, even after a restart, and resume when the peer returns @long', async () => {
     await using nodes = await LocalNodes.inVirtualTime()
     const at = (path: string): string => join(nodes.folder, 'own', path)
     const songs = Array.from({ length: 60 }, (_, i) => `Songs/${i}`)

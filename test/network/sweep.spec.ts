@@ -6,7 +6,7 @@ const NODES = 12
 describe('A sweep (a search flood for large networks) among real nodes', function () {
   this.timeout(120_000)
 
-  it('finds a distant file, sends no `report` messages, and delivers the query at most four times to each node beyond two hops', async () => {
+  it('finds a distant file, sends no `report` messages, and delivers the query at most four times to each node beyond two hops @long', async () => {
     await using net = await Testnet.start({
       nodes: NODES,
       // Nodes 2 and up are all linked. The first two hops end at node 2.

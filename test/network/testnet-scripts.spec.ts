@@ -54,7 +54,7 @@ describe('A scripted test network', () => {
     )
   })
 
-  it('links a complete network of 15 nodes, also after a restart', async () => {
+  it('links a complete network of 15 nodes, also after a restart @long', async () => {
     await using net = await Testnet.start({ nodes: 15, time })
     await net.restart(0)
     await net.linked()

@@ -183,7 +183,7 @@ describe(`replica storage offered to the LAN${ifRouters}`, () => {
   const test = perTest()
   skipWithoutRouters()
 
-  it('does not accept replicas from a directly connected peer on another network', async () => {
+  it('does not accept replicas from a directly connected peer on another network @long', async () => {
     const homes = test.use(await HomeNodes.create({ homes: ['plain'], servers: 1 }))
     const holder = await homes.start({ server: 0 }, 'holder', undefined, HOLDER)
     const outsider = await homes.start({ home: 0 }, 'stranger', holder)

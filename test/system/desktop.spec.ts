@@ -44,7 +44,7 @@ describe('on a desktop', function () {
     )
   })
 
-  it('the launcher and an upgrade start the node with the proxy settings of its systemd service', async () => {
+  it('the launcher and an upgrade start the node with the proxy settings of its systemd service @long', async () => {
     const folder = join(desktop.home, '.config/systemd/user')
     await mkdir(folder, { recursive: true })
     await writeFile(join(desktop.home, 'bin/systemctl'), '#!/bin/sh\n', { mode: 0o755 })
@@ -82,7 +82,7 @@ describe('on a desktop', function () {
     return old
   }
 
-  it('`status` reports that the program of a running node has moved, and `restart` uses the new location', async () => {
+  it('`status` reports that the program of a running node has moved, and `restart` uses the new location @long', async () => {
     const [old, moved] = [await installed(packageVersion()), join(desktop.home, 'moved')]
     await from(old)('start', '--background', '--name', 'ana')
     await rename(old, moved)
@@ -92,7 +92,7 @@ describe('on a desktop', function () {
     assert.deepEqual([(await fetch(url)).status, (await status()).nickname], [200, 'ana'])
   })
 
-  it("`restart --upgrade --yes` preserves the running node's settings even if its command-line flags were not recorded", async () => {
+  it("`restart --upgrade --yes` preserves the running node's settings even if its command-line flags were not recorded @long", async () => {
     await p2pnode('start', '--background', '--name', 'ana', '--no-reshare', '--upload-rate', '1MB')
     const settings = async () => (await p2pnode('config', 'show', '--json')).out
     const [before, file] = [await settings(), join(desktop.data, 'api.json')]

@@ -18,7 +18,7 @@ describe(`two nodes behind separate NAT routers${ifRouters}`, function () {
   this.timeout(180_000)
   skipWithoutRouters()
 
-  it('transfer files directly, even after a public address changes and after the relay that introduced them stops', async () => {
+  it('transfer files directly, even after a public address changes and after the relay that introduced them stops @long', async () => {
     await using net = await HomeNodes.create({ homes: ['plain', 'plain'], servers: 1 })
     const server = await net.start({ server: 0 }, 'server', undefined, { relay: RELAY_BYTES })
     const [ana, ben] = await Promise.all([

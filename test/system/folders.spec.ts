@@ -108,7 +108,7 @@ describe('A folder download', () => {
     assert.deepEqual(await readTree(path), files)
   })
 
-  it('fetches a large subfolder both by its current cid and by the different cid that p2pnode 0.1.0 computed', async () => {
+  it('fetches a large subfolder both by its current cid and by the different cid that p2pnode 0.1.0 computed @long', async () => {
     await using net = await Testnet.start({ nodes: 2, topology: line })
     const [ann, bob] = [net.node(0), net.node(1)]
     // The links, of 291 bytes each, exceed the 256 KiB sharding threshold. Version 0.1.0 did not count subfolder links towards

@@ -284,22 +284,25 @@ describe('A followed folder (a synced local copy of a folder that another node, 
       assert.deepEqual(await filesIn(path!), { 'received.txt': 'received' })
     })
 
-  itUnprivileged('reports a file that cannot be written, and still updates the other files', async () => {
-    await follow({ 'a.txt': 'a', 'locked/b.txt': 'b' })
-    await chmod(join(localCopy, 'locked'), 0o555)
-    await writeTree(original, { 'locked/b.txt': 'new b' })
-    await reaches(ben, {
-      state: 'failed',
-      waiting: [{ path: join(localCopy, 'locked/b.txt') }]
-    } as Partial<Follow>)
-    await writeTree(original, { 'a.txt': 'new a' })
-    await eventually(async () => (await readFile(join(localCopy, 'a.txt'), 'utf8')) === 'new a', SOON)
-    await chmod(join(localCopy, 'locked'), 0o755)
-    await becomes()
-    assert.deepEqual([stateOf(ben).waiting, stateOf(ben).conflicts], [undefined, []])
-  })
+  itUnprivileged(
+    'reports a file that cannot be written, and still updates the other files @long',
+    async () => {
+      await follow({ 'a.txt': 'a', 'locked/b.txt': 'b' })
+      await chmod(join(localCopy, 'locked'), 0o555)
+      await writeTree(original, { 'locked/b.txt': 'new b' })
+      await reaches(ben, {
+        state: 'failed',
+        waiting: [{ path: join(localCopy, 'locked/b.txt') }]
+      } as Partial<Follow>)
+      await writeTree(original, { 'a.txt': 'new a' })
+      await eventually(async () => (await readFile(join(localCopy, 'a.txt'), 'utf8')) === 'new a', SOON)
+      await chmod(join(localCopy, 'locked'), 0o755)
+      await becomes()
+      assert.deepEqual([stateOf(ben).waiting, stateOf(ben).conflicts], [undefined, []])
+    }
+  )
 
-  itUnprivileged('lists an unreadable file of the local copy as waiting', async () => {
+  itUnprivileged('lists an unreadable file of the local copy as waiting @long', async () => {
     await follow({ 'a.txt': 'a', 'b.txt': 'b' })
     await chmod(join(localCopy, 'b.txt'), 0)
     await writeTree(original, { 'b.txt': 'new b' })
@@ -424,7 +427,7 @@ describe('A followed folder (a synced local copy of a folder that another node, 
     await becomes()
   })
 
-  it('receives a one-file change without making the author read the entire listing of a large folder', async () => {
+  it('receives a one-file change without making the author read the entire listing of a large folder @long', async () => {
     const nameOf = (i: number) => `${i}`.padEnd(150, 'x')
     await follow(Object.fromEntries(Array.from({ length: 1_400 }, (_, i) => [nameOf(i), `${i}`])))
     const nodes = mock.method(IndexReader.prototype, 'directoryNodes')

@@ -7,7 +7,7 @@ import { requires } from '../support/platform.ts'
 describe('A folder in search results', function () {
   requires(this, 'POSIX signals')
 
-  it('gives a partial album its own result while the provider of the whole album is unresponsive', async () => {
+  it('gives a partial album its own result while the provider of the whole album is unresponsive @long', async () => {
     await using net = await Testnet.start({ nodes: 3, isolation: 'process' })
     const [ana, ben, cleo] = net.nodes as [ProcessNode, ProcessNode, ProcessNode]
     for (const [node, count] of [

@@ -18,7 +18,7 @@ describe(`two nodes on a LAN without bootstrap peers${ifLan}`, function () {
 
   skipWithoutLan()
 
-  it('discover each other with only link-local addresses', async () => {
+  it('discover each other with only link-local addresses @long', async () => {
     const net = test.use(await LanNodes.create({ addresses: () => [] }))
     await assertDiscovery(net, /^\/ip6(zone\/eth0\/ip6)?\/fe80:/)
   })
@@ -45,7 +45,7 @@ describe(`two nodes on a LAN without bootstrap peers${ifLan}`, function () {
     await untilNeighbours(sleeper, await net.start(1))
   })
 
-  it('discover each other after one of them starts with its cable unplugged', async () => {
+  it('discover each other after one of them starts with its cable unplugged @long', async () => {
     const net = test.use(await LanNodes.create())
     await net.lan.cable(1, 'down')
     const [first, second] = [await net.start(0), await net.start(1)]

@@ -17,7 +17,7 @@ describe(`eight nodes that start concurrently on one machine${ifLan}`, function 
 
   skipWithoutLan()
 
-  it('each listen on a different port', async () => {
+  it('each listen on a different port @long', async () => {
     const lan = test.use(await Lan.create({ hosts: 1 }))
     const command = [process.execPath, ...process.execArgv, SCRIPT, '8']
     const inside = ['netns', 'exec', lan.hosts[0]?.namespace as string, ...command]

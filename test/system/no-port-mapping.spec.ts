@@ -55,7 +55,7 @@ describe(`the setting port-mapping${whyNot === undefined ? '' : ` (skipped: ${wh
     assert.equal(await hasSentRequests(quiet), false)
   })
 
-  it('is on by default, shows the mapped port in the status, and can be saved', async () => {
+  it('is on by default, shows the mapped port in the status, and can be saved @long', async () => {
     const internet = test.use(await Internet.create({ homes: ['mapping'], servers: 1 }))
     const node = await start(internet.homes[0] as LanHost)
     await eventually(

@@ -64,7 +64,7 @@ describe(`an offline member's library in the web interface${chromium === undefin
     await inspect(page, 'offline-results')
   })
 
-  it('lists its folders, and queues a folder download until the member returns', async () => {
+  it('lists its folders, and queues a folder download until the member returns @long', async () => {
     await row('Harbour').getByRole('link', { name: 'Harbour' }).click()
     await button(page, 'Get later: CD2').waitFor()
     await inspect(page, 'offline-folder')

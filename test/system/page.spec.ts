@@ -106,7 +106,7 @@ describe('the web interface', () => {
   const audienceOf = async (name: string): Promise<unknown> =>
     (await sharer.shares()).find(each => each.name === name)?.to
 
-  it('shows how many files were searched, loads more results on request, and omits a query that resembles a secret from the URL', async () => {
+  it('shows how many files were searched, loads more results on request, and omits a query that resembles a secret from the URL @long', async () => {
     const net = test.use(await Testnet.start({ nodes: 2, isolation: 'process', node: { cachedEntries: 1 } }))
     const [owner, searcher] = net.nodes as [ProcessNode, ProcessNode]
     const names = ['banana-waffle.txt', ...Array.from({ length: 70 }, (_, i) => `${i}/waltz.txt`)]
@@ -330,7 +330,7 @@ describe('the web interface', () => {
     assert.deepEqual(await audienceOf('Taxes'), [downloader.peerId])
   }).timeout(120_000)
 
-  it('reports that the node has stopped, and reconnects automatically when it restarts', async () => {
+  it('reports that the node has stopped, and reconnects automatically when it restarts @long', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'p2pnode-page-'))
     test.use({ [Symbol.asyncDispose]: () => rm(folder, { recursive: true, force: true, maxRetries: 5 }) })
     const own = ['--data', join(folder, 'data'), '--downloads', join(folder, 'downloads')]

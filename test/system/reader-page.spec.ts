@@ -86,7 +86,7 @@ describe(`The reader and the video player${chromium === undefined ? ' [skipped: 
       if (name !== 'README') await inspect(page, name)
     })
 
-  it('stays usable with a huge line, deep nesting and a million lines', async () => {
+  it('stays usable with a huge line, deep nesting and a million lines @long', async () => {
     for (const [name, note] of Object.entries({
       'line.js': 'Only the first 1 MiB',
       'nested.md': 'could not be formatted',
@@ -105,7 +105,7 @@ describe(`The reader and the video player${chromium === undefined ? ' [skipped: 
     await page.getByRole('dialog').waitFor({ state: 'detached' })
   })
 
-  it('finds code and PDFs among the documents, and reads a result in Spanish', async () => {
+  it('finds code and PDFs among the documents, and reads a result in Spanish @long', async () => {
     await using spanish = await openPage(browser, ben, faults, { ...LAPTOP, locale: 'es' })
     await searchFor(spanish, 'ext:ts,pdf,md,heic')
     await spanish.getByText('photo.HEIC').waitFor()

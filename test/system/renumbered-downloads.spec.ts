@@ -37,7 +37,7 @@ describe('Downloads on a disk with unusual inode numbers', function () {
     for (const [name, bytes] of files) assert.ok(bytes.equals(await readFile(join(path, name))), name)
   })
 
-  it('are not hashed again after an exFAT disk is plugged in again', async function () {
+  it('are not hashed again after an exFAT disk is plugged in again @long', async function () {
     requires(this, 'root and exfat-fuse')
     await using stack = new AsyncDisposableStack()
     const disk = await mountExfat(stack)

@@ -19,7 +19,7 @@ describe('the `send`, `get` and `cat` commands with a transfer code and no runni
   })
   after(() => commands[Symbol.asyncDispose]())
 
-  it('finish their transfers even if an earlier command that uses the same data folder exits first', async function () {
+  it('finish their transfers even if an earlier command that uses the same data folder exits first @long', async function () {
     requires(this, 'POSIX file names')
     const { nodes, hub, run } = commands
     const photos = await Promise.all(

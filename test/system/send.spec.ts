@@ -60,7 +60,7 @@ describe(`the send and get commands on two machines of a LAN${ifLan}`, function 
     assert.deepEqual([last.type, last.receivers[0].hasAll], ['done', true])
   })
 
-  it('keep the received data when `get` is interrupted, and resume with the same code', async () => {
+  it('keep the received data when `get` is interrupted, and resume with the same code @long', async () => {
     const path = join(folder, 'film')
     const content = Buffer.alloc(8 * 1024 * 1024, 'f')
     await writeFile(path, content)

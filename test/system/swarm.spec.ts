@@ -40,7 +40,7 @@ describe('transfers between real nodes', () => {
       ['small', 60, 100_000],
       ['large', 2, 3 * MIB]
     ] as const)
-      it(`spread a folder of ${what} files among downloaders that know only the source`, async () => {
+      it(`spread a folder of ${what} files among downloaders that know only the source${what === 'large' ? ' @long' : ''}`, async () => {
         await writeAlbum(files, bytes)
         const seed = await net.join('seed', { rates: { upload: 2 * MIB } })
         const { link } = await publish(seed, 'album')
@@ -115,7 +115,7 @@ describe('transfers between real nodes', () => {
       assert.ok(queued < 160_000, `a message would wait behind ${queued} bytes`)
     })
 
-    it('replace a stalled connection, resume in the middle of a block, and keep receiving announcements', async () => {
+    it('replace a stalled connection, resume in the middle of a block, and keep receiving announcements @long', async () => {
       const {
         ana,
         ben,

@@ -19,7 +19,7 @@ function grownGraph(nodes: number, linksEach: number, seed: number): Edge[] {
 }
 
 describe('an aggregate query (echo algorithm) over 10,000 nodes', () => {
-  it('is exact, with two messages per connection @slow', () => {
+  it('is exact, with two messages per connection @slow @long', () => {
     const start = performance.now()
     const edges = grownGraph(NODES, LINKS_EACH, 7)
     const random = seededRandom(8)

@@ -90,7 +90,7 @@ describe('p2pnode simulate', () => {
     }
   })
 
-  it('reports download success rates and the relay load on public nodes only if --nat is given @slow', async () => {
+  it('reports download success rates and the relay load on public nodes only if --nat is given @slow @long', async () => {
     const line = 'simulate --nodes 100 --files 3 --queries 20 --churn 1h'
     assert.doesNotMatch((await command(`${line} --json`)).out, /"nat"|"fetch"/)
     const { nat, strategies } = JSON.parse((await command(`${line} --nat 80% --json`)).out)

@@ -41,7 +41,7 @@ describe('manifest', () => {
     })
   }
 
-  it('matches the reference importer at the size that needs a second level of inner nodes @slow', async function () {
+  it('matches the reference importer at the size that needs a second level of inner nodes @slow @long', async function () {
     this.timeout(60_000)
     const manifest = zeroManifest(1_025 * MIB)
     const imported = await importFile(zeros(1_025 * MIB))

@@ -44,7 +44,7 @@ describe('a simulation', () => {
     queries: 3
   }
 
-  it('produces identical reports for the same options, and a different one for another seed @slow', () => {
+  it('produces identical reports for the same options, and a different one for another seed @slow @long', () => {
     const first = reportOf(options)
     assert.deepEqual(reportOf(options), first)
     assert.notDeepEqual(reportOf({ ...options, seed: 6 }), first)
@@ -80,7 +80,7 @@ describe('a simulation', () => {
 })
 
 describe('virtual nodes with heavy-tailed libraries', () => {
-  it('find every match among 300 nodes, with ten concurrent searches on rate-limited links @slow', function () {
+  it('find every match among 300 nodes, with ten concurrent searches on rate-limited links @slow @long', function () {
     this.timeout(60_000)
     const report = reportOf({
       nodes: 300,
@@ -176,7 +176,7 @@ describe('virtual nodes that return fake hits', () => {
     })
   }
 
-  it('fill the results of a classic flood with fakes, because their senders cannot be tested @slow', () => {
+  it('fill the results of a classic flood with fakes, because their senders cannot be tested @slow @long', () => {
     const options = { nodes: 400, seed: 2, spammers: 0.3, queries: 5 }
     const report = reportOf({ ...options, strategies: [floodStrategy(3)] })
     assert.ok((report.strategies[0]?.classes[0]?.fakesShown ?? 0) > 0.5)

@@ -74,7 +74,7 @@ describe('Virtual time', () => {
     using late = new DisposableStack()
     const { watch } = fs
     const order: string[] = []
-    const watchLate = (folder, options, listener) =>
+    const watchLate = (folder: string, options: object, listener: fs.WatchListener<string>) =>
       watch(folder, options, (...event) =>
         setRealTimeout(() => order.push('event') && listener(...event), 50)
       )

@@ -353,7 +353,7 @@ describe('ConnectionSupervisor after an outage', () => {
   it('retries the neighbours of its previous run, but not other remembered peers', async () => {
     await using network = new FakeNetwork()
     network.remembered = ['ann', 'bob']
-    network.storedNeighbours.add('ann')
+    network.storedNeighbours.set('ann', 'neighbour')
     await network.start()
     network.accept('stays', 12)
     await network.advance(25 * MINUTE)

@@ -193,7 +193,7 @@ async function forEachTrial(firstSeed: number, check: (trial: Trial) => Promise<
 }
 
 describe('searches in random networks @slow', () => {
-  it('return each reachable match exactly once with all its providers, and report only unreachable providers as not searched', () =>
+  it('return each reachable match exactly once with all its providers, and report only unreachable providers as not searched @long', () =>
     forEachTrial(FIRST_SEED, async trial => {
       const { hits, done } = await trial.search()
       const missed = trial.providers.length - trial.reachable.length

@@ -153,7 +153,7 @@ describe('the download scheduler', () => {
     assert.deepEqual([outcomes(at(80_000)).at(-1), outcomes(at(60_000)).at(-1)], ['no-source', 'search'])
   })
 
-  it('keeps its invariants through a long random simulation, and finishes every download @slow', () => {
+  it('keeps its invariants through a long random simulation, and finishes every download @slow @long', () => {
     const seen = new Set<string>()
     const run = (seed: number): void => {
       const simulation = new DownloadSimulation(seededRandom(seed))
