@@ -144,6 +144,7 @@ async function getOurs(node: Libp2p, job: Job, peer: string): Promise<string> {
     reshares: {
       add: async () => {},
       usesCopy: () => false,
+      copyRules: async () => {},
       isPublic: () => false,
       mayServeRunning: () => true
     },

@@ -157,10 +157,10 @@ async function noteUnfinished(
 
 /** Prints notes on a finished download, such as files that were renamed, skipped or already saved. */
 function noteResult({ out, proc }: Pick<Context, 'out' | 'proc'>, body: GetRequest, result: Download): void {
-  const { name, isFolder, skipped, unmatched, updated } = result
+  const { name, isFolder, skipped, unmatched, updated, waitingFiles } = result
   // `get --update` reports its own outcome.
   const isRepeated = result.alreadySaved === true && updated === undefined
-  const notes = finishedDownloadNotes(isRepeated ? { skipped, unmatched } : result)
+  const notes = finishedDownloadNotes(isRepeated ? { skipped, unmatched, waitingFiles } : result)
   if (!out.json) for (const line of notes) proc.stderr.write(out.rewriteCommandHints(`${line}\n`))
 
   if (isRepeated)

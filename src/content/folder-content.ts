@@ -56,10 +56,13 @@ export class FolderContent {
 
   /** A digest that two folders have in common exactly if each contains the other. */
   get signature(): string {
-    this.#cachedSignature ??= createHash('sha256')
-      .update([...this.#identifiers].sort().join('\n'))
-      .digest('base64')
+    this.#cachedSignature ??= digestOf(this.#identifiers)
     return this.#cachedSignature
+  }
+
+  /** Like `signature`, but an album's paths count too. */
+  get signatureWithPaths(): string {
+    return digestOf(this.counted.map(locationOf))
   }
 
   /** Whether every file of `other` is here, with the same cid and path. Between two albums, paths do not count. */
@@ -87,6 +90,22 @@ export class FolderContent {
     this.#cachedLocations ??= new Set(this.files.map(locationOf))
     return this.#cachedLocations
   }
+}
+
+/** Whether two albums of one signature have different content at one path. Their names then matter, as with labelled recordings. */
+export function haveSwappedFiles(equal: readonly FolderContent[]): boolean {
+  const cids = new Map<string, string>()
+  for (const { path, cid } of equal.flatMap(({ isAlbum, counted }) => (isAlbum ? counted : []))) {
+    if ((cids.get(path) ?? cid) !== cid) return true
+    cids.set(path, cid)
+  }
+  return false
+}
+
+function digestOf(lines: Iterable<string>): string {
+  return createHash('sha256')
+    .update([...lines].sort().join('\n'))
+    .digest('base64')
 }
 
 /** Makes a path relative to a folder, whose own path may identify the share differently. */

@@ -25,6 +25,7 @@ export { ContentError, isSendersFault } from './errors.ts'
 export {
   FolderContent,
   type FolderFile,
+  haveSwappedFiles,
   pathInFolder,
   type SizedFile
 } from './folder-content.ts'

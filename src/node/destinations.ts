@@ -4,7 +4,7 @@
  */
 import { shellSafeName } from '../base/shell-safe-name.ts'
 import type { RequestedFolder } from './downloaded-files/downloaded-file-index.ts'
-import { realPathsOverlap } from './paths.ts'
+import { containsRealPath, realPathsOverlap } from './paths.ts'
 import { DataFolderGuard, type GuardedFolders } from './placement/guard.ts'
 import { realPathAllowingMissing } from './share/share-lookup.ts'
 import type { ShareScanner } from './share/share-ports.ts'
@@ -82,6 +82,16 @@ export class Destinations {
     const real = await this.realPath(path)
     for (const followed of this.follows) if ((await this.realPath(followed)) === real) return true
     return this.groupFolderName(real) !== undefined
+  }
+
+  /** Whether a path is, or is inside, a followed folder, a group folder or one of the user's own shares. */
+  async isManaged(path: string): Promise<boolean> {
+    const real = await this.realPath(path)
+    if (this.shares.values().some(share => containsRealPath(share.real, real))) return true
+
+    for (const folder of [...this.follows, ...this.groupFolders.map(each => each.path)])
+      if (containsRealPath(await this.realPath(folder), real)) return true
+    return false
   }
 
   /** Records that a download is writing to the downloaded files with the id `copy`, until the returned value is disposed. */

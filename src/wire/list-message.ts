@@ -65,6 +65,8 @@ export interface FolderPageItem
   isCopy?: true | undefined
   /** Whether a folder has audio at any depth. Undefined if unknown. */
   hasAudio?: boolean | undefined
+  /** The number of files in a folder that its provider has, but cannot offer now. */
+  waitingFiles?: number | undefined
   tags?: Tags | undefined
   /** Only in a response to `newest`: when most of the folder's files were first shared, in ms since the epoch. */
   since?: number | undefined
@@ -110,6 +112,7 @@ const ITEM = form.record<FolderPageItem, pb.Item>(
     keepsName: form.flag,
     isCopy: form.flag,
     hasAudio: form.optional(form.bool),
+    waitingFiles: form.optionalAsEmpty(form.count, 0),
     tags: form.optional(TAGS_CODEC),
     since: form.optionalAsEmpty(form.count, 0),
     ...AUDIO_FIELD_CODECS

@@ -9,6 +9,7 @@ import { manifestOf } from '../../src/node/download/saving/on-disk.ts'
 import { UpdatePlanner } from '../../src/node/download/saving/plan.ts'
 import { PreviouslyDownloadedFiles } from '../../src/node/download/saving/previously-downloaded-files.ts'
 import { newRow } from '../../src/node/downloaded-files/downloaded-file-index.ts'
+import { Placements } from '../../src/node/placement/placements.ts'
 import { systemClock } from '../../src/node/timing/system-clock.ts'
 import { cidOf, ShareFixture } from './share-fixture.ts'
 
@@ -38,10 +39,11 @@ describe('An update of a downloaded folder that runs after the previous update w
       destinations: net.destinations,
       files: net.files,
       placed: net.placed,
+      placements: new Placements(net.placed, assert.ifError),
       holdings: net.served,
       clock: systemClock
     }
-    const earlier = new PreviouslyDownloadedFiles(record, { ...base, replaceable: new Set() }, signal)
+    const earlier = new PreviouslyDownloadedFiles(record, base, signal)
     const row = { ...net.placed.row('copy', 'a')!, wanted: content('v3') }
     return {
       record,

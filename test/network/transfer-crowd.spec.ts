@@ -54,7 +54,13 @@ describe('A downloader in a swarm', () => {
       }
       const getter = test.use(
         await startGetter([seed], {
-          reshares: { add, usesCopy: () => false, isPublic: () => false, mayServeRunning: () => true }
+          reshares: {
+            add,
+            usesCopy: () => false,
+            copyRules: async () => {},
+            isPublic: () => false,
+            mayServeRunning: () => true
+          }
         })
       )
       assert.equal((await fetched(getter, root)).error, null)

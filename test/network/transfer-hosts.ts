@@ -227,6 +227,7 @@ export async function startGetter(
     reshares: {
       add: async download => void finished.push(download),
       usesCopy: () => false,
+      copyRules: async () => {},
       isPublic: () => false,
       mayServeRunning: () => true
     },

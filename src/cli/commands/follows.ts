@@ -16,13 +16,15 @@ import { collectRepeatedFlag } from '../input/values.ts'
 import { t } from '../language/language.ts'
 import { escapeForTerminal } from '../render/safe-text.ts'
 import { formatCount } from '../render/units.ts'
+import { SAME_FOLDER_HELP } from './transfers.ts'
 
 const MAX_SHOWN_PATHS = 10
+const MAY_HAVE_NEW_ORIGIN = new Set<Follow['obstacle']>(['author-unreachable', 'not-shared', 'unavailable'])
 const OBSTACLES: Readonly<Record<NonNullable<Follow['obstacle']>, string>> = {
   'author-unreachable': 'the author cannot be reached',
   unsupported: "the author's node is not ready, or its version is too old to support following",
   'not-shared':
-    'the author does not share this folder with you; it may have been unshared, or the link may be outdated. To keep updating this copy, unfollow the folder, then follow a new link or PEER/PATH with -o set to the path of this copy. If the author renamed the folder, rename this copy to match first',
+    'the author does not share this folder with you; it may have been unshared, or the link may be outdated',
   unavailable:
     "the author's folder is being scanned, awaits their confirmation, is empty, or was renamed or deleted, or the author's disk is full or not mounted",
   unreadable: 'some files are temporarily unavailable from the author; all other files are updated',
@@ -44,6 +46,7 @@ export function addFollowCommands(program: Command, run: ActionRunner): void {
       'download only files that match a pattern, such as *.jpg or docs/** (repeatable)',
       collectRepeatedFlag
     )
+    .option('--same-folder', SAME_FOLDER_HELP)
     .option('--keep-deleted', 'keep files that the author deletes')
     .option('--no-keep-deleted', 'stop keeping files that the author deletes')
     .action(run(follow))
@@ -75,14 +78,14 @@ export function addFollowCommands(program: Command, run: ActionRunner): void {
 async function follow(
   context: Context,
   words: string[],
-  flags: { output?: string; only?: string[]; keepDeleted?: boolean }
+  flags: { output?: string; only?: string[]; keepDeleted?: boolean; sameFolder?: boolean }
 ): Promise<void> {
   const { client, out, proc } = context
   const { readTargetInput } = await import('../input/pasted.ts')
   const target = (await readTargetInput(words, proc, 'link: ')).target.text
   const output = flags.output === undefined ? undefined : parseOutputPath('--output', flags.output, proc)
   const added = await (await client()).request('POST /follows', {
-    body: { target, output, only: flags.only, keepDeleted: flags.keepDeleted }
+    body: { target, output, only: flags.only, keepDeleted: flags.keepDeleted, sameFolder: flags.sameFolder }
   })
   out.result(
     added,
@@ -168,6 +171,11 @@ export function followDetails(follow: Follow): string[] {
     ...(follow.only ? [`only files that match: ${follow.only.join(', ')}`] : []),
     ...(follow.keepDeleted ? ['files that the author deletes are kept'] : []),
     ...(obstacle === null ? [] : [OBSTACLES[obstacle] + (obstacle === 'blocked' ? ` ${author.peerId}` : '')]),
+    ...(obstacle !== null && MAY_HAVE_NEW_ORIGIN.has(obstacle) && follow.groupFolder === undefined
+      ? [
+          `if the author now shares this folder under another path or identity, continue with: p2pnode follow NEWLINK --same-folder -o "${shellSafeName(follow.path, 'PATH')}"`
+        ]
+      : []),
     ...capped(
       conflicts.map(
         ({ path, savedAs }) =>

@@ -31,6 +31,9 @@ const debug = debuglog('p2pnode')
 const ROW_TIMEOUT_MS = 30_000
 const RESTRICTED_LINK = /[+?&]restricted=1/
 
+export const SAME_FOLDER_HELP =
+  'the folder given to -o is your copy, although you moved it to another disk, or its owner renamed or shared it again'
+
 export interface GetFlags extends CommandNodeFlags {
   output?: string
   onExists?: string
@@ -38,6 +41,7 @@ export interface GetFlags extends CommandNodeFlags {
   update?: boolean
   yes?: boolean
   parents?: boolean
+  sameFolder?: boolean
   sequential?: boolean
   timeout?: string
 }
@@ -59,6 +63,7 @@ export function addTransferCommands(program: Command, run: ActionRunner): void {
       '--yes',
       'confirm an update that removes most files, exceeds the trash limit, or matches the earlier download only by name'
     )
+    .option('--same-folder', `with --update: ${SAME_FOLDER_HELP}`)
     .option(
       '--only <pattern>',
       'download only the files in a folder that match a pattern, such as *.jpg or docs/** (repeatable)',
@@ -123,6 +128,7 @@ export function buildGetRequest(target: string, flags: GetFlags, pathContext: Pa
   if (only !== undefined) request.only = only
   if (flags.update === true) request.update = true
   if (flags.yes === true) request.yes = true
+  if (flags.sameFolder === true) request.sameFolder = true
   if (flags.parents === true) request.parents = true
   if (sequential === true) request.sequential = true
   if (timeout !== undefined) request.timeoutMs = parseDurationMs('--timeout', timeout, MAX_SOURCE_WAIT_MS)

@@ -417,8 +417,8 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'skipped {}: it already exists': 'se omitió {}: ya existe',
   'skipped {}: updates do not change .git, .p2pignore or the trash':
     'se omitió {}: las actualizaciones no cambian .git, .p2pignore ni la papelera',
-  'skipped {}: a symlink or a local file exists where its folder should be':
-    'se omitió {}: un enlace simbólico o un archivo local ocupa el lugar de su carpeta',
+  'skipped {}: a symlink or a local file exists where its folder should be, or that folder is followed':
+    'se omitió {}: un enlace simbólico o un archivo local ocupa el lugar de su carpeta, o sigues esa carpeta',
   'replaced {}': 'se reemplazó {}',
   'moved {} to {}': '{} se movió a {}',
   'kept your edited {}; the update does not change this file':
@@ -429,6 +429,13 @@ export const SPANISH: Readonly<Record<string, string>> = {
     'conflicto: se conserva el archivo local {}; la versión nueva se guarda como {}',
   'conflict: kept the local {}; the new version of the folder no longer contains this file':
     'conflicto: se conserva el archivo local {}; la versión nueva ya no lo tiene',
+  'files missing because the owner cannot offer them now: {}; try again later with --update':
+    'archivos que faltan porque su propietario no puede ofrecerlos ahora: {}; inténtalo más tarde con --update',
+  'added {}': 'añadido: {}',
+  'kept {}: its owner cannot offer it now': 'se conserva {}: su propietario no puede ofrecerlo ahora',
+  'kept {}: the new folder does not have it': 'se conserva {}: la carpeta nueva no lo tiene',
+  "the owner's folder is unavailable, so nothing was removed, and your copy may be outdated":
+    'la carpeta del propietario no está disponible, así que no se eliminó nada y tu copia puede estar desactualizada',
   'already up to date': 'ya está al día',
   '{} added, {} replaced, {} removed': '{} añadidos, {} reemplazados, {} eliminados',
   '{} moved': '{} movidos',

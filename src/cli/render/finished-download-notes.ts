@@ -5,7 +5,7 @@ import type { Download, UpdateReport } from '../../node/api/api.ts'
 import { t } from '../language/language.ts'
 import { escapeForTerminal } from './safe-text.ts'
 
-/** The maximum number of replaced, removed or moved files listed; the JSON output includes all of them. */
+/** The maximum number of changed files listed, and of kept ones. */
 const MAX_LISTED = 20
 
 /** Returns one line for each renamed or skipped file, and for each pattern that matches nothing. */
@@ -15,8 +15,12 @@ export function finishedDownloadNotes({
   unmatched = [],
   updated,
   changed,
-  trash
-}: Pick<Download, 'changed' | 'trash' | 'renamed' | 'skipped' | 'unmatched' | 'updated'>): string[] {
+  trash,
+  waitingFiles
+}: Pick<
+  Download,
+  'waitingFiles' | 'changed' | 'trash' | 'renamed' | 'skipped' | 'unmatched' | 'updated'
+>): string[] {
   // Omits the renamed files that `get --update` already reports as conflicts.
   const shown = renamed.filter(({ path }) => !updated?.conflicts.some(({ savedAs }) => savedAs === path))
   return [
@@ -24,6 +28,11 @@ export function finishedDownloadNotes({
     ...(trash === undefined
       ? []
       : [t`the files that the new version replaced are in ${escapeForTerminal(trash)}`]),
+    ...(waitingFiles
+      ? [
+          t`files missing because the owner cannot offer them now: ${waitingFiles}; try again later with --update`
+        ]
+      : []),
     ...unmatched.map(pattern => t`nothing in the folder matches ${escapeForTerminal(pattern)}`),
     ...shown.map(({ name, path, reason }) =>
       reason === 'exists'
@@ -32,26 +41,33 @@ export function finishedDownloadNotes({
     ),
     ...(updated === undefined
       ? skipped.map(path => t`skipped ${escapeForTerminal(path)}: it already exists`)
-      : updateNotes(updated, skipped))
+      : updateNotes(updated, skipped, waitingFiles !== undefined))
   ]
 }
 
-function updateNotes(
-  { added, replaced, removed, conflicts, edited = [], moved = [], trash }: UpdateReport,
-  skipped: string[]
-): string[] {
+function updateNotes(report: UpdateReport, skipped: string[], isIncomplete: boolean): string[] {
+  const { added, addedPaths = [], replaced, removed, conflicts, edited = [], moved = [], trash } = report
+  const { unavailable = [], kept = [], isOwnerUnavailable } = report
   const changes = [
     ...replaced.map(path => t`replaced ${escapeForTerminal(path)}`),
     ...removed.map(path => t`removed ${escapeForTerminal(path)}`),
-    ...moved.map(({ from, to }) => t`moved ${escapeForTerminal(from)} to ${escapeForTerminal(to)}`)
+    ...moved.map(({ from, to }) => t`moved ${escapeForTerminal(from)} to ${escapeForTerminal(to)}`),
+    ...addedPaths.map(path => t`added ${escapeForTerminal(path)}`)
+  ]
+  const spared = [
+    ...unavailable.map(path => t`kept ${escapeForTerminal(path)}: its owner cannot offer it now`),
+    ...kept.map(path => t`kept ${escapeForTerminal(path)}: the new folder does not have it`)
   ]
   const lines = [
-    ...changes.slice(0, MAX_LISTED),
-    ...(changes.length > MAX_LISTED ? [t`and ${changes.length - MAX_LISTED} more files`] : []),
+    ...capped(changes, replaced.length + removed.length + moved.length + added),
+    ...capped(spared, spared.length),
+    ...(isOwnerUnavailable
+      ? [t`the owner's folder is unavailable, so nothing was removed, and your copy may be outdated`]
+      : []),
     ...skipped.map(path =>
       /[\\/]\.(git|p2pignore(\.txt)?|p2pnode-trash)([\\/]|$)/i.test(path)
         ? t`skipped ${escapeForTerminal(path)}: updates do not change .git, .p2pignore or the trash`
-        : t`skipped ${escapeForTerminal(path)}: a symlink or a local file exists where its folder should be`
+        : t`skipped ${escapeForTerminal(path)}: a symlink or a local file exists where its folder should be, or that folder is followed`
     ),
     ...edited.map(
       path => t`kept your edited ${escapeForTerminal(path)}; the update does not change this file`
@@ -62,7 +78,7 @@ function updateNotes(
         : t`conflict: kept the local ${escapeForTerminal(path)}; the new version is saved as ${escapeForTerminal(savedAs)}`
     )
   ]
-  if (lines.length === 0 && added === 0) return [t`already up to date`]
+  if (lines.length === 0 && added === 0 && !isIncomplete) return [t`already up to date`]
   const counts = [t`${added} added, ${replaced.length} replaced, ${removed.length} removed`]
   if (moved.length > 0) counts.push(t`${moved.length} moved`)
   if (conflicts.length > 0) counts.push(t`${conflicts.length} in conflict`)
@@ -70,4 +86,9 @@ function updateNotes(
   return replaced.length + removed.length === 0
     ? lines
     : [...lines, t`old files are kept in ${escapeForTerminal(trash)} for up to 30 days`]
+}
+
+function capped(lines: string[], total: number): string[] {
+  const isCut = lines.length > MAX_LISTED
+  return isCut ? [...lines.slice(0, MAX_LISTED), t`and ${total - MAX_LISTED} more files`] : lines
 }

@@ -13,6 +13,7 @@ import { FollowStreams } from '../../adapters/libp2p/follow/follow-streams.ts'
 import type { Block, NodeEvent } from '../../node/api/api.ts'
 import { FolderVersionServer } from '../../node/follow/folder-version-server.ts'
 import { Follows } from '../../node/follow/follows.ts'
+import { unavailableMarksOf } from '../../node/follow/identify-folder.ts'
 import { LoopDetector } from '../../node/follow/loop-detector.ts'
 import { ShareHistoryLog } from '../../node/follow/share-history-log.ts'
 import { ShareRecoveries } from '../../node/follow/share-recoveries.ts'
@@ -59,6 +60,12 @@ export function createFollows(
       return versions.respond(request, requester, signal)
     }
   })
+  base.fetching.unavailableMarksOf = (target, signal) =>
+    unavailableMarksOf(
+      target,
+      { links, seal, clock, onError: err => log.debug({ err }, 'cannot ask for a folder version') },
+      signal
+    )
   const recoveries: ShareRecoveries = new ShareRecoveries({
     clock,
     self,

@@ -110,6 +110,8 @@ export interface FollowRequest {
   only?: string[] | undefined
   /** Never removes a file. Adding the same follow again with another value changes the setting. */
   keepDeleted?: boolean | undefined
+  /** States that `output` is a copy of the folder. Replaces an earlier follow at that path. */
+  sameFolder?: boolean | undefined
 }
 
 export interface FollowsApi {

@@ -493,7 +493,7 @@ export const OPERATIONS = {
     summary: 'follow a folder to keep a local copy up to date',
     call: ['wait, reveals', 'follows.add', 'body', 'options'],
     body: requests.getBodySchema
-      .pick({ target: true, output: true, only: true })
+      .pick({ target: true, output: true, only: true, sameFolder: true })
       .extend({ keepDeleted: z.boolean().optional() }),
     status: 201,
     output: followSchema

@@ -174,6 +174,22 @@ export const getBodySchema = z.object({
     .boolean()
     .optional()
     .meta({ description: "recreate the target's parent folders, up to the share", examples: [false] }),
+  inPlace: z
+    .boolean()
+    .optional()
+    .meta({
+      description:
+        'save a listed file or folder inside your copy of a folder that contains it; otherwise like `parents`',
+      examples: [false]
+    }),
+  sameFolder: z
+    .boolean()
+    .optional()
+    .meta({
+      description:
+        'state that `output` is a copy of this folder, although it has moved to another disk or its origin has changed',
+      examples: [false]
+    }),
   separate: z
     .boolean()
     .optional()

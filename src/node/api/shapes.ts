@@ -250,6 +250,8 @@ export type RenamedFile = z.infer<typeof renamedFileSchema>
 /** The changes that an update made. All paths are absolute. */
 const updateReportSchema = z.object({
   added: z.number(),
+  /** Up to 1,000 of the added files. */
+  addedPaths: z.array(z.string()).optional(),
   replaced: z.array(z.string()),
   removed: z.array(z.string()),
   /** Local files that were kept. `savedAs` is the path of the new version's file, or null if the new version no longer has it. */
@@ -258,6 +260,12 @@ const updateReportSchema = z.object({
   edited: z.array(z.string()).optional(),
   /** Files that only changed their path. */
   moved: z.array(z.object({ from: z.string(), to: z.string() })).optional(),
+  /** Files that the new version lacks only because the owner cannot offer them now. They were kept. */
+  unavailable: z.array(z.string()).optional(),
+  /** The owner could not confirm the folder's current version, so nothing was removed, and the copy may be outdated. */
+  isOwnerUnavailable: z.boolean().optional(),
+  /** With `sameFolder`, the files that the new origin lacks. They were kept. */
+  kept: z.array(z.string()).optional(),
   /** The folder that holds the replaced and removed files. */
   trash: z.string()
 })
@@ -342,6 +350,8 @@ export const downloadSchema = z
     filtered: z.boolean().optional(),
     /** The `only` patterns that match nothing. */
     unmatched: z.array(z.string()).optional(),
+    /** The number of files that the folder lacks because its owner cannot offer them now. */
+    waitingFiles: z.number().optional(),
     /** `path` holds the decrypted content of `cid`. */
     decrypted: z.boolean().optional(),
     /** The content came from a restricted share, so this node does not reshare it. */

@@ -7,15 +7,18 @@ import { badInputError } from '../api/errors.ts'
 import { isInside } from '../paths.ts'
 import { chooseDirectory, firstUsable, labelSubfolders, type WantedFolder } from '../placement/chooser.ts'
 import { DirectoryFacts, type DirectoryPorts } from '../placement/directory-facts.ts'
-import type { Placements } from '../placement/placements.ts'
+import { originsAbove } from '../placement/origin.ts'
+import type { Placement, Placements } from '../placement/placements.ts'
 import { destinationOf, parentFolderNamesOf } from './destination.ts'
 import { sourceOfRequest } from './download-placements.ts'
 import type { DownloadsOptions } from './download-ports.ts'
 import type { Destination, DownloadRequest } from './download-record.ts'
 import { followConflictError } from './owners.ts'
+import { sameFolderPath } from './saving/same-folder.ts'
+import { findSavedParts, type SavedPartPorts } from './saving/saved-parts.ts'
 import { TRASH_FOLDER } from './saving/trash-rules.ts'
 
-type Ports = Pick<DownloadsOptions, 'folder' | 'files' | 'placements'> & DirectoryPorts
+type Ports = Pick<DownloadsOptions, 'folder'> & SavedPartPorts & DirectoryPorts
 
 /** @throws NodeError `bad-input`, or `conflict` if the download would replace the files of a follow */
 export async function chooseDestination(request: DownloadRequest, ports: Ports): Promise<Destination> {
@@ -25,9 +28,25 @@ export async function chooseDestination(request: DownloadRequest, ports: Ports):
     throw badInputError('update', '--update does not work with encrypted links')
   if (request.destination !== undefined) return request.destination
 
-  const { placements } = ports
+  const { placements, files } = ports
   const facts = new DirectoryFacts(placements, ports)
-  const named = await (request.parents ? belowParents(request, facts, ports) : destinationOf(request, ports))
+  const at = (target: string): Destination => ({
+    name: files.safeName(request.target.name ?? request.target.cid),
+    target
+  })
+  if (request.sameFolder) {
+    const path = await sameFolderPath(request, ports)
+    if (await facts.isFollowed(path)) throw followConflictError(path, 'use follow --same-folder')
+    return at(path)
+  }
+
+  const ancestor = await savedAncestorOf(request, facts, ports)
+  if (ancestor !== undefined && ancestor.origin.path === sourceOfRequest(request).origin.path)
+    return { ...at(ancestor.path), tree: ancestor.tree, ancestor: ancestor.copy, apart: ancestor.renamed }
+
+  const named = await (request.parents
+    ? belowParents(request, ancestor, facts, ports)
+    : destinationOf(request, ports))
   if (request.offer !== undefined) return await forOffer(request, named, facts, placements)
 
   const { output, separate, target } = request
@@ -35,7 +54,7 @@ export async function chooseDestination(request: DownloadRequest, ports: Ports):
   const mayLabel = output === undefined || (separate && resolve(output) !== resolve(named.target))
   const own = isFolder && mayLabel ? await forFolder(request, named, facts) : named
 
-  const destination = repeatedOutput(request, own, placements) ?? own
+  const destination = (await repeatedOutput(request, own, ports)) ?? own
   return (await facts.isFollowed(destination.target))
     ? await besideFollow(request, destination, facts, placements)
     : destination
@@ -85,9 +104,33 @@ async function forFolder(
   return { ...named, target: directory.path, ...(labels.length > 0 && { apart: Object.fromEntries(labels) }) }
 }
 
+/**
+ * Returns the nearest saved folder that a request with `inPlace` belongs in. For an update or a selection of files, that may be the
+ * target itself. Anyone can forge a link, so only a path that its owner has listed counts.
+ */
+async function savedAncestorOf(
+  request: DownloadRequest,
+  facts: DirectoryFacts,
+  { placements, destinations }: Ports
+): Promise<Placement | undefined> {
+  const { inPlace, output, account, target, listedAt, update, names } = request
+  if (!inPlace || (output ?? account) !== undefined) return undefined
+  if (target.place === undefined && (listedAt === undefined || target.folder !== undefined)) return undefined
+
+  const { origin } = sourceOfRequest(request)
+  for (const each of [...(update || names ? [origin] : []), ...originsAbove(origin)])
+    for (const placement of placements.of(each).reverse()) {
+      const { kind, path } = placement
+      if (kind === 'file' || !(placements.isPending(placement) || (await facts.exists(path)))) continue
+      if (!(await destinations.isManaged(path))) return placement
+    }
+  return undefined
+}
+
 /** Chooses each parent folder like a download of that folder. With `parents`, `output` is always a folder. */
 async function belowParents(
   request: DownloadRequest,
+  ancestor: Placement | undefined,
   facts: DirectoryFacts,
   { files, folder }: Ports
 ): Promise<Destination> {
@@ -99,8 +142,14 @@ async function belowParents(
     !(await facts.isFile(path)) &&
     !(await facts.isFollowed(path))
 
-  let parent = tree
-  for (const [i, name] of names.entries()) {
+  const isForMusic = async (): Promise<boolean> =>
+    place && request.target.place?.isFolder
+      ? (await facts.list(place))?.isMusic === true
+      : facts.isTrack(request.target.name ?? '')
+
+  let parent = ancestor?.path ?? tree
+  const savedDepth = ancestor?.origin.path ? ancestor.origin.path.split('/').length : 0
+  for (const [i, name] of names.entries().drop(savedDepth)) {
     const upTo = (path: string): string => path.split('/', i + 2).join('/')
     const wanted: WantedFolder = {
       origin: { ...origin, path: names.slice(0, i + 1).join('/'), cid: undefined },
@@ -119,9 +168,13 @@ async function belowParents(
         }))
     }
     const plain = await firstUsable(join(parent, files.safeName(name)), isFree)
-    parent = (await chooseDirectory({ wanted, plain, role: 'parent' }, facts)).path
+    parent = (await chooseDirectory({ wanted, plain, role: 'parent', isForMusic }, facts)).path
   }
-  return { ...(await destinationOf({ target: request.target }, { folder: parent, files })), tree }
+
+  const destination = await destinationOf({ target: request.target }, { folder: parent, files })
+  return ancestor
+    ? { ...destination, tree: ancestor.tree, ancestor: ancestor.copy }
+    : { ...destination, tree }
 }
 
 /** The sender of an offer picks the name, so it must not add files to an existing folder. The same content resumes at its path. */
@@ -156,17 +209,24 @@ async function besideFollow(
   return numberedAs(named, target)
 }
 
-/** If an update repeats the `output` of a folder's first download, returns that folder instead of a new one inside it. */
-function repeatedOutput(
-  { update, parents, output }: DownloadRequest,
+/** If the `output` of an update is the folder's copy, returns that folder instead of a new one inside it. */
+async function repeatedOutput(
+  request: DownloadRequest,
   { name, target }: Destination,
-  placements: Placements
-): Destination | undefined {
+  ports: Ports
+): Promise<Destination | undefined> {
+  const { update, parents, output } = request
+  const { placements } = ports
   if (!update || parents || output === undefined || placements.at(resolve(target)).length > 0)
     return undefined
 
   const earlier = placements.at(resolve(output)).findLast(each => each.kind !== 'file' && each.name === name)
-  return earlier && { name, target: earlier.path }
+  if (earlier !== undefined) return { name, target: earlier.path }
+
+  const path = resolve(output)
+  const parts = await findSavedParts({ origin: sourceOfRequest(request).origin, path, isFolder: true }, ports)
+  const isFolder = request.target.place?.isFolder || request.target.folder !== undefined
+  return isFolder && parts.some(({ relation }) => relation !== 'inside') ? { name, target: path } : undefined
 }
 
 function numberedAs(named: Destination, target: string): Destination {

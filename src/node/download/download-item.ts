@@ -323,6 +323,7 @@ export class DownloadItem {
     record.code = code
     record.replaces ??= replaces
     if (target.cid !== '') record.place = remotePathOf(request)
+    record.waitingFiles = target.waitingFiles
     if (record.recovery) record.selection = request.selection
     record.onExists = update ? 'rename' : (onExists ?? record.onExists)
     const becomesUpdate = update === true && record.update === undefined
@@ -400,6 +401,7 @@ export class DownloadItem {
       place,
       places: [{ peer: place.peer, path: place.path }],
       identity: folderIdentityOf(target),
+      waitingFiles: target.waitingFiles,
       isFolder: record.path === null ? undefined : record.isFolder,
       size: null,
       bytesDone: 0,

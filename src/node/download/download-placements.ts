@@ -95,7 +95,7 @@ export function claimPlacement(record: DownloadRecord, target: DownloadTarget, p
     placements.save({ ...placement, ...sourceOfTarget(target) })
 }
 
-/** Ends a download's claim on its placement, which remains if it has left a folder or recreated parent folders. */
+/** Ends a download's claim on its placement, which remains if it has left a folder, or a file inside one. */
 export function releasePlacement(record: DownloadRecord, placements: Placements): void {
   const copy = localCopyIdOf(record)
   const placement = placements.get(copy)
@@ -108,7 +108,10 @@ export function releasePlacement(record: DownloadRecord, placements: Placements)
     copy === record.id &&
     basename(record.target) === record.name
   const isLooseFile =
-    placement?.kind === 'file' && placement.tree === undefined && record.updated === undefined
+    placement?.kind === 'file' &&
+    placement.tree === undefined &&
+    record.updated === undefined &&
+    !placements.enclosing(placement.path).some(({ kind }) => kind !== 'file')
   if (isEmpty || isLooseFile) placements.delete(copy)
 }
 

@@ -447,6 +447,8 @@ export interface SourcePorts extends TransferPorts {
 
 /** A download in the user's list whose saved files may be reshared. */
 export interface ResharedDownload {
+  /** See `DownloadRecord.ancestor`. */
+  ancestor?: string | undefined
   path: string
   /** The name that the author gave the file or folder. */
   name: string
@@ -508,6 +510,8 @@ export interface DownloadsOptions extends TransferPorts {
     usesCopy(copy: LocalCopy): boolean
     isPublic(copy: LocalCopy): boolean
     mayServeRunning(record: DownloadRecord, realTarget: string): boolean
+    /** Applies the rules of a directory to its new path or origin too. */
+    copyRules(move: { copy: LocalCopy; from: string; to: string }): Promise<void>
   }
   emit?(event: NodeEvent): void
 }

@@ -38,7 +38,12 @@ export interface DownloadTarget {
   listedAt?: string | undefined
   /** The paths at which peers list the content. */
   places?: Array<{ peer: PeerKey; path: string }> | undefined
+  /** The number of files that the listed folder lacks because its owner cannot offer them now. */
+  waitingFiles?: number | undefined
 }
+
+/** The marks of the paths that an update must not remove, because their owner still has them; or `all` if those are unknown. */
+export type UnavailableMarks = string[] | 'all'
 
 /**
  * The party that a download runs for.
@@ -69,6 +74,7 @@ export interface DownloadRequest
   key?: Uint8Array | undefined
   /** For an update of a followed folder, the id of that folder's local copy in the downloaded-file index. */
   copy?: string | undefined
+  marks?: UnavailableMarks | undefined
   /** Lists a peer's entries, so that an update can distinguish between downloads of the same name. */
   entriesOf?(peer: PeerKey, path: string): AsyncIterable<Pick<Entry, 'path' | 'cid'>>
 }
@@ -120,6 +126,10 @@ export interface RecordFields extends FileTask {
   changed?: boolean | undefined
   /** The directory below which the download's parent folders are recreated. */
   tree?: string | undefined
+  inPlace?: boolean | undefined
+  /** The id of the local copy in which `inPlace` has placed the download. Its audience limits the download's. */
+  ancestor?: string | undefined
+  waitingFiles?: DownloadTarget['waitingFiles']
   /** The download created its directory. */
   madeFolder?: boolean | undefined
   /** The position in the queue; the lowest starts first. Absent in legacy records. */
@@ -160,7 +170,9 @@ export interface RecordFields extends FileTask {
   /** Existing files that were kept instead of the downloaded ones. */
   skipped?: string[]
   /** Set if the download replaces an earlier download at `target`. */
-  update?: { isConfirmed: boolean } | undefined
+  update?:
+    | { isConfirmed: boolean; marks?: UnavailableMarks | undefined; isSameFolder?: boolean | undefined }
+    | undefined
   updated?: UpdateReport | undefined
   /** Whether a finished single file was written, as opposed to found or skipped. */
   wasWritten?: boolean | undefined
@@ -176,7 +188,10 @@ export interface RecordFields extends FileTask {
 }
 
 /** Where a download is saved, and the name under which it is listed. */
-export type Destination = Pick<DownloadRecord, 'name' | 'target' | 'sourceName' | 'tree' | 'apart'>
+export type Destination = Pick<
+  DownloadRecord,
+  'name' | 'target' | 'sourceName' | 'tree' | 'apart' | 'ancestor'
+>
 
 export function newRecord(
   id: string,
@@ -209,6 +224,8 @@ export function newRecord(
     only,
     names: request.names,
     account: request.account,
+    inPlace: request.inPlace,
+    waitingFiles: target.waitingFiles,
     ...(request.recovery && { recovery: request.recovery, selection: request.selection }),
     update: updateOptionsOf(request),
     size: null,
@@ -259,8 +276,15 @@ export function folderIdentityOf({
   return from && folder && JSON.stringify([from, folder.share, folder.path])
 }
 
-export function updateOptionsOf({ update, yes }: DownloadRequest): DownloadRecord['update'] {
-  return update ? { isConfirmed: yes === true } : undefined
+export function updateOptionsOf({
+  update,
+  yes,
+  marks,
+  sameFolder
+}: DownloadRequest): DownloadRecord['update'] {
+  return update
+    ? { isConfirmed: yes === true, ...(marks && { marks }), ...(sameFolder && { isSameFolder: true }) }
+    : undefined
 }
 
 /** Whether the finished update `latest` supersedes an earlier update's record. Repeated updates would otherwise fill the list. */

@@ -9,7 +9,7 @@ import { chooseDestination, continuingPlacement } from './choose-destination.ts'
 import { destinationOf, fileToSkip, parentFolderNamesOf } from './destination.ts'
 import { DownloadItem } from './download-item.ts'
 import type { DownloadList } from './download-list.ts'
-import { claimPlacement, sourceOfTarget } from './download-placements.ts'
+import { claimPlacement, sourceOfRequest, sourceOfTarget } from './download-placements.ts'
 import type { DownloadsOptions } from './download-ports.ts'
 import {
   type Destination,
@@ -26,6 +26,7 @@ import type { DownloadRunner } from './download-runner.ts'
 import { earlierVersions } from './earlier-versions.ts'
 import type { RemotePathResolver } from './remote-path-resolver.ts'
 import { isUnchanged } from './saving/local-changes.ts'
+import { declareSameFolder } from './saving/same-folder.ts'
 import { assertNotBlocked } from './sources/usable-content.ts'
 
 export interface RequestOutcome {
@@ -55,7 +56,8 @@ export class DownloadRequests {
   }
 
   /** Returns the download that a request starts, joins or reuses. */
-  async findOrCreate(given: DownloadRequest): Promise<RequestOutcome> {
+  async findOrCreate(asked: DownloadRequest): Promise<RequestOutcome> {
+    const given = asked.inPlace ? { ...asked, parents: true } : asked
     const followed = await this.#findCurrentFollow(given)
     if (followed !== undefined) return { item: followed, isReused: true }
 
@@ -139,6 +141,7 @@ export class DownloadRequests {
         await item.switchVersion(request)
         this.#list.reindex(item)
       }
+    if (request.sameFolder) await this.#declareSameFolder(request, destination)
     const { cid, place } = request.target
     const isEarlierVersion = ({ record, hasReaders }: DownloadItem): boolean =>
       isSameRemotePath(record.place, place) && !hasReaders && record.state !== 'done' && !record.update
@@ -160,9 +163,9 @@ export class DownloadRequests {
       claimPlacement(item.record, request.target, this.#options.placements)
       if (item.record.state !== 'done') {
         const needsEarlier = request.update && item.record.replaces === undefined
-        const earlier = needsEarlier ? await this.#earlierVersions(request, destination) : undefined
+        const earlier = needsEarlier ? await this.#earlierCopies(request, destination) : undefined
         if (cid !== '' && cid !== item.record.cid) await this.#resolver.restart(item)
-        await item.onRequested(request, earlier?.map(localCopyIdOf))
+        await item.onRequested(request, earlier)
         item.adoptSendCode(request, this.#options.clock.now())
         await this.#persist(item)
         return { item }
@@ -221,55 +224,61 @@ export class DownloadRequests {
   /** Records which local copies an update replaces, and cancels their unfinished downloads. */
   async #prepareUpdateRecord(record: DownloadRecord, request: DownloadRequest): Promise<DownloadRecord> {
     const { placed } = this.#options
-    const earlier = await this.#earlierVersions(request, record)
-    const unlisted = earlier?.length === 0 ? this.#reclaimCopy(request, record) : undefined
-    const copy = request.copy ?? earlier?.[0]?.copy ?? unlisted ?? record.id
-    // The user is updating a folder that is no longer followed, so its link to the subscription is removed.
-    if (request.copy === undefined && placed.localCopy(copy)?.follow !== undefined)
-      placed.write(copy, { copy: { follow: undefined } })
+    const replaces = await this.#earlierCopies(request, record)
+    const copy = request.copy ?? replaces?.[0] ?? record.id
+    // The local copy may belong to a former follow, or have no target.
+    if (request.copy === undefined && placed.localCopy(copy) !== undefined)
+      placed.write(copy, { copy: { follow: undefined, target: record.target } })
+    const listed = this.#list.itemsByDestination(record.target).map(item => item.record)
     const isPaused = this.#list.itemsByDestination(record.target).some(other => other.staysPausedFor(request))
     const update: DownloadRecord = {
       ...record,
       copy,
-      replaces: unlisted ? [unlisted] : earlier?.map(localCopyIdOf),
-      places: record.places ?? earlier?.[0]?.places,
+      replaces,
+      places: record.places ?? (replaces && listed.findLast(each => localCopyIdOf(each) === copy)?.places),
       state: isPaused ? 'paused' : record.state
     }
     await this.#cancelSupersededDownloads(update)
     return update
   }
 
-  /** Returns the local copy of an update's origin at its destination, whose download has left the list. */
-  #reclaimCopy(request: DownloadRequest, { target }: Destination): string | undefined {
-    const { placements, placed } = this.#options
-    const { copy } =
-      placements
-        .of(sourceOfTarget(request.target).origin)
-        .findLast(each => each.path === target && placed.localCopy(each.copy)?.hasFinished) ?? {}
-    if (copy !== undefined) placed.write(copy, { copy: { target } })
-    return copy
+  async #declareSameFolder({ target }: DownloadRequest, destination: Destination): Promise<void> {
+    await this.#cancelSupersededDownloads(destination)
+    await declareSameFolder(target, destination.target, this.#options, this.#runner.stopped)
   }
 
   /**
    * Cancels unfinished downloads of other versions of the content, which would overwrite the update. The index retains the files
    * that they saved.
    */
-  async #cancelSupersededDownloads({ target, replaces }: DownloadRecord): Promise<void> {
+  async #cancelSupersededDownloads({
+    target,
+    replaces
+  }: Pick<DownloadRecord, 'target' | 'replaces'>): Promise<void> {
     for (const item of this.#list.itemsByDestination(target))
       if (item.record.state !== 'done' && replaces?.includes(localCopyIdOf(item.record)) !== false)
         await this.#runner.cancel(item)
   }
 
-  /** Finds the downloads that an update replaces. Returns undefined for a follow, which owns its destination. */
-  async #earlierVersions(
-    request: DownloadRequest,
-    { target }: Destination
-  ): Promise<DownloadRecord[] | undefined> {
+  /**
+   * Returns the ids of the local copies that hold earlier versions at the destination, starting with the one that the update
+   * continues. Undefined for a follow, which owns its destination.
+   */
+  async #earlierCopies(request: DownloadRequest, { target }: Destination): Promise<string[] | undefined> {
     if (request.copy !== undefined) return undefined
+
+    const { placements, placed } = this.#options
+    const known = placements
+      .of(sourceOfRequest(request).origin)
+      .flatMap(({ path, copy }) => (path === resolve(target) ? copy : []))
     const records = this.#list
       .itemsByDestination(target)
       .flatMap(({ record }) => (record.finish === 'decrypt' ? [] : record))
-    return await earlierVersions(request, records, this.#options)
+    const listed = request.sameFolder
+      ? []
+      : await earlierVersions(request, records, new Set(known), this.#options)
+    const indexed = known.filter(id => placed.localCopy(id) !== undefined).reverse()
+    return [...new Set([...listed.map(localCopyIdOf), ...indexed])]
   }
 
   /** Saves a download before it is acknowledged, so that it resumes after a crash. */

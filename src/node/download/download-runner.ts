@@ -190,11 +190,10 @@ export class DownloadRunner {
     const local = await localContentFor(item.record, this.#options)
     if (local.isPrivate) this.#onRestricted(item)
     await this.#recordIfPrivate(item)
-    const replaceable = new Set(item.record.update && item.record.replaces)
     const ports = await createLocalJobPorts(
       item.record,
       local,
-      { ...this.#options, replaceable, progress: item },
+      { ...this.#options, progress: item },
       run.haltSignal
     )
     const kept = await item.readMemberCatalog()

@@ -118,6 +118,7 @@ export class DownloadView {
       ...(record.isFolder && { isFolder: true }),
       ...(record.filtered && { filtered: true }),
       ...(record.unmatched && { unmatched: record.unmatched }),
+      ...(record.waitingFiles && { waitingFiles: record.waitingFiles }),
       ...(record.skipped && { skipped: record.skipped }),
       ...(record.finish === 'keep-private' ? { restricted: true } : {})
     }

@@ -3,7 +3,7 @@
  * download continues until it is done or cancelled.
  */
 
-import { basename, dirname } from 'node:path'
+import { dirname } from 'node:path'
 import type { PeerKey } from '../../base/ports.ts'
 import type { Warning } from '../../base/reasons.ts'
 import type { BlockSource, ServedFile } from '../../swarm/index.ts'
@@ -29,7 +29,6 @@ import { DownloadJob } from './jobs/download-job.ts'
 import { FolderJob } from './jobs/folder-job.ts'
 import { followConflictError } from './owners.ts'
 import { RemotePathResolver } from './remote-path-resolver.ts'
-import { publicFilesSavedBy, recordOrigin } from './saving/cancelled-folders.ts'
 import { serveFinalizedFile } from './sources/fetched-file.ts'
 import type { FollowedPieceLog, PieceLogSource } from './sources/piece-log.ts'
 import { assertNotBlocked } from './sources/usable-content.ts'
@@ -353,22 +352,11 @@ export class Downloads implements BlockSource, PieceLogSource {
   /** @throws NodeError `not-found` */
   async cancel(id: string): Promise<Download> {
     const item = this.#list.item(id)
-    const { update, target, name, state, copy } = item.record
+    const { update, target, state, copy } = item.record
     if (state === 'done' && update !== undefined && this.#options.destinations.follows.has(target))
       throw followConflictError(target, 'leave its last update in the list')
     await this.#runner.cancel(item)
-    const partial =
-      state !== 'done' && item.record.place ? this.#options.placed.localCopy(copy ?? id) : undefined
-    const saved = partial ? publicFilesSavedBy(partial, this.#options.placed) : []
     this.#list.dropUnusedCopies([copy])
-    // Any folder may reuse an empty directory of its default name, but `Hits (Owls)` is reused only if its origin is known.
-    const needsOrigin = item.record.bytesDone > 0 || basename(target).startsWith(`${name} (`)
-    try {
-      if (partial?.isFolder && needsOrigin) recordOrigin(partial, saved, this.#options.placed)
-    } catch (error) {
-      // The cancellation succeeds even if a full disk prevents recording where the partial folder came from.
-      this.#options.onError?.(error)
-    }
     return this.#render(item)
   }
 

@@ -1,14 +1,12 @@
 /**
- * Finds the downloads that `get --update` replaces. Unrelated downloads can have the same name and destination, so a match needs
- * evidence: the same share and path, the same content, or the same path in the author's list.
+ * Finds the downloads that `get --update` replaces although no recorded origin proves it: those by code or cid, those of old
+ * releases, and those of a share that was shared again. A match needs evidence: the same content, or the same path in the author's list.
  */
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import { isInternetCode } from '../../typed/code-text.ts'
 import { formatPathList, NodeError } from '../api/errors.ts'
 import { type DownloadedFileIndex, isFolderRow } from '../downloaded-files/downloaded-file-index.ts'
-import { compareLocations } from '../placement/origin.ts'
 import { sleep } from '../timing/timers.ts'
-import { sourceOfTarget } from './download-placements.ts'
 import type { DownloadsOptions } from './download-ports.ts'
 import {
   type DownloadRecord,
@@ -45,35 +43,35 @@ interface AuthorList {
  * Finds the earlier versions that an update replaces.
  *
  * @param records - the downloads at the destination of the update, oldest first
+ * @param known - the ids of the local copies there that have the update's origin
  * @returns the last download of each local copy that holds an earlier version, starting with the one that the update continues
  * @throws NodeError `conflict` if only the name suggests an earlier version, and the user has not confirmed it
  */
 export async function earlierVersions(
   request: DownloadRequest,
   records: readonly DownloadRecord[],
+  known: ReadonlySet<string>,
   ports: Ports
 ): Promise<DownloadRecord[]> {
   const { target, code, yes } = request
   const peers = await authorsOf(request, ports)
-  const copies = [...Map.groupBy(records, localCopyIdOf).values()]
-  const verdicts = new Map(
-    copies.map(history => [
-      history.at(-1) as DownloadRecord,
-      classifyByPlacement(history, request, ports) ?? classifyByRecords(history, request, peers)
-    ])
-  )
+  const verdicts = new Map<DownloadRecord, Verdict>()
+  for (const [copy, history] of Map.groupBy(records, localCopyIdOf)) {
+    const verdict = isOtherAuthors(copy, target, ports) ? 'other' : classifyByRecords(history, request, peers)
+    verdicts.set(history.at(-1) as DownloadRecord, known.has(copy) ? 'same' : verdict)
+  }
   const withVerdict = (verdict: Verdict): DownloadRecord[] =>
     [...verdicts].flatMap(([record, each]) => (each === verdict ? record : []))
 
   const [proven, undecided] = [withVerdict('same'), withVerdict('unknown')]
   const author = peers.find(peer => undecided.some(record => cameFrom(record, peer)))
   if (author !== undefined && code === undefined) {
-    const isOnly = undecided.length === 1 && proven.length === 0
+    const isOnly = undecided.length === 1 && proven.length + known.size === 0
     const [path, another] = pathsAt(author, target)
     // The author's complete file list is needed only to find a download that has no recorded path.
     const isLocated = another === undefined && undecided.every(record => pathsAt(author, record).length > 0)
     const list = await listOf(ports.clock, author, (isLocated && path) || '', request).catch(error => {
-      if (proven.length === 0 && !yes) throw error
+      if (proven.length + known.size === 0 && !yes) throw error
       ports.onError?.(error)
     })
     if (list)
@@ -87,7 +85,7 @@ export async function earlierVersions(
     const last = history[0] && findDownloadToReplace(history[0], history)
     return some.filter(each => last !== undefined && localCopyIdOf(each) === localCopyIdOf(last))
   }
-  if (same.length > 0 || unknown.length === 0)
+  if (same.length + known.size > 0 || unknown.length === 0)
     return [...new Set([...lastOf(proven), ...lastOf(same), ...same])]
   // Files received with a send code have no persistent identity, so `--update` with a code counts as the user's confirmation.
   if (unknown.length === 1 && (yes || code !== undefined)) return unknown
@@ -103,18 +101,9 @@ async function authorsOf(
 }
 
 /** Another author's folder is never an earlier version, even if it was equal. */
-function classifyByPlacement(
-  history: readonly DownloadRecord[],
-  { target }: DownloadRequest,
-  { placements }: Ports
-): Verdict | undefined {
-  const placement = placements.get(localCopyIdOf(history[0] as DownloadRecord))
-  if (placement?.origin.shareId === undefined || placement.isDownload || target.folder === undefined)
-    return undefined
-
-  const { origin } = sourceOfTarget(target)
-  if (origin.peer !== placement.origin.peer) return 'other'
-  return compareLocations(origin, placement.origin) === 'same' ? 'same' : undefined
+function isOtherAuthors(copy: string, { from, folder }: DownloadTarget, { placements }: Ports): boolean {
+  const { origin, isDownload } = placements.get(copy) ?? {}
+  return origin?.shareId !== undefined && !isDownload && folder !== undefined && origin.peer !== from
 }
 
 /**

@@ -95,6 +95,7 @@ export function resharedDownloadOf(
     path,
     name: record.sourceName === undefined ? basename(record.target) : record.name,
     tree: record.tree,
+    ancestor: record.ancestor,
     copy: placement.copy,
     files: placement.files(),
     withdrawn: placement.withdrawnPaths(),

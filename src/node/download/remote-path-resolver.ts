@@ -144,7 +144,9 @@ export class RemotePathResolver {
     }
     const request: DownloadRequest = {
       target: { ...target, name: record.sourceName ?? record.name },
-      parents: record.tree !== undefined,
+      parents: record.tree !== undefined || record.inPlace === true,
+      inPlace: record.inPlace,
+      account: record.account,
       names: record.names
     }
     await this.runExclusive(request, async () => {

@@ -8,7 +8,7 @@ import type { FolderNodes } from '../local-content/ports.ts'
 /** The files written by one download (including its updates) or one follow. */
 export interface LocalCopy {
   id: string
-  /** The requested path. Empty for a reshare whose download is unknown. */
+  /** The requested path. Up to p2pnode 0.7.0, it was emptied when the download left the list. */
   target: string
   /** The folder that row paths are relative to: the downloaded folder, or the parent of a single file. */
   root: string
@@ -246,6 +246,20 @@ export function newRow(source: string, path: string): DownloadedFileRow {
     state: null,
     note: null
   }
+}
+
+/** Separates a source path from a suffix that makes it unique. */
+export const SOURCE_SUFFIX = '\u0002'
+
+/** Returns the row of a file that is another version of the author's file, under a numbered name. The next update removes it. */
+export function spareVersionRow(row: DownloadedFileRow): DownloadedFileRow {
+  const path = savedPathOf(row)
+  const source = `${row.source}${SOURCE_SUFFIX} ${path.slice(path.lastIndexOf('/') + 1)}`
+  return { ...newRow(source, path), written: row.written, origin: row.origin, adoption: row.adoption }
+}
+
+export function isSpareVersion({ source }: DownloadedFileRow): boolean {
+  return source.includes(`${SOURCE_SUFFIX} `)
 }
 
 /** The note of a `waiting` row whose change needs the user's confirmation. */

@@ -1,16 +1,17 @@
 /**
- * Finds the index rows that a follow starts from: rows migrated from an older p2pnode version, rows of an earlier download of the
- * same folder, or rows rebuilt by hashing after the index was lost.
+ * Finds the index rows that a follow starts from: rows migrated from an older p2pnode version, rows of earlier downloads of the
+ * folder or its parts, or rows rebuilt by hashing after the index was lost.
  */
 
 import { basename, dirname, join, posix, relative, sep } from 'node:path'
 import { setImmediate as yieldTurn } from 'node:timers/promises'
-import type { DownloadsOptions } from '../download/download-ports.ts'
 import { folderIdentityOf } from '../download/download-record.ts'
 import type { Downloads } from '../download/downloads.ts'
 import { findDownloadToReplace } from '../download/owners.ts'
 import { entriesIn } from '../download/saving/local-changes.ts'
 import { hasOtherDate, inspectPath, isIntact } from '../download/saving/on-disk.ts'
+import { findSavedParts, type SavedPartPorts, type SavedTarget } from '../download/saving/saved-parts.ts'
+import { type TakeOverPorts, takeOverFiles } from '../download/saving/take-over.ts'
 import {
   type DownloadedFileRow,
   isFolderRow,
@@ -21,17 +22,17 @@ import {
   savedPathOf,
   UNKNOWN_SHARE
 } from '../downloaded-files/downloaded-file-index.ts'
+import { hasMoved } from '../downloaded-files/moved-files.ts'
+import { compareLocations, originFrom } from '../placement/origin.ts'
 import { FolderTree } from '../share/entries/folder-tree.ts'
 import { forEachLimit } from '../timing/for-each-limit.ts'
 import type { SavedFollow } from './ports.ts'
 import type { TreeBackup } from './tree-backup.ts'
 import type { SignedVersion } from './version-rules.ts'
 
-const SAMPLED_FILES = 100
 const CONCURRENT_FILES = 32
 
-export interface ClaimPorts
-  extends Pick<DownloadsOptions, 'files' | 'placed' | 'clock' | 'reshares' | 'onError'> {
+export interface ClaimPorts extends TakeOverPorts {
   downloads: Pick<Downloads, 'recordsByDestination'>
 }
 
@@ -54,50 +55,76 @@ export async function claimCopy(
     ? (atPath.findLast(isSame) ?? atPath.findLast(isEnded))
     : legacyCopy(saved, ports)
   const exists = (await files.stat(saved.path))?.isFolder === true
-  const moved =
-    saved.isNew && exists ? await findMovedCopy(saved.path, { identity, name: saved.name }, ports) : undefined
-  // If the folder was moved away and back, the earlier copy at this path lacks the updates in between.
-  const isSuperseded = moved !== undefined && !(await files.lstat(moved.root).catch(ports.onError))
-  const isReused = earlier?.root === saved.path && placed.totals(earlier.id).written > 0 && !isSuperseded
+  const target = followedAt(saved.path, { identity, name: saved.name })
+  const parts = saved.isNew && exists ? await findSavedParts(target, ports) : []
+  const whole = parts.findLast(({ relation }) => relation === 'same')?.copy
+  const isReused = earlier?.root === saved.path && placed.totals(earlier.id).written > 0
   const id = isReused ? earlier.id : `follow-${saved.id}`
-  const rows: DownloadedFileRow[] = []
-  if (!isReused && exists) {
-    const other = placed.copies().findLast(copy => saved.isNew && copy.follow !== undefined && isSame(copy))
-    // A file that matches an earlier version from the author is outdated, not edited.
-    let known = moved ? [...placed.rows(moved.id)] : await verifiedRows(saved, version, ports, signal)
-    if (known.length === 0)
-      known = other ? await equalRows(other, saved.path, ports, signal) : await ports.backup.rows(signal)
-    if (moved === undefined)
-      known = known.map(row => (isFolderRow(row) ? row : { ...row, adoption: saved.adoption }))
-    for (const row of known) rows.push({ ...row, wanted: null, state: row.state === 'kept' ? 'kept' : null })
-    if (saved.groupFolder !== undefined)
-      for await (const row of unknownFileRows(saved.path, known, ports, signal)) rows.push(row)
-  }
-  if (isReused && exists && saved.isNew && saved.adoption !== undefined)
-    for (const row of await recreatedRows(earlier, ports, signal))
-      rows.push({ ...row, adoption: row.adoption ?? saved.adoption })
-  // Clears the `pending` and `waiting` states in the index: the first update checks every selected file anyway, and a file that
-  // `only` excludes would stay pending forever.
-  if (isReused)
-    for (const row of placed.rowsWithState(id, ['pending', 'waiting'])) rows.push({ ...row, state: null })
-  if (!saved.isNew) for (const row of unlistedRows(saved, id, ports)) rows.push(row)
+  const unlisted = saved.isNew ? [] : [...unlistedRows(saved, id, ports)]
+
   if (!isReused) {
     // A moved folder may come from a new share of its author, which no reshare rule matches.
     const wasUnshared =
-      moved?.share !== undefined &&
+      whole?.share !== undefined &&
       !saved.groupFolder &&
-      !ports.reshares.isPublic(moved) &&
-      !ports.reshares.usesCopy(moved)
+      !ports.reshares.isPublic(whole) &&
+      !ports.reshares.usesCopy(whole)
     const isUnknown = saved.isNew ? saved.isUnshared || wasUnshared : earlier === undefined
     const inherited = saved.isNew ? undefined : earlier?.share
     const share = isUnknown ? { id: UNKNOWN_SHARE, real: saved.path } : inherited
     placed.drop(id)
-    placed.create({ id, target: saved.path, root: saved.path, isFolder: true, share })
+    placed.create({ id, target: saved.path, root: saved.path, isFolder: true, identity, share })
   }
+  const copy = placed.localCopy(id) as LocalCopy
+  await takeOverFiles({ copy, target, parts }, ports, signal)
+
+  // Clears the `pending` and `waiting` states in the index: the first update checks every selected file anyway, and a file that
+  // `only` excludes would stay pending forever.
+  const rows = placed
+    .rowsWithState(id, ['pending', 'waiting'])
+    .map((row): DownloadedFileRow => ({ ...row, state: null }))
+  if (exists && saved.isNew && saved.adoption !== undefined)
+    for (const row of await recreatedRows(copy, ports, signal))
+      rows.push({ ...row, adoption: row.adoption ?? saved.adoption })
+
+  if (!isReused && exists) {
+    const other = placed.copies().findLast(each => saved.isNew && each.follow !== undefined && isSame(each))
+    const known = whole === undefined ? await recognisedRows(saved, { version, other }, ports, signal) : []
+    for (const row of known.filter(({ source }) => placed.row(id, source) === undefined)) rows.push(row)
+    if (saved.groupFolder !== undefined)
+      for await (const row of unknownFileRows(saved.path, [...known, ...placed.rows(id)], ports, signal))
+        rows.push(row)
+  }
+
   const isAdopting = saved.isNew === true || (!isReused && saved.applied === version.root)
   const follow = { id: saved.id, cid: '', marks: [], keepsDeleted: saved.keepDeleted === true, isAdopting }
-  placed.write(id, { copy: { follow, identity, hasFinished: false }, rows, isDurable: true })
-  return placed.localCopy(id) as LocalCopy
+  const change = { copy: { follow, identity, hasFinished: false }, rows: [...rows, ...unlisted] }
+  placed.write(id, { ...change, isDurable: true })
+  return copy
+}
+
+/**
+ * Returns rows for the files that no download has saved here, but that match an earlier version from the author. They are outdated,
+ * not edited.
+ *
+ * @param other - a follow of the same folder at another path
+ */
+async function recognisedRows(
+  saved: SavedFollow,
+  { version, other }: { version: SignedVersion; other: LocalCopy | undefined },
+  ports: ClaimPorts & { backup: TreeBackup },
+  signal: AbortSignal
+): Promise<DownloadedFileRow[]> {
+  let rows = await verifiedRows(saved, version, ports, signal)
+  if (rows.length === 0)
+    rows = other ? await equalRows(other, saved.path, ports, signal) : await ports.backup.rows(signal)
+
+  return rows.map(row => ({
+    ...row,
+    ...(!isFolderRow(row) && { adoption: saved.adoption }),
+    wanted: null,
+    state: row.state === 'kept' ? 'kept' : null
+  }))
 }
 
 /**
@@ -134,25 +161,28 @@ async function recreatedRows(
   return recreated
 }
 
-/** Finds the latest local copy of this folder whose files are now at `path`, because it was moved or renamed on the same disk. */
-export async function findMovedCopy(
+type FollowedFolder = { identity: string | undefined; name: string | undefined }
+
+/** Finds the latest local copy of this folder whose files are at `path`, also after a move within one disk. */
+export async function findCopyAt(
   path: string,
-  { identity, name }: { identity: string | undefined; name: string | undefined },
-  { placed, files, onError }: Pick<ClaimPorts, 'placed' | 'files' | 'onError'>
+  folder: FollowedFolder,
+  ports: SavedPartPorts
 ): Promise<LocalCopy | undefined> {
-  const isMatch = (copy: LocalCopy): boolean =>
-    copy.identity === identity || (isFormerFollow(copy, identity) && basename(copy.root) === name)
-  for (const copy of identity === undefined ? [] : placed.copies().filter(isMatch).reverse()) {
-    const stamped = Iterator.from(placed.rows(copy.id)).filter(({ written }) => written?.stamp)
-    for (const { path: inside, written } of stamped.take(SAMPLED_FILES)) {
-      const isIn = async (root: string): Promise<boolean> =>
-        (await files.lstat(join(root, inside)).catch(onError))?.stamp === written?.stamp
-      // Without an inode number, a duplicate can have the same file stamp as its original.
-      const mayBeDuplicate = written?.stamp?.startsWith('0 ') === true
-      if ((await isIn(path)) && !(mayBeDuplicate && (await isIn(copy.root)))) return copy
-    }
+  const parts = await findSavedParts(followedAt(path, folder), ports)
+  return parts.findLast(({ relation }) => relation !== 'inside')?.copy
+}
+
+function followedAt(path: string, { identity, name }: FollowedFolder): SavedTarget {
+  const origin = originFrom({ identity })
+  return {
+    // A download from a search result or an offline member's catalog knows the share only by its name.
+    origin: { ...origin, shareName: origin.path === '' ? name : undefined },
+    path,
+    isFolder: true,
+    isSame: copy => isFormerFollow(copy, identity) && basename(copy.root) === name,
+    moves: 'copied'
   }
-  return undefined
 }
 
 /** Returns the new path of a missing local copy, if it was renamed or moved into a sibling folder. */
@@ -168,7 +198,7 @@ export async function findRenamedPath(
     signal.throwIfAborted()
     const entries = (await files.list(folder).catch(onError)) ?? []
     const isAlike = folder !== parent && entries.some(({ name }) => placed.rowsAt(copy.id, name).length > 0)
-    if (isAlike && (await hasMovedTo(folder, copy, ports))) return folder
+    if (isAlike && (await hasMoved({ copy, from: copy.root, to: folder }, 'most', ports))) return folder
     if (folder === parent || dirname(folder) === parent)
       for (const { name, isFolder } of entries)
         if (isFolder && !/^[.$]/.test(name)) folders.push(join(folder, name))
@@ -177,32 +207,13 @@ export async function findRenamedPath(
 }
 
 /**
- * Whether most files of the local copy are in `folder`. A few are not enough, because the user may have saved those and deleted
- * the rest.
- */
-async function hasMovedTo(
-  folder: string,
-  { id }: LocalCopy,
-  { placed, files, onError }: ClaimPorts
-): Promise<boolean> {
-  const rows = Iterator.from(placed.rows(id)).filter(row => row.written && !isFolderRow(row))
-  let balance = 0
-  for (const row of rows.take(SAMPLED_FILES).toArray()) {
-    const stats = await files.lstat(join(folder, savedPathOf(row))).catch(onError)
-    if (!stats) balance--
-    else if (stats.stamp === row.written?.stamp && !stats.stamp?.startsWith('0 ')) balance++
-  }
-  return balance > 0
-}
-
-/**
  * Whether the local copy belonged to a follow with the same author and path. The share may differ, e.g. if the author has shared
  * the folder again.
  */
 function isFormerFollow(copy: LocalCopy, identity: string | undefined): boolean {
   if (copy.follow === undefined || copy.identity === undefined || identity === undefined) return false
-  const [[author, , path], [otherAuthor, , otherPath]] = [JSON.parse(identity), JSON.parse(copy.identity)]
-  return author === otherAuthor && path === otherPath
+  const [ours, theirs] = [originFrom({ identity }), originFrom(copy)]
+  return compareLocations(ours, { ...theirs, shareId: ours.shareId }) === 'same'
 }
 
 /**

@@ -10,7 +10,7 @@ import { realPathsOverlap } from '../paths.ts'
 import { firstUsable, mayFollowInto } from '../placement/chooser.ts'
 import { DirectoryFacts } from '../placement/directory-facts.ts'
 import type { Origin } from '../placement/origin.ts'
-import { findMovedCopy } from './claim-copy.ts'
+import { findCopyAt } from './claim-copy.ts'
 
 export interface FollowDestinationPorts
   extends Pick<
@@ -45,7 +45,7 @@ export async function chooseFollowDestination(
     if (!directory.exists || directory.occupants.length > 0) return true
 
     const identity = folderIdentityOf(target)
-    const moved = await findMovedCopy(path, { identity, name: target.name }, ports)
+    const moved = await findCopyAt(path, { identity, name: target.name }, ports)
     return path === named && (moved === undefined || moved.identity === identity || moved.cid === target.cid)
   }
 
@@ -86,7 +86,6 @@ async function isCopyItself(
   return (
     basename(output) === basename(inside) ||
     placements.at(output).some(({ name, kind }) => kind !== 'file' && name === target.name) ||
-    (await findMovedCopy(output, { identity: folderIdentityOf(target), name: target.name }, ports)) !==
-      undefined
+    (await findCopyAt(output, { identity: folderIdentityOf(target), name: target.name }, ports)) !== undefined
   )
 }

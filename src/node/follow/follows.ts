@@ -11,6 +11,7 @@ import type { AskOptions, Follow, FollowRequest, FollowsApi } from '../api/api.t
 import { badInputError, NodeError, stoppingError } from '../api/errors.ts'
 import type { ResolveConflictRequest } from '../api/follow-shapes.ts'
 import type { DownloadTarget } from '../download/download-record.ts'
+import { declareSameFolder, sameFolderPath } from '../download/saving/same-folder.ts'
 import type { LocalContentRegistry } from '../local-content/local-content-registry.ts'
 import { isInside } from '../paths.ts'
 import type { Origin } from '../placement/origin.ts'
@@ -28,7 +29,7 @@ export const MAX_FOLLOWS = 256
 
 export interface FollowsPorts
   extends Omit<FollowerPorts, 'save' | 'onUpdated'>,
-    Pick<FollowDestinationPorts, 'placements' | 'mimeOf'> {
+    Pick<FollowDestinationPorts, 'mimeOf'> {
   self: PeerKey
   store: FollowStore
   targets: Pick<Targets, 'resolve' | 'entriesOf'>
@@ -175,12 +176,33 @@ export class Follows implements FollowsApi {
     return await this.#changes.run('all', async () => {
       options.signal?.throwIfAborted()
       const saved = await this.#newFollow(target, request)
+      if (request.sameFolder) await this.#declareSameFolder(saved, target, options.signal)
       const { files, onError } = this.#ports
       const existing = (await files.list(saved.path).catch(onError)) ?? []
 
       const follow = await this.#add({ ...saved, adoption: 'copy' })
       return follow.id === saved.id && existing.length > 0 ? { ...follow, adopted: true } : follow
     })
+  }
+
+  /** Gives a new follow the files at its path. It replaces a follow of their former origin, and inherits that one's settings. */
+  async #declareSameFolder(
+    saved: SavedFollow,
+    target: DownloadTarget,
+    signal: AbortSignal = new AbortController().signal
+  ): Promise<void> {
+    const former = this.#followers
+      .values()
+      .find(({ saved: { path, groupFolder } }) => path === saved.path && !groupFolder)
+    if (former !== undefined) {
+      saved.only ??= former.saved.only
+      saved.keepDeleted ??= former.saved.keepDeleted
+      await this.#remove(former)
+    }
+
+    // Throws if the path overlaps another follow.
+    await this.#findIdentical(saved)
+    await declareSameFolder(target, saved.path, this.#ports, signal)
   }
 
   async #refuseLoop(
@@ -291,7 +313,7 @@ export class Follows implements FollowsApi {
 
   async #newFollow(
     target: DownloadTarget,
-    { output, only, keepDeleted }: FollowRequest
+    { output, only, keepDeleted, sameFolder }: FollowRequest
   ): Promise<SavedFollow> {
     const { targets, finder, self, files, destinations } = this.#ports
     const { cid, name = cid, restricted = false } = target
@@ -308,11 +330,13 @@ export class Follows implements FollowsApi {
         'target',
         `the author of ${name} cannot be determined; use the author's link, PEER/PATH, or a row number from search or browse`
       )
-    const path = await chooseFollowDestination(
-      { target: { ...target, from: author }, output },
-      this.#originsByPath(),
-      this.#ports
-    )
+    const path = sameFolder
+      ? await sameFolderPath({ target, output }, this.#ports)
+      : await chooseFollowDestination(
+          { target: { ...target, from: author }, output },
+          this.#originsByPath(),
+          this.#ports
+        )
     await destinations.guard.checkTree(path)
     if ((await files.stat(path))?.isFolder === false)
       throw badInputError('output', `${path} is a file; choose another folder with -o`, 'not-a-folder')

@@ -1,10 +1,17 @@
 /**
- * Queries an author for the share id and path of a folder that the user specified without them.
+ * Single requests for the signed version of a folder that is not followed yet: for its id, or for the paths that an update must spare.
  */
 import type { PeerKey } from '../../base/ports.ts'
-import { decodeVersion, type FolderByName, type FolderId } from '../../wire/follow-message.ts'
+import {
+  decodeVersion,
+  type FolderByName,
+  type FolderId,
+  type FolderVersion,
+  type VersionRequest
+} from '../../wire/follow-message.ts'
 import { MAX_UNREADABLE_PATHS } from '../../wire/limits.ts'
 import { badInputError } from '../api/errors.ts'
+import type { DownloadTarget, UnavailableMarks } from '../download/download-record.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import type { WatchPorts } from './version-watch.ts'
 
@@ -23,12 +30,12 @@ export async function identifyFolder(
   ports: Ports,
   signal: AbortSignal = new AbortController().signal
 ): Promise<FolderId | undefined> {
-  const found = await requestFolderId(author, folder, ports, signal).catch(error => void ports.onError(error))
-  signal.throwIfAborted()
-  if (found === undefined) return undefined
+  const found = await requestVersion({ author, folder, wait: false }, ports, signal)
+  if (found === undefined || found === 'unavailable') return undefined
   // p2pnode 0.2.0 responds with any share of the same name.
   const path = folder.listed?.split('/').slice(1).join('/')
-  if (found !== 'ambiguous' && (path === undefined || found.path === path)) return found
+  if (found !== 'ambiguous' && (path === undefined || found.path === path))
+    return { share: found.share, path: found.path }
   const advice = folder.listed === undefined ? ', or use PEER/PATH from: p2pnode browse PEER' : ''
   throw badInputError(
     'target',
@@ -37,18 +44,51 @@ export async function identifyFolder(
   )
 }
 
-async function requestFolderId(
-  author: PeerKey,
-  folder: FolderByName,
-  { links, seal, clock }: Ports,
+/** Asks the owner of a folder which paths an update to `target` must not remove. Undefined if there are none, or no owner. */
+export async function unavailableMarksOf(
+  { from: author, folder, cid, waitingFiles }: DownloadTarget,
+  ports: Ports,
   signal: AbortSignal
-): Promise<FolderId | 'ambiguous' | undefined> {
+): Promise<UnavailableMarks | undefined> {
+  if (author === undefined || folder === undefined) return undefined
+
+  let version = await requestVersion({ author, folder, wait: false }, ports, signal)
+  // A folder is briefly unavailable during every change.
+  if (version === 'unavailable')
+    version = (await requestVersion({ author, folder, wait: true }, ports, signal)) ?? version
+
+  if (version === 'unavailable') return 'all'
+  if (typeof version !== 'object') return waitingFiles ? 'all' : undefined
+  // The marks of a later version may lack a file that was waiting when the folder was listed.
+  if (waitingFiles && version.root !== cid) return 'all'
+  return version.unreadable.length > 0 ? [...version.unreadable] : undefined
+}
+
+/** Returns undefined if the author does not respond in time, or does not know the folder. @throws the reason of `signal` */
+async function requestVersion(
+  request: Pick<VersionRequest, 'author' | 'folder' | 'wait'>,
+  { links, seal, clock, onError }: Ports,
+  signal: AbortSignal
+): Promise<FolderVersion | 'ambiguous' | 'unavailable' | undefined> {
   using limit = timeLimit(clock, REQUEST_TIMEOUT_MS, signal)
-  const request = { author, folder, after: 0, wait: false, maxUnreadable: MAX_UNREADABLE_PATHS }
-  const response = await links.request(author, request, limit.signal)
-  if (response.type === 'no-newer' && response.reason === 'ambiguous') return 'ambiguous'
-  const opened = response.type === 'newer' ? await seal.open(response.envelope) : undefined
-  if (opened?.signer !== author) return undefined
-  const { share, path } = decodeVersion(opened.payload)
-  return { share, path }
+  try {
+    const { author } = request
+    const response = await links.request(
+      author,
+      { ...request, after: 0, maxUnreadable: MAX_UNREADABLE_PATHS },
+      limit.signal
+    )
+    if (
+      response.type === 'no-newer' &&
+      (response.reason === 'ambiguous' || response.reason === 'unavailable')
+    )
+      return response.reason
+
+    const opened = response.type === 'newer' ? await seal.open(response.envelope) : undefined
+    return opened?.signer === author ? decodeVersion(opened.payload) : undefined
+  } catch (error) {
+    signal.throwIfAborted()
+    onError(error)
+    return undefined
+  }
 }

@@ -191,14 +191,15 @@ export class GuestNode implements GuestApi {
     const { place, name, gaps } = resolved ?? {}
     const target = place ? remoteFolderPath(place.peer, place.pinned ?? place.path) : link
     const listedAt = request.listedAt ?? resolved?.listedAt
-    const parents = request.parents && resolved ? parentFolderNamesOf({ target: resolved, listedAt }) : []
+    const hasParents = request.inPlace || request.parents
+    const parents = hasParents && resolved ? parentFolderNamesOf({ target: resolved, listedAt }) : []
     const output = await this.#outputFor(name, parents)
     // A request by path may join a download of another version of the content at that path.
     const earlier = new Set(this.#ports.downloads.list(place ? undefined : resolved?.cid).map(({ id }) => id))
     const account = this.#account
-    const body = { ...request, target, output, listedAt, parents: resolved && request.parents, account }
+    const body = { ...request, target, output, listedAt, parents: resolved && hasParents, account }
     for await (const event of this.#node.get(
-      { ...body, separate: false },
+      { ...body, separate: false, inPlace: undefined },
       { ...options, publicOnly: true }
     )) {
       const isStarter = !earlier.has(event.id)

@@ -65,6 +65,8 @@ export interface ListedShare extends ListedContent, Pick<FolderPageItem, 'restri
   listing: ListingState
   /** Whether only the share's top folder is listed. */
   isUnlisted?: boolean | undefined
+  /** Returns the number of files in a folder that cannot be offered now. */
+  waitingFilesIn?: ((inside: string) => number) | undefined
 }
 
 type Naming = Pick<FolderPageItem, 'hasNamesake' | 'keepsName'>
@@ -197,7 +199,17 @@ function itemsAt(share: ListedShare, path: string, naming: Naming): FolderPageIt
   // A downloaded folder keeps its author's cid, unless the user shares other files in it too.
   const original = entries.find(({ size }) => isCopy || (built && inside !== '' && size === totals.size))
   const shown = share.isUnlisted ? { files: 0, size: 0, modified: 0 } : totals
-  return [{ ...common, ...shown, cid: original?.cid ?? built, mime: FOLDER_MIME, entries }]
+  const waitingFiles = share.waitingFilesIn?.(inside)
+  return [
+    {
+      ...common,
+      ...shown,
+      ...(waitingFiles && { waitingFiles }),
+      cid: original?.cid ?? built,
+      mime: FOLDER_MIME,
+      entries
+    }
+  ]
 }
 
 function* merged(lists: ReadonlyArray<Iterator<FolderPageItem>>): Generator<FolderPageItem> {

@@ -102,9 +102,10 @@ export class Listings {
 
     const savedStateOf = this.#ports.savedFolders.lookupFor(options)
     const stateOf = async (item: TreeItem): Promise<SavedState> => {
-      if (!(item instanceof TreeFolder) || targetOf(source, item) === null) return {}
-      const live = offlineOwner === undefined && { share: item.share, cid: item.cid }
-      return await savedStateOf([{ peerId: source, path: item.path, ...live }])
+      if (!isPeerId(source) || item.path === '') return {}
+      const isFile = !(item instanceof TreeFolder)
+      const live = offlineOwner === undefined && { share: (isFile ? folder : item).share, cid: item.cid }
+      return await savedStateOf([{ peerId: source, path: item.path, isFile, ...live }])
     }
     const page = await Promise.all(
       items
@@ -207,7 +208,8 @@ export class Listings {
             pinned: head && uniquePath(head),
             isFolder: item instanceof TreeFolder
           },
-          ...(folder && { folder })
+          ...(folder && { folder }),
+          ...(head?.waitingFiles && { waitingFiles: head.waitingFiles })
         }
       // Skip the ambiguity check on the first attempt, whose listing may have come from the cache.
       if (attempts > 0) assertUnambiguousShare(reading.root, item)

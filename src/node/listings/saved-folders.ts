@@ -1,15 +1,21 @@
 /**
- * Reports whether a peer's folder is followed, or has changed since it was saved.
+ * Reports whether a peer's folder is followed, or whether a folder or file has changed since it was saved.
  */
 import { basename, dirname, join, resolve } from 'node:path'
-import { remoteFolderPath } from '../../base/hit-folders.ts'
+import { baseNameOf, remoteFolderPath } from '../../base/hit-folders.ts'
 import type { PeerKey } from '../../base/ports.ts'
 import type { FolderUpdate, SavedState } from '../../search/index.ts'
 import type { AskOptions, Follow } from '../api/api.ts'
 import type { PartFiles } from '../download/download-ports.ts'
 import type { DownloadedFileIndex } from '../downloaded-files/downloaded-file-index.ts'
-import { isInside } from '../paths.ts'
-import { compareLocations, type Origin, originFrom } from '../placement/origin.ts'
+import { isInside, pathInside } from '../paths.ts'
+import {
+  compareLocations,
+  type Origin,
+  originFrom,
+  originsAbove,
+  remotePathBetween
+} from '../placement/origin.ts'
 import type { Placement, Placements } from '../placement/placements.ts'
 
 /** `share` and `cid` are set only if the peer itself has listed the folder. */
@@ -18,11 +24,12 @@ export interface PeerFolder {
   path: string
   share?: string | undefined
   cid?: string | undefined
+  isFile?: boolean | undefined
 }
 
 export interface SavedFoldersPorts {
   placements: Pick<Placements, 'of'>
-  placed: Pick<DownloadedFileIndex, 'localCopy'>
+  placed: Pick<DownloadedFileIndex, 'localCopy' | 'row'>
   files: Pick<PartFiles, 'stat'>
   follows(): Array<Pick<Follow, 'id' | 'name' | 'path' | 'only' | 'place'>>
   downloadsFolder: string
@@ -61,29 +68,55 @@ export class SavedFolders {
     }
   }
 
-  /** Returns the latest placement of a whole folder, unless some placement has its current version. */
+  /** Returns the latest saved version, on its own or inside a saved folder, unless some saved version is current. */
   async #findOutdated(folder: PeerFolder, followedPaths: readonly string[]): Promise<Placement | undefined> {
-    const { placements, placed, files } = this.#ports
     if (!folder.cid) return undefined
 
     let outdated: Placement | undefined
-    for (const placement of placements.of(originOfFolder(folder))) {
-      const { kind, path } = placement
-      if (kind !== 'folder' || followedPaths.some(followed => isInside(followed, path))) continue
-
-      // A placement has the cid that was last requested, even if that update was declined.
-      const copy = placed.localCopy(placement.copy)
-      if (!copy?.hasFinished || !(await files.stat(path))?.isFolder) continue
-      if (copy.cid === folder.cid) return undefined
+    for (const { placement, cid } of this.#savedVersionsOf(folder)) {
+      const { path, kind } = placement
+      if (followedPaths.some(followed => isInside(followed, path))) continue
+      if ((await this.#ports.files.stat(path))?.isFolder !== (kind === 'folder')) continue
+      if (cid === folder.cid) return undefined
       outdated = placement
     }
     return outdated
+  }
+
+  /** Yields a placement for each saved version, ending with the origin's own. */
+  *#savedVersionsOf(folder: PeerFolder): Iterable<{ placement: Placement; cid: string | undefined }> {
+    const { placements, placed } = this.#ports
+    const origin = originOfFolder(folder)
+    const kind = folder.isFile ? 'file' : 'folder'
+
+    for (const outer of originsAbove(origin).flatMap(each => placements.of(each))) {
+      const source = remotePathBetween(outer.origin, origin)
+      const copy = placed.localCopy(outer.copy)
+      const row = copy?.hasFinished ? placed.row(copy.id, folder.isFile ? source : `${source}/`) : undefined
+      if (!row?.written || (!folder.isFile && outer.kind !== 'folder')) continue
+
+      const [path, name] = [join(outer.path, row.path), baseNameOf(source)]
+      yield {
+        placement: { copy: outer.copy, path, name, origin, kind, chosenBy: 'user' },
+        cid: row.wanted?.cid
+      }
+    }
+
+    for (const placement of placements.of(origin).filter(each => each.kind === kind)) {
+      // A placement has the cid that was last requested, even if that update was declined.
+      const copy = placed.localCopy(placement.copy)
+      if (copy?.hasFinished) yield { placement, cid: copy.cid }
+    }
   }
 
   /** Returns the options with which a download chooses this placement again. */
   #updateOf({ path, name, tree, chosenBy, renamed, origin }: Placement, folder: PeerFolder): FolderUpdate {
     const update = { path, target: remoteFolderPath(folder.peerId, folder.path), parents: tree !== undefined }
     const isNamedByUser = chosenBy === 'user' && tree === undefined && basename(path) !== name
+    // Its parents do not lead to a part that was saved with `inPlace`.
+    const isInPlace = tree !== undefined && !isParentsPath(path, tree, origin)
+    if (isInPlace)
+      return { ...update, parents: false, output: basename(path) === name ? dirname(path) : path }
     if (isNamedByUser) return { ...update, output: path }
 
     const parent = tree ?? dirname(path)
@@ -93,6 +126,10 @@ export class SavedFolders {
       renamed !== undefined || (tree !== undefined && path !== join(tree, origin.path || name))
     return { ...update, output: parent, separate: chosenBy === 'node' || hasLabels }
   }
+}
+
+function isParentsPath(path: string, tree: string, { path: remote = '' }: Origin): boolean {
+  return remote === '' || pathInside(tree, path).split('/').length === remote.split('/').length
 }
 
 function originOfFolder({ peerId, path, share }: PeerFolder): Origin {

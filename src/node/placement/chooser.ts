@@ -58,6 +58,7 @@ export interface ChooserFacts {
   isFollowed(path: string): Promise<boolean>
   /** Whether files saved at a path could become part of one of the user's shares. */
   isShared(path: string): Promise<boolean>
+  isTrack(name: string): boolean
   nameOf(peer: PeerKey): string
 }
 
@@ -76,6 +77,8 @@ interface Choice {
   role: Role
   /** The `pathKey` of each directory that another subfolder of the request needs. */
   reserved?: ReadonlySet<string>
+  /** For a parent, whether the requested target is a track, an album or a collection. */
+  isForMusic?(): Promise<boolean>
 }
 
 export async function chooseDirectory(choice: Choice, facts: ChooserFacts): Promise<Directory> {
@@ -187,7 +190,23 @@ async function isUsable(directory: Directory, choice: Choice, facts: ChooserFact
   if (occupants.length > 0) return await mayJoin(occupants, choice)
 
   if (!isPlain && !hasPartsOf(wanted, directory)) return !exists && !directory.below().some(() => true)
-  return role === 'parent' || (await fitsAround(directory, wanted, facts))
+  return await (role === 'parent'
+    ? mayShareParent(directory, choice, facts)
+    : fitsAround(directory, wanted, facts))
+}
+
+/** A recreated parent belongs to its first original. Only music of several origins is filed under one parent, such as an artist. */
+async function mayShareParent(directory: Directory, choice: Choice, facts: ChooserFacts): Promise<boolean> {
+  const { wanted, isForMusic } = choice
+  const hasRecreatedIt = ({ tree, isDownload, origin }: Placement): boolean =>
+    tree !== undefined && tree.length < directory.path.length && !isDownload && origin.peer !== undefined
+  const first = wanted.isDownload ? undefined : directory.below().find(hasRecreatedIt)
+  if (first === undefined || compareLocations(first.origin, wanted.origin) !== 'different') return true
+  if (!(await isForMusic?.())) return false
+  if (first.kind === 'file') return facts.isTrack(first.name)
+
+  const { occupants } = await facts.directory(first.path)
+  return (await occupants.find(({ placement }) => placement.copy === first.copy)?.files())?.isMusic === true
 }
 
 /** A directory belongs to its first origin, or to the original of a download. Any other origin is compared every time. */

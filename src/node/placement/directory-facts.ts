@@ -3,6 +3,7 @@
  * one request, and lists each remote folder at most once.
  */
 import { basename, dirname, join, posix, sep } from 'node:path'
+import { isAudio } from '../../base/hit-folders.ts'
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import type { FolderFile } from '../../content/index.ts'
 import { safeName } from '../../content/safe-name.ts'
@@ -10,17 +11,16 @@ import { MAX_DIRECTORY_ENTRIES } from '../../wire/limits.ts'
 import { hasErrorCode } from '../api/errors.ts'
 import type { Destinations } from '../destinations.ts'
 import { type DownloadedFileIndex, isFolderRow, pathKey } from '../downloaded-files/downloaded-file-index.ts'
+import { hasMoved } from '../downloaded-files/moved-files.ts'
 import { pathInside } from '../paths.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import type { ChooserFacts, Directory, Occupant, RemoteFolder, Variant } from './chooser.ts'
-import { originInside } from './origin.ts'
+import { localPathOf, originInside } from './origin.ts'
 import type { Placement, Placements } from './placements.ts'
 import { FolderFiles } from './shared-directory.ts'
 
 /** The timeout for listing a remote folder, in ms. After it, the folder's content is unknown. */
 const LIST_TIMEOUT_MS = 10_000
-/** The number of files that are checked to recognise a renamed directory. */
-const SAMPLED_FILES = 20
 
 export interface DirectoryPorts {
   files: {
@@ -119,13 +119,17 @@ export class DirectoryFacts implements ChooserFacts {
     return this.#ports.destinations.overlapsShare(path)
   }
 
+  isTrack(name: string): boolean {
+    return isAudio({ mime: this.#ports.mimeOf(name) })
+  }
+
   nameOf(peer: PeerKey): string {
     return this.#ports.nicknameOf?.(peer) || peer.slice(-4)
   }
 
   /** Gives a directory to the origin of a labelled one that the user has renamed to it. */
   async #noticeRename(path: string): Promise<void> {
-    const { files, placed } = this.#ports
+    const { files } = this.#ports
     const placements = this.#placements
     const labelled = placements
       .inVariantsOf(path)
@@ -134,14 +138,11 @@ export class DirectoryFacts implements ChooserFacts {
     for (const former of [...labelled]) {
       if ((await files.lstat(former.path)) !== undefined) continue
 
-      const rows = Iterator.from(placed.rowsBelow(former.copy, '')).filter(({ written }) => written?.stamp)
-      for (const { path: inside, written } of [...rows.take(SAMPLED_FILES)]) {
-        if ((await files.lstat(join(path, inside)).catch(this.#ports.onError))?.stamp !== written?.stamp)
-          continue
-        placements.markGone([former, ...placements.finishedWithin(path)])
-        placements.save({ ...former, copy: `${former.copy} renamed`, path })
-        return
-      }
+      const move = { copy: { id: former.copy, root: former.path }, from: former.path, to: path }
+      if (!(await hasMoved(move, 'some', this.#ports))) continue
+
+      placements.markGone([former, ...placements.finishedWithin(path)])
+      return placements.save({ ...former, copy: `${former.copy} renamed`, path })
     }
   }
 
@@ -227,16 +228,9 @@ export class DirectoryFacts implements ChooserFacts {
     const known = this.#renamed.get(placement)
     if (known !== undefined) return known
 
-    const labels = new Map(Object.entries(placement.renamed ?? {}))
-    const localPathOf = (source: string): string =>
-      source
-        .split('/')
-        .map((name, i, names) => labels.get(names.slice(0, i + 1).join('/')) ?? safeName(name))
-        .join('/')
+    const labelled = Object.keys(placement.renamed ?? {}).map(each => localPathOf(each, placement.renamed))
     const saved = this.#ports.placed.renamedRows(placement.copy).filter(isFolderRow)
-    const paths = [...labels.keys().map(localPathOf), ...saved.map(({ path }) => path)].map(path =>
-      join(placement.path, path)
-    )
+    const paths = [...labelled, ...saved.map(({ path }) => path)].map(path => join(placement.path, path))
     this.#renamed.set(placement, paths)
     return paths
   }

@@ -2,6 +2,7 @@
  * Where a download comes from, and the only comparison of two such origins. Pure.
  */
 import type { PeerKey } from '../../base/ports.ts'
+import { safeName } from '../../content/safe-name.ts'
 import { withoutShareIdSuffix } from '../../wire/list-message.ts'
 
 /** A link gives only the share's id, an offline member's catalog only its name, and a bare cid neither. */
@@ -43,6 +44,26 @@ export function originFrom({ cid, identity, place }: StoredOrigin): Origin {
 export function originInside(folder: Origin, inside: string, cid?: string): Origin {
   const path = folder.path === undefined ? undefined : [folder.path, inside].filter(Boolean).join('/')
   return { ...folder, path, cid }
+}
+
+/** Returns the relative path at which a download saves a remote path. @param labels - the names of labelled folders, by remote path */
+export function localPathOf(source: string, labels: Readonly<Record<string, string>> = {}): string {
+  const localName = (name: string, i: number, names: string[]): string => {
+    const path = names.slice(0, i + 1).join('/')
+    return Object.hasOwn(labels, path) ? (labels[path] as string) : safeName(name)
+  }
+  return source === '' || source === '.' ? '' : source.split('/').map(localName).join('/')
+}
+
+/** Returns the origins of the folders that contain an origin, nearest first. */
+export function originsAbove(origin: Origin): Origin[] {
+  const names = origin.path ? origin.path.split('/') : []
+  return names.map((_, i) => ({ ...origin, path: names.slice(0, -i - 1).join('/'), cid: undefined }))
+}
+
+/** Returns the remote path from a folder to an origin inside it. */
+export function remotePathBetween({ path: outer = '' }: Origin, { path: inner = '' }: Origin): string {
+  return outer === '' ? inner : inner.slice(outer.length + 1)
 }
 
 /** Returns how `a` relates to `b`. Equal cids are `same`, wherever they come from. */

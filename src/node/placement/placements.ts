@@ -49,8 +49,8 @@ export class Placements {
   readonly #byCopy = new Map<string, { placement: Placement; order: number }>()
   /** The ids of the unfinished downloads of each local copy. */
   readonly #pending = new MultiMap<string, string>()
-  /** The placements that are not gone, under the keys of `keysOf`. */
-  readonly #index = new Map<string, Set<Placement>>()
+  /** The placements that are not gone, under the keys of `keysOf` and then by copy. A change keeps their order. */
+  readonly #index = new Map<string, Map<string, Placement>>()
   #lastOrder = 0
 
   /** @param onError - called if the store fails. The placement then lasts until the node stops, or as long as its download. */
@@ -83,6 +83,7 @@ export class Placements {
     return this.#oldestFirst([path, ...ancestorsOf(path)].flatMap(each => this.at(each)))
   }
 
+  /** Returns the placements inside a directory, oldest first. */
   below(path: string): IteratorObject<Placement> {
     return this.#find(`below ${pathKey(path)}`)
   }
@@ -142,22 +143,26 @@ export class Placements {
 
   #put(placement: Placement): void {
     const earlier = this.#byCopy.get(placement.copy)
-    this.#unindex(earlier?.placement)
+    const keys = keysOf(placement)
+    this.#unindex(earlier?.placement, keys)
     this.#byCopy.set(placement.copy, { placement, order: earlier?.order ?? ++this.#lastOrder })
-    for (const key of keysOf(placement))
-      this.#index.set(key, (this.#index.get(key) ?? new Set<Placement>()).add(placement))
+    for (const key of keys)
+      this.#index.set(
+        key,
+        (this.#index.get(key) ?? new Map<string, Placement>()).set(placement.copy, placement)
+      )
   }
 
-  #unindex(placement: Placement | undefined): void {
+  #unindex(placement: Placement | undefined, except: readonly string[] = []): void {
     if (placement === undefined) return
-    for (const key of keysOf(placement)) {
+    for (const key of keysOf(placement).filter(each => !except.includes(each))) {
       const indexed = this.#index.get(key)
-      if (indexed?.delete(placement) && indexed.size === 0) this.#index.delete(key)
+      if (indexed?.delete(placement.copy) && indexed.size === 0) this.#index.delete(key)
     }
   }
 
   #find(key: string): IteratorObject<Placement> {
-    return (this.#index.get(key) ?? []).values()
+    return this.#index.get(key)?.values() ?? [].values()
   }
 
   #orderOf({ copy }: Placement): number {

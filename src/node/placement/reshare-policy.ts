@@ -12,7 +12,7 @@ import {
 } from '../downloaded-files/downloaded-file-index.ts'
 import { containsRealPath, pathInside } from '../paths.ts'
 import { admits, commonAudience, type RuleAudience } from './audiences.ts'
-import { originFrom, originInside, type StoredOrigin } from './origin.ts'
+import { localPathOf, originFrom, originInside, remotePathBetween, type StoredOrigin } from './origin.ts'
 import {
   localParents,
   type ReshareRule,
@@ -128,6 +128,26 @@ export class ResharePolicy {
 
     this.rules.set({ ...subject, to })
     await this.rules.save()
+  }
+
+  /** Copies the rules that limit a folder, or a part of it, to another real path. @throws NodeError `disk` */
+  async copyRules(folder: RuleSubject, real: string): Promise<void> {
+    const { rules } = this
+    const copies = [
+      { path: real, to: this.audienceOf(folder) },
+      ...rules
+        .below(folder.path)
+        .map(({ path, to }) => ({ path: join(real, pathInside(folder.path, path)), to })),
+      ...rules.insideOrigin(folder.origin).map(({ origin = {}, to }) => ({
+        path: join(real, localPathOf(remotePathBetween(folder.origin ?? {}, origin))),
+        to
+      }))
+    ]
+    for (const { path, to } of copies) {
+      const current = this.audienceOf({ path })
+      if (!admits(to, current)) rules.set({ path, to: commonAudience(to, current) })
+    }
+    if (!rules.isSaved) await rules.save()
   }
 
   /** Must be called when a download has changed the rows of a local copy. */

@@ -1,7 +1,8 @@
 /**
  * Decides whether folders of different origins may share a directory. Pure.
  */
-import { FolderContent, type FolderFile, isCollectionFile } from '../../content/index.ts'
+import { isArtworkName } from '../../base/hit-folders.ts'
+import { FolderContent, type FolderFile, haveSwappedFiles, isCollectionFile } from '../../content/index.ts'
 import { pathKey } from '../downloaded-files/downloaded-file-index.ts'
 
 /** The files of a folder, with the paths that its author gave them. */
@@ -31,6 +32,21 @@ export class FolderFiles {
     return !isAlbum && files.every(isCollectionFile) && this.filesOutsideAlbums().length < files.length
   }
 
+  get isMusic(): boolean {
+    return this.content.isAlbum || this.isCollection
+  }
+
+  /** Whether some subfolder, artwork aside, has several pictures and no audio, as an event in a year of photos does. */
+  get hasPhotoFolder(): boolean {
+    const isPhoto = ({ path, mime }: FolderFile): boolean =>
+      mime.startsWith('image/') && !path.split('/').slice(0, -1).some(isArtworkName)
+    return [...this.subfolders].some(
+      ([name, folder]) =>
+        !isArtworkName(name) &&
+        (folder.content.hasAudio ? folder.hasPhotoFolder : folder.content.files.filter(isPhoto).length > 1)
+    )
+  }
+
   filesOutsideAlbums(): FolderFile[] {
     if (this.content.isAlbum) return []
 
@@ -50,13 +66,14 @@ export interface ComparedFolder {
 export function mayShareDirectory(a: ComparedFolder, b: ComparedFolder): boolean {
   const ours = a.files.content
   const theirs = b.files.content
-  if (ours.signature === theirs.signature) return true
+  if (ours.signature === theirs.signature) return !haveSwappedFiles([ours, theirs])
 
   const areAlbums = ours.isAlbum && theirs.isAlbum
   if ((areAlbums || a.isDownload) && theirs.contains(ours)) return true
   if ((areAlbums || b.isDownload) && ours.contains(theirs)) return true
 
-  return a.files.isCollection && b.files.isCollection && !conflictOutsideAlbums(a.files, b.files)
+  if (!a.files.isCollection || !b.files.isCollection) return false
+  return !(a.files.hasPhotoFolder && b.files.hasPhotoFolder) && !conflictOutsideAlbums(a.files, b.files)
 }
 
 function conflictOutsideAlbums(a: FolderFiles, b: FolderFiles): boolean {

@@ -119,7 +119,7 @@ export class DownloadBatch {
       const names = [...new Set(listed.map(({ listedAt = '' }) => posix.basename(listedAt)))]
       if (names.length < 2 || listing.incomplete) return
       const download = await this.#start(
-        { target: remoteFolderPath(peer, path), names, parents: true },
+        { target: remoteFolderPath(peer, path), names, parents: true, inPlace: items[0]?.inPlace },
         signal
       )
       for (const item of listed) this.#combined.set(item, download)
@@ -146,9 +146,10 @@ function siblingsByFirstItem(items: readonly BatchItem[]): Map<BatchItem | undef
   const folders = new Map<string, Siblings>()
   for (const item of items.filter(mayCombine)) {
     const [peer, path] = [item.listedBy as PeerKey, folderOf(item.listedAt as string)]
-    const folder = folders.get(remoteFolderPath(peer, path)) ?? { peer, path, items: [] }
+    const key = `${item.inPlace === true} ${remoteFolderPath(peer, path)}`
+    const folder = folders.get(key) ?? { peer, path, items: [] }
     folder.items.push(item)
-    folders.set(remoteFolderPath(peer, path), folder)
+    folders.set(key, folder)
   }
   return new Map(folders.values().flatMap(each => (each.items.length > 1 ? [[each.items[0], each]] : [])))
 }
@@ -157,10 +158,10 @@ function siblingsByFirstItem(items: readonly BatchItem[]): Map<BatchItem | undef
  * Whether an item can be combined with its siblings into one download of their folder. That download must report the same path as
  * the one under which the item was selected.
  */
-function mayCombine({ target, parents, listedBy, listedAt = '', ...options }: BatchItem): boolean {
+function mayCombine({ target, parents, inPlace, listedBy, listedAt = '', ...options }: BatchItem): boolean {
   const [share = ''] = folderOf(listedAt).split('/')
   return (
-    parents === true &&
+    (parents === true || inPlace === true) &&
     listedBy !== undefined &&
     share !== '' &&
     withoutShareIdSuffix(share) === share &&

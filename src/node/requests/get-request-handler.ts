@@ -4,7 +4,7 @@ import { badInputError, type NodeError } from '../api/errors.ts'
 import type { ReadRequest } from '../api/requests.ts'
 import { contentOf, openContent } from '../download/content-reader.ts'
 import type { PartFiles } from '../download/download-ports.ts'
-import type { DownloadTarget } from '../download/download-record.ts'
+import type { DownloadTarget, UnavailableMarks } from '../download/download-record.ts'
 import type { Downloads } from '../download/downloads.ts'
 import type { DownloadedFiles } from '../listings/downloaded-files.ts'
 import type { LocalCopySearch } from '../listings/local-copy-search.ts'
@@ -30,6 +30,10 @@ export interface GetRequestHandlerPorts {
 }
 
 export class GetRequestHandler {
+  /** Asks a folder's owner which paths an update must not remove. Set by the follow feature, whose protocol it uses. */
+  unavailableMarksOf:
+    | ((target: DownloadTarget, signal: AbortSignal) => Promise<UnavailableMarks | undefined>)
+    | undefined
   readonly #ports: GetRequestHandlerPorts
 
   constructor(ports: GetRequestHandlerPorts) {
@@ -52,8 +56,15 @@ export class GetRequestHandler {
     if (options.publicOnly && target.place) target.place.publicOnly = true
     const entriesOf = (peer: string, path: string): AsyncIterable<ListedEntry> =>
       this.#ports.peerFolders.entries(peer, path, { signal: options.signal })
-    for await (const event of downloads.get({ ...request, target, entriesOf }, options))
-      yield { ...event, ...(gaps && { gaps }), ...(hasNamesakes && { hasNamesakes }) }
+    const marks = request.update ? await this.unavailableMarksOf?.(target, options.signal) : undefined
+    const { waitingFiles } = target
+    for await (const event of downloads.get({ ...request, target, entriesOf, marks }, options))
+      yield {
+        ...event,
+        ...(event.alreadySaved && target.place && { waitingFiles }),
+        ...(gaps && { gaps }),
+        ...(hasNamesakes && { hasNamesakes })
+      }
   }
 
   async openContent(request: ReadRequest, { signal, terminal, publicOnly }: AskOptions): Promise<Content> {
@@ -81,7 +92,8 @@ export class GetRequestHandler {
   }
 
   /** Validates a request without contacting any peer. @throws NodeError `bad-input` */
-  async validate({ target, output, names, only, update }: GetRequest): Promise<void> {
+  async validate({ target, output, names, only, update, sameFolder }: GetRequest): Promise<void> {
+    if (sameFolder && !update) throw badInputError('sameFolder', '--same-folder needs --update')
     if (names !== undefined) {
       if (only !== undefined || update)
         throw badInputError('names', 'names cannot be combined with only or update')

@@ -18,7 +18,7 @@ import {
   UNKNOWN_SHARE
 } from '../downloaded-files/downloaded-file-index.ts'
 import { containsRealPath, pathInside } from '../paths.ts'
-import { admits } from '../placement/audiences.ts'
+import { admits, commonAudience, type RuleAudience } from '../placement/audiences.ts'
 import { originFrom } from '../placement/origin.ts'
 import { withheldFileMatcher } from '../placement/reshare-policy.ts'
 import type { ActiveShare, FinishedDownload } from '../share/active-share.ts'
@@ -87,7 +87,7 @@ export class Reshares {
   }
 
   async #add(
-    { path, copy, name, files, withdrawn, isUpdate, tree }: ResharedDownload,
+    { path, copy, name, files, withdrawn, isUpdate, tree, ancestor }: ResharedDownload,
     signal: AbortSignal
   ): Promise<void> {
     const { scanner, placed, destinations, resharePolicy: policy } = this.#ports
@@ -134,7 +134,7 @@ export class Reshares {
     const listed = this.#reshareAt(root, copy)
     if (listed === undefined && overlapsShare) return
     const reshare = await this.#reshareFor(
-      { copy, name, root, top: typeof top === 'string' ? undefined : top },
+      { copy, name, ancestor, root, top: typeof top === 'string' ? undefined : top },
       listed
     )
     if (reshare === undefined) return
@@ -152,9 +152,13 @@ export class Reshares {
     {
       copy,
       name,
+      ancestor,
       root,
       top
-    }: Pick<ResharedDownload, 'copy' | 'name'> & { root: RootMetadata; top: RootMetadata | undefined },
+    }: Pick<ResharedDownload, 'copy' | 'name' | 'ancestor'> & {
+      root: RootMetadata
+      top: RootMetadata | undefined
+    },
     listed: Reshare | undefined
   ): Promise<Reshare | undefined> {
     const { placed, resharePolicy: policy } = this.#ports
@@ -163,7 +167,12 @@ export class Reshares {
     if (listed !== undefined) return listed
 
     const subject = policy.subjectOf(copy, root.real)
-    await policy.inherit(subject, isUnknown ? 'nobody' : policy.audienceOf(subject))
+    // A symlink may lead out of the reshared directory.
+    const isBranch = top !== undefined && top.real !== root.real && containsRealPath(top.real, root.real)
+    const treeAudience =
+      isBranch && (this.#existingTreeAt(top)?.saved.to ?? policy.audienceOf({ path: top.real }))
+    const limits = [policy.audienceOf(subject), this.#audienceInside(ancestor), treeAudience || 'all']
+    await policy.inherit(subject, isUnknown ? 'nobody' : limits.reduce(commonAudience))
     const to = policy.audienceOf(subject)
     if (to === 'nobody') return undefined
 
@@ -171,10 +180,29 @@ export class Reshares {
     if (!Iterator.from(placed.rows(copy.id)).some(row => isPublicFile(row) && !isWithheld(row)))
       return undefined
 
-    // A symlink may lead out of the reshared directory.
-    const isBranch = top !== undefined && top.real !== root.real && containsRealPath(top.real, root.real)
-    if (isBranch && admits(to, policy.audienceOf({ path: top.real }))) return await this.#treeAt(top, to)
+    if (treeAudience && admits(to, treeAudience)) return await this.#treeAt(top, to)
     return await this.#create(root, name, copy, to)
+  }
+
+  /** Returns the widest audience of a download that was placed inside this local copy. */
+  #audienceInside(ancestor: string | undefined): RuleAudience {
+    const copy = ancestor === undefined ? undefined : this.#ports.placed.localCopy(ancestor)
+    if (copy === undefined) return 'all'
+    if (isPrivateCopy(copy)) return 'nobody'
+
+    const { resharePolicy: policy } = this.#ports
+    const served = this.#list.get(copy.share?.id ?? '')?.saved.to ?? 'all'
+    return commonAudience(served, policy.audienceOf(policy.subjectOf(copy)))
+  }
+
+  /** Applies the rules of a local copy's directory to that directory's new path or origin too. @throws NodeError `disk` */
+  async copyRules({ copy, from, to }: { copy: LocalCopy; from: string; to: string }): Promise<void> {
+    const { resharePolicy: policy, destinations } = this.#ports
+    const before = copy.share
+      ? join(copy.share.real, relative(copy.root, from))
+      : await destinations.realPath(from)
+    const origin = copy.isFolder ? policy.subjectOf(copy).origin : undefined
+    await policy.copyRules({ path: before, origin }, await destinations.realPath(to))
   }
 
   isPublic(copy: LocalCopy): boolean {
@@ -189,6 +217,7 @@ export class Reshares {
     const { resharePolicy: policy } = this.#ports
     const copy = localCopyIdOf(record)
     if (policy.rules.isDamaged || this.#hasLostShare(copy)) return false
+    if (this.#audienceInside(record.ancestor) !== 'all') return false
     if (this.#list.sharesContaining(real).some(({ saved }) => saved.to !== 'all')) return false
     return (
       policy.audienceOf({ path: real, origin: originFrom(record) }) === 'all' &&
@@ -216,9 +245,12 @@ export class Reshares {
     return this.#lanes.run(
       '',
       async () =>
-        this.#resharesContaining(top.real).find(({ isTree, real }) => isTree && real === top.real) ??
-        (await this.#list.add(top, { ...terms, only: [], cids: [] }, this.#open))
+        this.#existingTreeAt(top) ?? (await this.#list.add(top, { ...terms, only: [], cids: [] }, this.#open))
     )
+  }
+
+  #existingTreeAt(top: RootMetadata): Reshare | undefined {
+    return this.#resharesContaining(top.real).find(({ isTree, real }) => isTree && real === top.real)
   }
 
   #resharesContaining(real: string): Reshare[] {

@@ -3,7 +3,7 @@
  * complete listings combine folders: unknown counts as different. Pure. Rules: docs/reference/search.md, "Folders".
  */
 import { baseNameOf, compareNames, folderOf, remoteFolderPath } from '../../base/hit-folders.ts'
-import type { FolderContent } from '../../content/index.ts'
+import { type FolderContent, haveSwappedFiles } from '../../content/index.ts'
 import { safeName } from '../../content/safe-name.ts'
 import type { FolderHolder, ResultRow } from '../../search/index.ts'
 import { withoutShareIdSuffix } from '../../wire/list-message.ts'
@@ -136,9 +136,16 @@ function splitByCompleteness<Folder extends KnownFolder>(
 function equalSets<Folder extends KnownFolder>(folders: readonly Folder[]): Folder[][] {
   const listed = folders.filter(({ cid, content }) => cid !== undefined && content !== undefined)
   const byVersion = new Map(listed.map(folder => [versionOf(folder), folder.content]))
+  const filesOf = (folder: Folder): FolderContent | undefined =>
+    folder.content ?? byVersion.get(versionOf(folder))
   const identityOf = (folder: Folder): string | Folder =>
-    (folder.content ?? byVersion.get(versionOf(folder)))?.signature ?? versionOf(folder) ?? folder
-  return [...Map.groupBy(folders, identityOf).values()]
+    filesOf(folder)?.signature ?? versionOf(folder) ?? folder
+
+  return [...Map.groupBy(folders, identityOf).values()].flatMap(equal =>
+    equal.length > 1 && haveSwappedFiles(equal.flatMap(folder => filesOf(folder) ?? []))
+      ? [...Map.groupBy(equal, folder => filesOf(folder)?.signatureWithPaths).values()]
+      : [equal]
+  )
 }
 
 /** Splits equal folders, so that each of one peer's originals has a row. Other folders join the row with the most similar path. */

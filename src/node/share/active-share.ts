@@ -45,6 +45,8 @@ export interface ActiveShare {
   onRulesChanged?(): Promise<void>
   /** Returns the unavailable paths of a folder inside the share. Only shares that can be followed implement it. */
   unavailablePathsIn?(path: string): string[]
+  /** Returns a function that counts the files of a folder that cannot be offered now. It is valid until the share changes. */
+  waitingFileCounter?(): (folder: string) => number
   /** Stops the share's work. Its index rows are retained for the node's next start. */
   close(): Promise<void>
   /** Called when the share has been permanently removed from the list. */

@@ -97,7 +97,9 @@ export class DownloadAudiences {
 
     // Parts that were unshared, or that the user shares separately, keep their rules.
     const ownShares = this.#list.all('share')
-    const subjects = [{ path: real }, ...this.#downloadsOf(share)]
+    // Other reshares lie inside a directory of downloads, so a rule for its path would limit them too.
+    const root = saved.isTree ? policy.rules.at(real) : [{ path: real }]
+    const subjects = [...root, ...this.#downloadsOf(share)]
       .flatMap(subject => [subject, ...policy.rules.at(subject.path)])
       .filter(subject => policy.rules.covering(subject).every(({ to }) => to !== 'nobody'))
       .filter(({ path }) => !ownShares.some(own => containsRealPath(own.real, path)))

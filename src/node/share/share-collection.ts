@@ -48,6 +48,7 @@ export class ShareCollection implements Collection {
         name: announcedName(saved),
         listing,
         isCopy,
+        waitingFilesIn: this.#share.waitingFileCounter?.(),
         folders,
         fileAt,
         musicAt,

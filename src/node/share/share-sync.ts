@@ -266,16 +266,37 @@ export class ShareSync implements ActiveShare {
    */
   folderAt(path: string): { root: string | undefined; unreadable: string[]; isUnconfirmed: boolean } {
     const { folder } = this.entries
-    const isBlocked = ['', ...foldersAbove(path), path].some(
-      each => this.#unavailableReason(each) !== undefined
-    )
     const mayBeRestored = this.#ports.ledger.isUnconfirmed || this.saved.doubt !== undefined
     const hasVersion = this.#files.hashedCount > 0 || this.#isEmptied()
     const isComplete = this.#isSettled() && this.#isCompared() && folder.isCurrent && hasVersion
     return {
-      root: isComplete && !isBlocked ? this.entries.folderAt(path)?.cid : undefined,
+      root: isComplete && !this.#isBlocked(path) ? this.entries.folderAt(path)?.cid : undefined,
       unreadable: this.unavailablePathsIn(path),
       isUnconfirmed: mayBeRestored && this.#files.awaitsConfirmation
+    }
+  }
+
+  #isBlocked(folder: string): boolean {
+    return ['', ...foldersAbove(folder), folder].some(each => this.#unavailableReason(each) !== undefined)
+  }
+
+  waitingFileCounter(): (folder: string) => number {
+    let counts: Map<string, number> | undefined
+    const countAll = (): Map<string, number> => {
+      const all = new Map<string, number>()
+      for (const path of new Set([
+        ...this.published.unavailableMarks.keys(),
+        ...this.#files.deferredFiles.keys()
+      ]))
+        for (const folder of ['', ...foldersAbove(path)]) all.set(folder, (all.get(folder) ?? 0) + 1)
+      return all
+    }
+    return folder => {
+      counts ??= countAll()
+      return Math.max(
+        counts.get(folder) ?? 0,
+        this.#isBlocked(folder) ? (this.entries.folderAt(folder)?.files ?? 0) : 0
+      )
     }
   }
 

@@ -546,9 +546,9 @@ export class Shares {
       if (to === 'lan') await this.#ports.markLanInUse()
       const share = await this.#find(saved.id)
 
-      // A nested reshare follows a change to named peers, but is never opened to the whole LAN.
+      // A nested reshare follows a change to named peers, but is never opened to the whole LAN. A directory of downloads does not list its nested reshares.
       const replaced = Array.isArray(to) ? ['all', 'lan', String(share.saved.to)] : ['all']
-      const inner = to === 'all' ? [] : this.#downloads.resharesInside(share.real)
+      const inner = to === 'all' || share.saved.isTree ? [] : this.#downloads.resharesInside(share.real)
       const changed = [...inner.filter(each => replaced.includes(String(each.saved.to))), share]
       for (const each of changed) await this.#list.setAudience(each, to)
       await this.#downloads.onShared(...changed)

@@ -60,7 +60,7 @@ async function queue(rows: readonly FileListRow[]): Promise<Array<{ name: string
     const { results } = await downloadAll(
       rows.map(({ target, path, place }) => ({
         target: target as string,
-        parents: true,
+        inPlace: true,
         listedAt: path,
         ...(isPeerLocation(place) && { listedBy: place })
       }))

@@ -1424,6 +1424,10 @@ export var Item;
                     w.uint32(152);
                     w.bool(obj.hasAudio);
                 }
+                if ((obj.waitingFiles != null && obj.waitingFiles !== 0)) {
+                    w.uint32(160);
+                    w.uint64Number(obj.waitingFiles);
+                }
                 if (opts.lengthDelimited !== false) {
                     w.ldelim();
                 }
@@ -1445,7 +1449,8 @@ export var Item;
                     keepsName: false,
                     since: 0,
                     disc: 0,
-                    track: 0
+                    track: 0,
+                    waitingFiles: 0
                 };
                 const end = length == null ? reader.len : reader.pos + length;
                 while (reader.pos < end) {
@@ -1532,6 +1537,10 @@ export var Item;
                         }
                         case 19: {
                             obj.hasAudio = reader.bool();
+                            break;
+                        }
+                        case 20: {
+                            obj.waitingFiles = reader.uint64Number();
                             break;
                         }
                         default: {
@@ -1686,6 +1695,13 @@ export var Item;
                             yield {
                                 field: `${prefix}.hasAudio`,
                                 value: reader.bool()
+                            };
+                            break;
+                        }
+                        case 20: {
+                            yield {
+                                field: `${prefix}.waitingFiles`,
+                                value: reader.uint64Number()
                             };
                             break;
                         }

@@ -30,6 +30,9 @@ const SCHEMA = z.looseObject({
     .optional(),
   changed: z.boolean().optional(),
   tree: z.string().optional(),
+  inPlace: z.boolean().optional(),
+  ancestor: z.string().optional(),
+  waitingFiles: z.number().optional(),
   madeFolder: z.boolean().optional(),
   position: z.number().optional(),
   isCleared: z.boolean().optional(),
@@ -62,7 +65,13 @@ const SCHEMA = z.looseObject({
     .array(z.object({ name: z.string(), path: z.string(), reason: z.enum(['exists', 'not-portable']) }))
     .optional(),
   skipped: z.array(z.string()).optional(),
-  update: z.object({ isConfirmed: z.boolean() }).optional(),
+  update: z
+    .object({
+      isConfirmed: z.boolean(),
+      marks: z.union([z.array(z.string()), z.literal('all')]).optional(),
+      isSameFolder: z.boolean().optional()
+    })
+    .optional(),
   updated: z
     .looseObject({
       added: z.number(),

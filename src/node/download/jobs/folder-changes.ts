@@ -9,7 +9,8 @@ import {
   isFolderRow,
   type LocalCopy,
   newRow,
-  type RowState
+  type RowState,
+  SOURCE_SUFFIX
 } from '../../downloaded-files/downloaded-file-index.ts'
 import type { DownloadRecord } from '../download-record.ts'
 import type { VersionChanges } from '../saving/local-copy-updater.ts'
@@ -74,7 +75,9 @@ export function versionChangesOf(
   const isWanted = pathFilterFor(listing.only)
   // A file that was retained after the author deleted it is not removed later, even if the follow's settings have changed.
   const isOpen = (row: DownloadedFileRow): boolean =>
-    !rows.has(row.source) && row.state !== 'kept' && (isFolderRow(row) || isWanted(row.path, row.source))
+    !rows.has(row.source) &&
+    row.state !== 'kept' &&
+    (isFolderRow(row) || isWanted(row.path, row.source.split(SOURCE_SUFFIX)[0] as string))
   for (const row of removedRows(copy, listing, placed)) if (isOpen(row)) want(row, null)
   if (listing.isDifference)
     for (const row of placed.rowsWithState(copy.id, copy.follow ? RETRIED : UNSETTLED))

@@ -9,6 +9,7 @@ import { formatPathList, NodeError } from '../../api/errors.ts'
 import {
   type DownloadedFileRow,
   pathKey,
+  SOURCE_SUFFIX,
   type StoredNode
 } from '../../downloaded-files/downloaded-file-index.ts'
 import { forEachLimit } from '../../timing/for-each-limit.ts'
@@ -318,7 +319,7 @@ function pathsOf(
   const all = links.map((link, i) => {
     const name = sourceName(link.name)
     // Only a malicious folder contains the same name twice.
-    const source = folder + (used.has(name) ? `${name}\u0002${i}` : name)
+    const source = folder + (used.has(name) ? `${name}${SOURCE_SUFFIX}${i}` : name)
     used.add(name)
     const row = base?.rowBySourcePath(source) ?? base?.rowBySourcePath(`${source}/`)
     return { name: apart.get(source) ?? link.name, link, source, path: row?.path }
@@ -348,7 +349,7 @@ function sourceName(name: string): string {
 
 /** Unescapes a source path to the form that its author uses. */
 export function unescapeSourcePath(source: string): string {
-  return source.replace(/\/$/, '').replaceAll('\u0001', '/').split('\u0002')[0] as string
+  return source.replace(/\/$/, '').replaceAll('\u0001', '/').split(SOURCE_SUFFIX)[0] as string
 }
 
 /**

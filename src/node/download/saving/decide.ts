@@ -10,14 +10,9 @@ const SERIES_GAP_MS = 10 * 60_000
 /** An update that removes more than half of a folder with more files than this needs confirmation. */
 const GUARDED_FILES = 20
 
-/**
- * The content found at a path.
- *
- * - `ours`: an unedited file of this local copy; `earlier`: an unedited file of another download to the same destination
- * - `foreign`: anything else
- */
+/** The content found at a path. `ours` is an unedited file of this local copy, and `foreign` anything else. */
 export interface PathContent {
-  whose: 'nothing' | 'ours' | 'earlier' | 'foreign'
+  whose: 'nothing' | 'ours' | 'foreign'
   cid?: string | undefined
 }
 
@@ -73,7 +68,6 @@ export function decidePathAction(state: PathState, { equalFiles, keepsDeleted }:
   if (disk.whose === 'ours' && isEqual) return 'keep'
   if (isProtected) return 'skipped'
   if (disk.whose === 'nothing') return 'add'
-  if (disk.whose === 'earlier') return isEqual ? 'adopt' : 'replace'
   if (disk.whose === 'ours') return 'replace'
   // With `fetch`, the content is fetched anyway, because skipping it would reveal to the author that the user has it.
   if (isEqual && equalFiles !== 'fetch') return equalFiles

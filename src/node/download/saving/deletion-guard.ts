@@ -6,6 +6,7 @@ import { formatBytes } from '../../../base/format-bytes.ts'
 import { NodeError } from '../../api/errors.ts'
 import {
   type DownloadedFileIndex,
+  isSpareVersion,
   type LocalCopy,
   pathKey,
   savedPathOf
@@ -92,7 +93,7 @@ function sizeOf({ found }: PlanStep): number {
 /** Returns the removals whose content does not remain under another name. */
 function lostFiles({ copy, wanted, removals }: PlannedUpdate, placed: DownloadedFileIndex): PlanStep[] {
   const removed = Map.groupBy(
-    removals.filter(({ action }) => action === 'remove'),
+    removals.filter(({ action, row }) => action === 'remove' && !isSpareVersion(row)),
     ({ found }) => cidOf(found) as string
   )
   if (removed.size === 0) return []

@@ -3,10 +3,14 @@
  */
 
 import { basename, dirname, resolve } from 'node:path'
-import { type LocalCopy, newRow, UNKNOWN_SHARE } from '../../downloaded-files/downloaded-file-index.ts'
+import {
+  type DownloadedFileRow,
+  type LocalCopy,
+  newRow,
+  UNKNOWN_SHARE
+} from '../../downloaded-files/downloaded-file-index.ts'
 import type { DownloadsOptions } from '../download-ports.ts'
 import type { DownloadRecord } from '../download-record.ts'
-import { isOrigin } from './cancelled-folders.ts'
 import { LocalCopyUpdater, type LocalCopyUpdaterPorts } from './local-copy-updater.ts'
 
 /** The `source` of the only index row of a single-file download. */
@@ -23,7 +27,7 @@ export function openCopy(
   const isFolder = folder !== undefined
   const root = resolve(folder ?? dirname(record.target))
   const matches = (copy: LocalCopy | undefined): copy is LocalCopy =>
-    copy?.isFolder === isFolder && copy.root === root && (copy.target !== '' || copy.id !== record.id)
+    copy?.isFolder === isFolder && copy.root === root
   const known = [record.copy ?? record.id, record.id].map(id => placed.localCopy(id)).find(matches)
   if (known !== undefined) return known
 
@@ -51,7 +55,13 @@ export async function planSingleFile(
   return placement
 }
 
-/** Drops from the index each of `copies` that no download, follow, share or placed folder refers to. */
+/** Completes the row of a file that an unfinished download has saved, but not yet recorded. */
+export function withSavedContent(row: DownloadedFileRow, copy: LocalCopy): DownloadedFileRow {
+  if (row.written !== null || row.wanted === null || row.placing !== row.wanted.cid) return row
+  return { ...row, written: { ...row.wanted, stamp: null, digests: null }, origin: copy.origin ?? 'local' }
+}
+
+/** Drops from the index each of `copies` that no download, follow, share or placement refers to. */
 export function dropUnusedCopies(
   copies: readonly LocalCopy[],
   records: Iterable<DownloadRecord>,
@@ -65,13 +75,11 @@ export function dropUnusedCopies(
   const used = new Set([...records].map(({ copy, id }) => copy ?? id))
   for (const copy of copies) {
     const { id, target, follow } = copy
-    if (used.has(id) || isOrigin(copy) || (follow !== undefined && destinations.follows.has(target))) continue
+    if (used.has(id) || (follow !== undefined && destinations.follows.has(target))) continue
 
     const placement = placements.get(id)
-    const mayBeUpdated =
-      copy.isFolder && copy.hasFinished && copy.origin === 'public' && placement && !placement.isGone
+    const isPublicFolder = copy.isFolder && copy.hasFinished && copy.origin === 'public'
+    const mayBeUpdated = placement && (isPublicFolder || placement.origin.path !== undefined)
     if (!mayBeUpdated && !reshares.usesCopy(copy)) placed.drop(id)
-    // No download or follow owns their folder.
-    else if (target !== '') placed.write(id, { copy: { target: '' } })
   }
 }

@@ -49,17 +49,21 @@ import {
 import { mayReuseContent, originOf } from './origins.ts'
 import { type PlanStep, UpdatePlanner } from './plan.ts'
 import type { PreviouslyDownloadedFiles } from './previously-downloaded-files.ts'
+import { releaseFiles } from './take-over.ts'
 import { TRASH_FOLDER } from './trash-rules.ts'
 
 const CONCURRENT_FILES = 32
 const STAT_BATCH_SIZE = 250
+const MAX_ADDED_PATHS = 1_000
 /** The tolerance for comparing mtimes, which lose precision when converted to a double, in ms. */
 const MTIME_TOLERANCE_MS = 2
+
+const CHANGING_ACTIONS = new Set<PlanStep['action']>(['add', 'replace', 'remove', 'forget', 'orphan'])
 
 export interface LocalCopyUpdaterPorts
   extends Pick<
     DownloadsOptions,
-    'destinations' | 'files' | 'placed' | 'clock' | 'holdings' | 'isPrivate' | 'onError'
+    'destinations' | 'files' | 'placed' | 'placements' | 'clock' | 'holdings' | 'isPrivate' | 'onError'
   > {
   earlier: PreviouslyDownloadedFiles
 }
@@ -85,7 +89,7 @@ export class LocalCopyUpdater {
   readonly #signal: AbortSignal
   readonly #planner: UpdatePlanner
   readonly #startedAt: number
-  readonly #report = { added: 0, replaced: [] as string[], removed: [] as string[] }
+  readonly #report = { addedPaths: [] as string[], replaced: [] as string[], removed: [] as string[] }
   readonly #moved: Array<{ from: string; to: string }> = []
   /** The steps for the files of the new version, by absolute destination path. */
   readonly #wanted = new Map<string, StepOutcome>()
@@ -104,9 +108,7 @@ export class LocalCopyUpdater {
     this.#signal = signal
     this.#startedAt = ports.clock.now()
     const prepareTrash = this.#prepareReplacedFile.bind(this)
-    const onTrashed = (path: string, how: 'replaced' | 'removed'): void => {
-      this.#report[how].push(path)
-    }
+    const onTrashed = (path: string): void => void this.#report.removed.push(path)
     this.#planner = new UpdatePlanner(record, copy, { ...ports, prepareTrash, onTrashed }, signal)
   }
 
@@ -164,6 +166,14 @@ export class LocalCopyUpdater {
     const follow = this.copy.follow && { ...this.copy.follow, isAdopting: false }
     const copy = { ...change.copy, cid: this.#record.cid, origin: originOf(this.#record), follow }
     await writeInSlices(this.#ports.placed, this.copy.id, { ...change, copy, rows }, this.#signal)
+    if (this.#record.update !== undefined) {
+      const changing = steps.filter(({ action }) => CHANGING_ACTIONS.has(action))
+      releaseFiles(
+        this.copy,
+        changing.map(({ row }) => row),
+        this.#ports
+      )
+    }
     if (!isEmpty) await forEachLimit(wanted, CONCURRENT_FILES, step => this.#registerExisting(step))
     for (const [step, donor] of moves) await this.#move(donor, step)
   }
@@ -227,7 +237,7 @@ export class LocalCopyUpdater {
     step.row.adoption = undefined
     if (path !== target) this.#onSavedBeside(step.row, path)
     if (step.action === 'replace' && path === target) this.#report.replaced.push(target)
-    else if (step.row.savedAs === null) this.#report.added++
+    else if (step.row.savedAs === null) this.#report.addedPaths.push(path)
     step.file = { path: step.row.path, placed: path, manifest, placedAt: this.#ports.clock.now(), stamp }
     return step.file
   }
@@ -342,8 +352,19 @@ export class LocalCopyUpdater {
     const pathOf = ({ row }: PlanStep): string => this.#absolute(row.path)
     const beside = wanted.filter(({ row, file }) => file && row.savedAs !== null)
     const edited = wanted.filter(({ action }) => action === 'edited').map(pathOf)
+    const { follow, id } = this.copy
+    const { addedPaths, removed } = this.#report
+    const { marks, isSameFolder } = this.#record.update
+    const unavailable = this.#deleted.filter(({ action }) => action === 'unavailable').map(pathOf)
+    const kept = isSameFolder ? this.#ports.placed.rowsWithState(id, ['kept']) : []
     return {
-      ...this.#report,
+      added: addedPaths.length,
+      ...(addedPaths.length > 0 &&
+        !follow && { addedPaths: addedPaths.toSorted().slice(0, MAX_ADDED_PATHS) }),
+      removed,
+      ...(unavailable.length > 0 && { unavailable }),
+      ...(marks === 'all' && { isOwnerUnavailable: true }),
+      ...(kept.length > 0 && { kept: kept.map(row => this.#absolute(savedPathOf(row))) }),
       // A file is replaced twice if its conflict ends and the author has changed it again.
       replaced: [...new Set(this.#report.replaced)],
       conflicts: [

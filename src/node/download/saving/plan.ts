@@ -17,10 +17,12 @@ import {
   savedPathOf
 } from '../../downloaded-files/downloaded-file-index.ts'
 import { isMarkedUnreadable } from '../../downloaded-files/marks.ts'
+import { containsRealPath } from '../../paths.ts'
 import { insideDataFolderError } from '../../placement/guard.ts'
 import { forEachLimit } from '../../timing/for-each-limit.ts'
 import type { DownloadsOptions, ReplacedFile } from '../download-ports.ts'
 import type { DownloadRecord } from '../download-record.ts'
+import { unescapeSourcePath } from '../jobs/folder-listing.ts'
 import { keepAdoptedFiles, markAdoptedFiles, survivesReplacement } from './adopted-files.ts'
 import { decidePathAction, type PathAction, type PathContent } from './decide.ts'
 import { existingCopy, NumberedFiles } from './existing-copy.ts'
@@ -55,7 +57,7 @@ export interface PlanPorts
   /** Allocates a path in the trash for a file of the local copy. */
   prepareTrash(path: string, found: InspectedFile): Promise<ReplacedFile>
   /** Called when the end of a conflict has moved a file to the trash. */
-  onTrashed(path: string, how: 'replaced' | 'removed'): void
+  onTrashed(path: string): void
 }
 
 export class UpdatePlanner {
@@ -71,6 +73,8 @@ export class UpdatePlanner {
   /** The `pathKey` of each path that this run will write. */
   readonly #reserved = new Set<string>()
   readonly #numbered: NumberedFiles
+  /** The followed folders inside the root, which keep their files. */
+  readonly #innerFollows: string[]
 
   constructor(record: DownloadRecord, copy: LocalCopy, ports: PlanPorts, signal: AbortSignal) {
     this.#record = record
@@ -78,7 +82,11 @@ export class UpdatePlanner {
     this.#ports = ports
     this.#signal = signal
     this.#numbered = new NumberedFiles(ports)
-    this.#unavailableMarks = new Set(copy.follow?.marks)
+    this.#innerFollows = [...ports.destinations.follows].filter(
+      path => path !== copy.root && containsRealPath(copy.root, path)
+    )
+    const marks = copy.follow?.marks ?? record.update?.marks
+    this.#unavailableMarks = new Set(marks === 'all' ? [] : marks)
   }
 
   /**
@@ -236,6 +244,8 @@ export class UpdatePlanner {
     if (await this.#isForbidden(posix.dirname(path))) return true
     if (this.#record.update === undefined) return false
 
+    if (this.#innerFollows.some(follow => containsRealPath(follow, this.#absolute(path)))) return true
+
     const names = path.toLowerCase().split('/')
     return names.some(name => PROTECTED_NAMES.has(name)) || (await this.isBlockedByFile(posix.dirname(path)))
   }
@@ -332,15 +342,15 @@ export class UpdatePlanner {
     return action === 'edited' && !this.#copy.isFolder ? 'conflict' : action
   }
 
+  /** Whether the owner still has a file that the downloaded version lacks. */
   #isUnavailable({ wanted, source }: DownloadedFileRow): boolean {
     const { follow } = this.#copy
-    if (wanted !== null || follow === undefined || follow.isDiverged) return false
-    // If the list of unavailable paths belongs to another folder version, every file that the downloaded version lacks is left in
-    // place.
-    return (
-      follow.cid !== this.#record.cid ||
-      isMarkedUnreadable(this.#unavailableMarks, source.split('/'), this.#ports.files.safeName)
-    )
+    if (wanted !== null || follow?.isDiverged) return false
+
+    // Marks that belong to another folder version prove nothing, so every file is left in place.
+    const sparesAll = follow ? follow.cid !== this.#record.cid : this.#record.update?.marks === 'all'
+    const names = unescapeSourcePath(source).split('/')
+    return sparesAll || isMarkedUnreadable(this.#unavailableMarks, names, this.#ports.files.safeName)
   }
 
   /** Ends a conflict if one of its two files has been deleted, or the files no longer differ. */
@@ -357,14 +367,12 @@ export class UpdatePlanner {
     if (hasCopy && !isResolved) return
     if (hasCopy && whose === 'ours') {
       const duplicate = await prepareTrash(beside, conflictCopy as InspectedFile)
-      if (await files.trash.add(this.#copy.root, beside, duplicate)) onTrashed(beside, 'removed')
+      if (await files.trash.add(this.#copy.root, beside, duplicate)) onTrashed(beside)
     } else if (hasCopy) {
-      const replaces = whose === 'earlier' ? await prepareTrash(path, local as InspectedFile) : undefined
       if (!isIntact(conflictCopy, row.written)) this.#recordWritten(row, conflictCopy as InspectedFile)
-      const now = (await files.move(beside, path, { replaces }))?.path ?? beside
+      const now = (await files.move(beside, path))?.path ?? beside
       row.savedAs = this.#relative(row, now)
       if (now !== path) return
-      if (replaces !== undefined) onTrashed(path, 'replaced')
     }
     // `placing` is the cid intended for the conflict copy. Without such a copy, it must not be attributed to the user's file.
     if (!hasCopy) row.placing = null
@@ -384,7 +392,7 @@ export class UpdatePlanner {
 
   async #inspect(row: DownloadedFileRow, inside: string): Promise<InspectedPath> {
     const path = this.#absolute(inside)
-    const hashesAnySize = row.placing !== null || this.#earlierRows(path).length > 0
+    const hashesAnySize = row.placing !== null
     return await inspectPath(
       path,
       { written: row.written, size: row.wanted?.size, hashesAnySize },
@@ -399,16 +407,7 @@ export class UpdatePlanner {
     const isPlaced = cid === row.placing && inside === savedPathOf(row)
     if (cid !== undefined && (isPlaced || (cid === row.written?.cid && !row.isUsers)))
       return { whose: 'ours', cid }
-    const isEarlier = this.#earlierRows(this.#absolute(inside)).some(({ written }) => written?.cid === cid)
-    return { whose: isEarlier ? 'earlier' : 'foreign', cid }
-  }
-
-  /**
-   * Returns the replaceable index rows of other downloads at `path`. A follow gets none, because it never modifies the files of
-   * another owner.
-   */
-  #earlierRows(path: string): DownloadedFileRow[] {
-    return this.#copy.follow === undefined ? this.#ports.earlier.rowsAt(path) : []
+    return { whose: 'foreign', cid }
   }
 
   #absolute(inside: string): string {

@@ -12,31 +12,28 @@ import {
   savedPathOf
 } from '../../downloaded-files/downloaded-file-index.ts'
 import { servedFolder } from '../../local-content/verified-folder.ts'
-import { realPathsOverlap } from '../../paths.ts'
 import { originFrom } from '../../placement/origin.ts'
 import type { DownloadsOptions } from '../download-ports.ts'
 import type { DownloadRecord } from '../download-record.ts'
 import { serveFinalizedFile } from '../sources/fetched-file.ts'
-import { isOrigin } from './cancelled-folders.ts'
+import { withSavedContent } from './local-copies.ts'
 import { inspectPath, isIntact, manifestOf } from './on-disk.ts'
 import { mayReuseContent } from './origins.ts'
 
 /** The maximum number of local copies consulted at one destination: the download's own, then the newest. */
 const MAX_COPIES = 8
 
-export interface PreviouslyDownloadedFilesPorts
-  extends Pick<DownloadsOptions, 'files' | 'placed' | 'clock' | 'onError'> {
-  /** The ids of the local copies whose files an update may replace. */
-  replaceable: ReadonlySet<string>
-}
+export type PreviouslyDownloadedFilesPorts = Pick<
+  DownloadsOptions,
+  'files' | 'placed' | 'placements' | 'clock' | 'onError'
+>
 
 export class PreviouslyDownloadedFiles {
   readonly #record: DownloadRecord
   readonly #ports: PreviouslyDownloadedFilesPorts
   readonly #signal: AbortSignal
   readonly #copies: LocalCopy[]
-  /** The placeholders of cancelled downloads that overlap the destination. */
-  readonly #cancelled: LocalCopy[]
+  readonly #isIsolated: boolean
   readonly #trashed = new Map<string, string>()
   /** The most recently opened file, cached because a large file is requested several times in a row. */
   #last: { key: string; opened: Promise<{ file: ServedFile; manifest: Manifest } | undefined> } | undefined
@@ -45,11 +42,8 @@ export class PreviouslyDownloadedFiles {
     this.#record = record
     this.#ports = ports
     this.#signal = signal
-    const isIsolated = record.owner === 'replica' || record.finish === 'decrypt'
-    const all = isIsolated ? [] : ports.placed.copies({ target: record.target })
-    this.#cancelled = (isIsolated ? [] : ports.placed.copies({ target: '' })).filter(
-      copy => isOrigin(copy) && realPathsOverlap(copy.root, record.target)
-    )
+    this.#isIsolated = record.owner === 'replica' || record.finish === 'decrypt'
+    const all = this.#isIsolated ? [] : ports.placed.copies({ target: record.target })
     const nonEmpty = all.filter(({ id }) => id === record.copy || ports.placed.totals(id).written > 0)
     const own = nonEmpty.filter(({ id }) => id === record.copy && ports.placed.totals(id).written > 0)
     this.#copies = [...own, ...nonEmpty.filter(({ id }) => id !== record.copy).reverse()].slice(0, MAX_COPIES)
@@ -57,34 +51,34 @@ export class PreviouslyDownloadedFiles {
 
   /** Returns the index row of another download that wrote this content at the absolute `path`. */
   findWrittenRow(path: string, cid: string | undefined): DownloadedFileRow | undefined {
-    return this.#rowsIn([...this.#copies, ...this.#cancelled], path).find(
-      ({ written }) => written?.cid === cid
-    )
+    return this.#findRow(path, cid, () => true)
   }
 
   /** Like `findWrittenRow`, but ignores downloads from other authors, which still need their files. */
   findAdoptableRow(path: string, cid: string | undefined): DownloadedFileRow | undefined {
     const { peer } = originFrom(this.#record)
-    const isOwn = ({ identity }: LocalCopy): boolean =>
-      peer === undefined || (originFrom({ identity }).peer ?? peer) === peer
-    return this.#rowsIn([...this.#copies, ...this.#cancelled].filter(isOwn), path).find(
-      ({ written }) => written?.cid === cid
+    return this.#findRow(
+      path,
+      cid,
+      ({ identity }) => peer === undefined || (originFrom({ identity }).peer ?? peer) === peer
     )
   }
 
-  /** Returns the index rows at `path` of the other downloads whose files this update may replace. */
-  rowsAt(path: string): DownloadedFileRow[] {
-    return this.#rowsIn(
-      this.#copies.filter(({ id }) => this.#ports.replaceable.has(id)),
-      path
-    )
-  }
+  #findRow(
+    path: string,
+    cid: string | undefined,
+    accepts: (copy: LocalCopy) => boolean
+  ): DownloadedFileRow | undefined {
+    const { placed, placements } = this.#ports
+    // No reshare serves the files that an unfinished download has left, at whatever depth it was requested.
+    const unfinished = (this.#isIsolated ? [] : placements.enclosing(path))
+      .flatMap(({ copy }) => placed.localCopy(copy) ?? [])
+      .filter(({ hasFinished }) => !hasFinished)
 
-  #rowsIn(copies: readonly LocalCopy[], path: string): DownloadedFileRow[] {
-    const others = copies.filter(({ id }) => id !== this.#record.copy)
-    return others
-      .flatMap(copy => this.#rowsAt(copy, path))
-      .filter(({ isUsers, written }) => written && !isUsers)
+    return [...this.#copies, ...unfinished]
+      .filter(copy => copy.id !== this.#record.copy && accepts(copy))
+      .flatMap(copy => this.#rowsAt(copy, path).map(row => withSavedContent(row, copy)))
+      .find(({ isUsers, written }) => written !== null && written.cid === cid && !isUsers)
   }
 
   /** Records that an update is about to move a file to the trash, so that later reads find it there. */
