@@ -15,8 +15,3 @@ export const COVERAGE_GAP_REASONS = [
   'withheld'
 ] as const
 export type GapReason = (typeof COVERAGE_GAP_REASONS)[number]
-
-/** Whether a gap means that this node has no neighbours, rather than that certain providers did not respond. */
-export function isCutOffGap({ reason, count }: { reason: GapReason; count: number }): boolean {
-  return reason === 'unreachable' && count === 0
-}

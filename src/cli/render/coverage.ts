@@ -2,7 +2,6 @@
  * Describes a search's coverage, its gaps, and how the user can close them.
  */
 import type { Gap, GapReason, SearchEvent, SearchQuery } from '../../node/api/api.ts'
-import { isCutOffGap } from '../../search/gap-reasons.ts'
 import { formatInteger, t } from '../language/language.ts'
 import { offlineMemberText } from '../member-catalogs.ts'
 import { escapeForTerminal } from './safe-text.ts'
@@ -126,4 +125,9 @@ function namesOf({ count: all, peers }: Omit<Gap, 'reason'>): string {
   return all > names.length
     ? t`${names.join(', ')} and ${formatInteger(all - names.length)} more`
     : names.join(', ')
+}
+
+/** Whether a gap means that this node has no neighbours, rather than that certain providers did not respond. */
+function isCutOffGap({ reason, count }: Gap): boolean {
+  return reason === 'unreachable' && count === 0
 }

@@ -5,6 +5,7 @@
 import { dirname, join } from 'node:path'
 import { type Problem, problemOf } from '../../base/reasons.ts'
 import { isTemporaryDiskError, NodeError, stoppingError } from '../api/errors.ts'
+import { SINGLE_FILE_SOURCE } from '../downloaded-files/downloaded-file-index.ts'
 import { BatchBarrier } from '../timing/batch-barrier.ts'
 import { OnDemandInterval } from '../timing/on-demand-interval.ts'
 import { DISK_CHECK_MS, DiskPause, diskAt } from './disk-pause.ts'
@@ -19,7 +20,6 @@ import { finishDownload } from './finish-download.ts'
 import { filesSavedSoFar } from './finished-result.ts'
 import { createLocalJobPorts, type JobPorts } from './job-ports.ts'
 import type { RemotePathResolver } from './remote-path-resolver.ts'
-import { SINGLE_FILE_SOURCE } from './saving/local-copies.ts'
 import { assertNotBlocked, localContentFor, publicOnlyClient } from './sources/usable-content.ts'
 
 /** Queue polling interval, ms. */

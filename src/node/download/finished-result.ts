@@ -5,11 +5,11 @@ import type { RenamedFile } from '../api/api.ts'
 import {
   type DownloadedFileIndex,
   type LocalCopy,
-  savedPathOf
+  savedPathOf,
+  unescapeSourcePath
 } from '../downloaded-files/downloaded-file-index.ts'
 import type { DownloadResult, PartFiles, ResharedDownload } from './download-ports.ts'
 import type { DownloadRecord } from './download-record.ts'
-import { unescapeSourcePath } from './jobs/folder-listing.ts'
 import type { LocalCopyUpdater } from './saving/local-copy-updater.ts'
 
 /** Returns the record fields that describe a result, including the files that were renamed or skipped. */

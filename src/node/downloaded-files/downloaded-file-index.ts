@@ -248,6 +248,8 @@ export function newRow(source: string, path: string): DownloadedFileRow {
   }
 }
 
+/** The `source` of the only index row of a single-file download. */
+export const SINGLE_FILE_SOURCE = '.'
 /** Separates a source path from a suffix that makes it unique. */
 export const SOURCE_SUFFIX = '\u0002'
 
@@ -302,4 +304,15 @@ export function pathKey(path: string): string {
 export interface RowRange {
   first: number
   last: number
+}
+
+/** Completes the row of a file that an unfinished download has saved, but not yet recorded. */
+export function withSavedContent(row: DownloadedFileRow, copy: LocalCopy): DownloadedFileRow {
+  if (row.written !== null || row.wanted === null || row.placing !== row.wanted.cid) return row
+  return { ...row, written: { ...row.wanted, stamp: null, digests: null }, origin: copy.origin ?? 'local' }
+}
+
+/** Unescapes a source path to the form that its author uses. */
+export function unescapeSourcePath(source: string): string {
+  return source.replace(/\/$/, '').replaceAll('\u0001', '/').split(SOURCE_SUFFIX)[0] as string
 }

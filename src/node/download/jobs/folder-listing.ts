@@ -347,11 +347,6 @@ function sourceName(name: string): string {
   return name.replaceAll('/', '\u0001').replaceAll('\0', '\u0001') || '\u0001'
 }
 
-/** Unescapes a source path to the form that its author uses. */
-export function unescapeSourcePath(source: string): string {
-  return source.replace(/\/$/, '').replaceAll('\u0001', '/').split(SOURCE_SUFFIX)[0] as string
-}
-
 /**
  * Assigns local names. Some file systems treat `A` and `a` as the same name, so one of them is numbered. Names that are valid
  * everywhere are assigned first: `a:b.txt`, which has to change, must not take the name of `a_b.txt`.

@@ -6,10 +6,10 @@ import { basename, join, posix } from 'node:path'
 import { reasonOf } from '../../../base/reasons.ts'
 import type { UpdateReport } from '../../api/api.ts'
 import { NodeError } from '../../api/errors.ts'
+import { unescapeSourcePath } from '../../downloaded-files/downloaded-file-index.ts'
 import type { DownloadedFolder } from '../download-ports.ts'
 import { renamedFilesIn } from '../finished-result.ts'
 import type { JobPorts } from '../job-ports.ts'
-import { unescapeSourcePath } from './folder-listing.ts'
 import type { FolderPlan } from './folder-plan.ts'
 
 /** The maximum number of renamed files listed in the record of a follow's update. */

@@ -4,17 +4,14 @@
 
 import { basename, dirname, resolve } from 'node:path'
 import {
-  type DownloadedFileRow,
   type LocalCopy,
   newRow,
+  SINGLE_FILE_SOURCE,
   UNKNOWN_SHARE
 } from '../../downloaded-files/downloaded-file-index.ts'
 import type { DownloadsOptions } from '../download-ports.ts'
 import type { DownloadRecord } from '../download-record.ts'
 import { LocalCopyUpdater, type LocalCopyUpdaterPorts } from './local-copy-updater.ts'
-
-/** The `source` of the only index row of a single-file download. */
-export const SINGLE_FILE_SOURCE = '.'
 
 /**
  * Returns the local copy for a download. An update continues the local copy named in its record; any other download gets its own.
@@ -53,12 +50,6 @@ export async function planSingleFile(
   const placement = new LocalCopyUpdater(record, copy, ports, signal)
   await placement.begin({ rows: [{ ...row, wanted: { cid: record.cid, size: size ?? 0 } }] })
   return placement
-}
-
-/** Completes the row of a file that an unfinished download has saved, but not yet recorded. */
-export function withSavedContent(row: DownloadedFileRow, copy: LocalCopy): DownloadedFileRow {
-  if (row.written !== null || row.wanted === null || row.placing !== row.wanted.cid) return row
-  return { ...row, written: { ...row.wanted, stamp: null, digests: null }, origin: copy.origin ?? 'local' }
 }
 
 /** Drops from the index each of `copies` that no download, follow, share or placement refers to. */

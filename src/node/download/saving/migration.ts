@@ -1,9 +1,12 @@
 /** Migrates the file lists that older p2pnode versions stored with each download into the downloaded-file index. */
 import { basename, dirname, join, relative, resolve, sep } from 'node:path'
-import { type DownloadedFileRow, newRow } from '../../downloaded-files/downloaded-file-index.ts'
+import {
+  type DownloadedFileRow,
+  newRow,
+  SINGLE_FILE_SOURCE
+} from '../../downloaded-files/downloaded-file-index.ts'
 import type { DownloadsOptions } from '../download-ports.ts'
 import type { DownloadRecord } from '../download-record.ts'
-import { SINGLE_FILE_SOURCE } from './local-copies.ts'
 import { isUntouchedSince } from './on-disk.ts'
 import { originOf } from './origins.ts'
 

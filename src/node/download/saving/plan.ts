@@ -14,7 +14,8 @@ import {
   type LocalCopy,
   newRow,
   pathKey,
-  savedPathOf
+  savedPathOf,
+  unescapeSourcePath
 } from '../../downloaded-files/downloaded-file-index.ts'
 import { isMarkedUnreadable } from '../../downloaded-files/marks.ts'
 import { containsRealPath } from '../../paths.ts'
@@ -22,7 +23,6 @@ import { insideDataFolderError } from '../../placement/guard.ts'
 import { forEachLimit } from '../../timing/for-each-limit.ts'
 import type { DownloadsOptions, ReplacedFile } from '../download-ports.ts'
 import type { DownloadRecord } from '../download-record.ts'
-import { unescapeSourcePath } from '../jobs/folder-listing.ts'
 import { keepAdoptedFiles, markAdoptedFiles, survivesReplacement } from './adopted-files.ts'
 import { decidePathAction, type PathAction, type PathContent } from './decide.ts'
 import { existingCopy, NumberedFiles } from './existing-copy.ts'

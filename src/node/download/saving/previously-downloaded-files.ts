@@ -9,14 +9,14 @@ import {
   type DownloadedFileRow,
   isFolderRow,
   type LocalCopy,
-  savedPathOf
+  savedPathOf,
+  withSavedContent
 } from '../../downloaded-files/downloaded-file-index.ts'
 import { servedFolder } from '../../local-content/verified-folder.ts'
 import { originFrom } from '../../placement/origin.ts'
 import type { DownloadsOptions } from '../download-ports.ts'
 import type { DownloadRecord } from '../download-record.ts'
 import { serveFinalizedFile } from '../sources/fetched-file.ts'
-import { withSavedContent } from './local-copies.ts'
 import { inspectPath, isIntact, manifestOf } from './on-disk.ts'
 import { mayReuseContent } from './origins.ts'
 

@@ -6,7 +6,8 @@ import { basename, dirname, join, posix, relative } from 'node:path'
 import {
   type DownloadedFileRow,
   isFolderRow,
-  type LocalCopy
+  type LocalCopy,
+  SINGLE_FILE_SOURCE
 } from '../../downloaded-files/downloaded-file-index.ts'
 import { hasMoved, type Move } from '../../downloaded-files/moved-files.ts'
 import { containsRealPath, pathInside } from '../../paths.ts'
@@ -18,7 +19,6 @@ import {
   remotePathBetween
 } from '../../placement/origin.ts'
 import type { DownloadsOptions } from '../download-ports.ts'
-import { SINGLE_FILE_SOURCE } from './local-copies.ts'
 
 export type SavedPartPorts = Pick<
   DownloadsOptions,
@@ -58,11 +58,6 @@ export async function findSavedParts(target: SavedTarget, ports: SavedPartPorts)
     if (await isPresent(part, target, ports)) parts.push(part)
   }
   return parts
-}
-
-/** Whether a part is a version of the whole target that has not moved, so that an update can continue it. */
-export function isWholeAndInPlace({ relation, from, to }: SavedPart): boolean {
-  return relation === 'same' && from === to
 }
 
 /** Returns where a local copy's files would be if they belonged to the target. */

@@ -2,6 +2,7 @@
  * Gives an update or a follow the files that other downloads have saved for its origin, so that it does not mistake them for the
  * user's. The other local copies keep each file until the update changes it.
  */
+
 import { dirname, join, posix } from 'node:path'
 import {
   type DownloadedFileRow,
@@ -9,7 +10,9 @@ import {
   type LocalCopy,
   newRow,
   savedPathOf,
-  spareVersionRow
+  spareVersionRow,
+  unescapeSourcePath,
+  withSavedContent
 } from '../../downloaded-files/downloaded-file-index.ts'
 import { writeInSlices } from '../../downloaded-files/write-in-slices.ts'
 import { pathInside } from '../../paths.ts'
@@ -17,8 +20,6 @@ import { compareLocations, localPathOf } from '../../placement/origin.ts'
 import { foldersAbove } from '../../share/published-paths.ts'
 import { forEachLimit } from '../../timing/for-each-limit.ts'
 import type { DownloadsOptions } from '../download-ports.ts'
-import { unescapeSourcePath } from '../jobs/folder-listing.ts'
-import { withSavedContent } from './local-copies.ts'
 import { cidOf, hasOtherDate, type InspectedFile, inspectPath } from './on-disk.ts'
 import { filesOf, rowsOf, type SavedPart, type SavedPartPorts, type SavedTarget } from './saved-parts.ts'
 

@@ -4,8 +4,8 @@
  */
 import type { Connection } from '@libp2p/interface'
 import { directConnection } from '../connected.ts'
-import type { Host } from '../host/host.ts'
 import { HostService } from '../host-service.ts'
+import type { Host } from './host.ts'
 
 const IDENTIFY_TIMEOUT_MS = 30_000
 
