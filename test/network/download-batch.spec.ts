@@ -266,7 +266,7 @@ describe('a batch of downloads', () => {
       const { downloads } = await ben.api.getBatch(items.slice(1), { signal })
       await ben.get({ target: 'ana/Music/Queen/Jazz', parents: true, names: downloads[0]?.names })
       const single = await ben.api.getBatch(items.slice(0, 1), { signal })
-      assert.match(downloads[0]?.path ?? '', /Jazz \(ana\)$/)
+      assert.match(downloads[0]?.path ?? '', /Queen \(ana\).Jazz$/)
       assert.equal(downloads[0]?.path, dirname(single.downloads[0]?.path ?? ''))
     })
 

@@ -387,10 +387,10 @@ describe('The download queue', function () {
   it("keeps a track of one rip apart from a later download or follow of another peer's rip", async () => {
     await using net = await LocalNodes.onLoopback()
     const [ana, ben, cleo] = [await net.join('ana'), await net.join('ben'), await net.join('cleo')]
-    await net.write('Records/Larks/Hits/1.txt', 'another rip')
-    await share(net, cleo, 'Records', ['Larks/Live/3.txt'])
-    await share(net, ana, 'Music', ['Larks/Hits/1.txt', 'Larks/Hits/2.txt', 'Larks/Live/3.txt'])
-    for (const track of ['Hits/1.txt', 'Live/3.txt'])
+    await net.write('Records/Larks/Hits/1.mp3', 'another rip')
+    await share(net, cleo, 'Records', ['Larks/Live/3.mp3'])
+    await share(net, ana, 'Music', ['Larks/Hits/1.mp3', 'Larks/Hits/2.mp3', 'Larks/Live/3.mp3'])
+    for (const track of ['Hits/1.mp3', 'Live/3.mp3'])
       await get(ben, '--parents', `cleo/Records/Larks/${track}`)
     const saved = [
       await get(ben, '--parents', 'ana/Music/Larks/Hits'),

@@ -31,7 +31,7 @@ describe('A scripted test network', () => {
     await writeFile(path, 'Tuesday')
     await net.node(0).scan()
 
-    const [entry] = await net.node(1).browse(net.node(0).peerId)
+    const entry = (await net.node(1).browse(net.node(0).peerId)).find(({ name }) => name === 'exam.txt')
     assert.equal(await text(net.node(1).cat(entry!.cid)), 'Tuesday')
   })
 

@@ -117,7 +117,7 @@ describe('Publishing from the command line', function () {
       assert.deepEqual(await sharedNames(), ['a', 'manual'])
     }
     await using withoutFile = await started(['start'])
-    assert.match(withoutFile.printed.err, /files[/\\]a is still shared/)
+    assert.match(withoutFile.printed.err, /[/\\]a is still shared/)
   })
 
   it('warns at the first start with a config file that a share missing from that file is still shared', async () => {

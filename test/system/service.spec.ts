@@ -33,6 +33,13 @@ p stop
 while systemctl --user --quiet is-active p2pnode.service; do sleep 0.2; done
 p service status
 p service install $flags --listen /ip4/203.0.113.9/tcp/1
+restarts() { systemctl --user show p2pnode.service --property=NRestarts --value; }
+while [ "$(restarts)" = 0 ]; do sleep 0.2; done
+systemctl --user stop p2pnode.service
+sed -i s/--no-dht/--nonsense/ "$HOME/.config/systemd/user/p2pnode.service"
+systemctl --user daemon-reload
+systemctl --user start p2pnode.service
+until systemctl --user --quiet is-failed p2pnode.service; do sleep 0.2; done
 systemctl --user show p2pnode.service --property=ActiveState --property=NRestarts
 p service remove
 p service status
@@ -102,7 +109,7 @@ describe('p2pnode service', function () {
     ])
   })
 
-  it('installs a systemd unit that restarts the node after a crash, but not after `p2pnode stop` or an invalid flag', async function () {
+  it('installs a systemd unit that restarts the node after a crash or while its address is missing, but not after `p2pnode stop` or an invalid flag', async function () {
     const out = await withSystemd(this, SCRIPT)
     const log = await readFile(join(home, 'systemd.log'), 'utf8')
     assert.doesNotMatch(log, /p2pnode\.service:\d+:/, 'what systemd says of a line of the unit')

@@ -88,7 +88,7 @@ describe('updating a download', () => {
     })
     assert.match(
       err,
-      /replaced .*changed\nremoved .*gone\n1 added, 1 replaced, 1 removed\nold files are kept in .*p2pnode-trash/
+      /replaced .*changed\nremoved .*gone\nadded .*added\n1 added, 1 replaced, 1 removed\nold files are kept in .*p2pnode-trash/
     )
     assert.match((await update(next)).err, /already up to date/)
     // A send excludes the trash, although it includes hidden files.

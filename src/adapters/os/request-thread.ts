@@ -27,6 +27,7 @@ export class RequestThread<Request, Result, Notice = never> {
   #worker: Worker | undefined
   #idleTimer: NodeJS.Timeout | undefined
   #lastId = 0
+  #awaitedCount = 0
   #isStopped = false
 
   /** @param script - the worker's script, which calls `serveRequests` */
@@ -36,8 +37,9 @@ export class RequestThread<Request, Result, Notice = never> {
     this.#idleMs = idleMs
   }
 
+  /** The requests whose callers have not received a reply. In virtual time, that happens later than the thread's response. */
   get pendingCount(): number {
-    return this.#pending.size
+    return this.#awaitedCount
   }
 
   get isRunning(): boolean {
@@ -79,7 +81,12 @@ export class RequestThread<Request, Result, Notice = never> {
     this.#pending.set(id, { resolve, reject, gate })
     this.#worker?.ref()
     this.#worker?.postMessage([id, request], transfer)
-    return await trackBackgroundWork(promise)
+    this.#awaitedCount++
+    try {
+      return await trackBackgroundWork(promise)
+    } finally {
+      this.#awaitedCount--
+    }
   }
 
   /** Stops the thread. Later requests fail, and so do pending ones unless one of them uses a network disk. */

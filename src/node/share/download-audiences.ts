@@ -90,15 +90,14 @@ export class DownloadAudiences {
   }
 
   /** Gives the downloads in a share or reshare its audience. */
-  async #record(share: ActiveShare): Promise<void> {
+  async #record(share: ActiveShare, isWholePath: boolean): Promise<void> {
     const { resharePolicy: policy } = this.#ports
     const { real, saved } = share
     if (saved.kind === 'share') return policy.decide(await policy.subjectsAt(real), saved.to)
 
     // Parts that were unshared, or that the user shares separately, keep their rules.
     const ownShares = this.#list.all('share')
-    // Other reshares lie inside a directory of downloads, so a rule for its path would limit them too.
-    const root = saved.isTree ? policy.rules.at(real) : [{ path: real }]
+    const root = isWholePath ? [{ path: real }] : policy.rules.at(real)
     const subjects = [...root, ...this.#downloadsOf(share)]
       .flatMap(subject => [subject, ...policy.rules.at(subject.path)])
       .filter(subject => policy.rules.covering(subject).every(({ to }) => to !== 'nobody'))
@@ -107,9 +106,14 @@ export class DownloadAudiences {
     if (saved.to === 'all') policy.rules.delete({ path: real })
   }
 
-  /** Records, applies and saves the audiences of shares that were just added or changed. @throws NodeError `disk` */
-  async onShared(...shares: ActiveShare[]): Promise<void> {
-    for (const share of shares) await this.#record(share)
+  /**
+   * Records, applies and saves the audiences of shares that were just added or changed.
+   *
+   * @param isWholePath - false to limit only the downloads that the shares serve
+   * @throws NodeError `disk`
+   */
+  async onShared(shares: readonly ActiveShare[], isWholePath = true): Promise<void> {
+    for (const share of shares) await this.#record(share, isWholePath)
     try {
       await this.#ports.resharePolicy.rules.flush()
     } finally {

@@ -442,7 +442,7 @@ export class Shares {
     const sync = await this.#list.add(root, settings, this.#open, replaced)
     if (options.includeReceived) await this.#updateIncludeReceived()
     sync.onFilesChanged()
-    await this.#downloads.onShared(sync)
+    await this.#downloads.onShared([sync])
 
     const view = sync.view()
     if (isPrivate) return { ...view, remarks: [RECEIVED_PRIVATELY_MESSAGE] }
@@ -546,12 +546,14 @@ export class Shares {
       if (to === 'lan') await this.#ports.markLanInUse()
       const share = await this.#find(saved.id)
 
-      // A nested reshare follows a change to named peers, but is never opened to the whole LAN. A directory of downloads does not list its nested reshares.
+      // The id of a reshare with `isTree` stands only for that reshare's downloads, not for everything in its directory.
+      const isWholePath = !(share.saved.isTree && target === saved.id)
+      // A nested reshare follows a change to named peers, but is never opened to the whole LAN.
       const replaced = Array.isArray(to) ? ['all', 'lan', String(share.saved.to)] : ['all']
-      const inner = to === 'all' || share.saved.isTree ? [] : this.#downloads.resharesInside(share.real)
+      const inner = to === 'all' || !isWholePath ? [] : this.#downloads.resharesInside(share.real)
       const changed = [...inner.filter(each => replaced.includes(String(each.saved.to))), share]
       for (const each of changed) await this.#list.setAudience(each, to)
-      await this.#downloads.onShared(...changed)
+      await this.#downloads.onShared(changed, isWholePath)
 
       for (const sync of this.#userShares()) if (sync.saved.keptOut !== undefined) sync.onFilesChanged()
       return (await this.#find(saved.id)).view()
@@ -615,7 +617,7 @@ export class Shares {
       await this.#list.move(sync, root, resolve(path) === root.real ? undefined : resolve(path))
       await this.#updateIncludeReceived()
       const moved = await this.#find(id)
-      await this.#downloads.onShared(moved)
+      await this.#downloads.onShared([moved])
       return moved.view()
     })
   }

@@ -2,13 +2,13 @@ import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { appendFile, unlink } from 'node:fs/promises'
 import { mock } from 'node:test'
-import timers from 'node:timers/promises'
 import { HashPool } from '../../../../src/adapters/files/index.ts'
 import { ContentError, sha256 } from '../../../../src/content/index.ts'
 import { NodeError } from '../../../../src/node/api/errors.ts'
+import { systemClock } from '../../../../src/node/timing/system-clock.ts'
 import { BLOCK_BYTES } from '../../../../src/wire/limits.ts'
 import { requires } from '../../../support/platform.ts'
-import { replaceBuiltin, stopPretending } from '../../../support/pretend.ts'
+import { stopPretending } from '../../../support/pretend.ts'
 import { currentMetadata, temporaryFolder } from '../temporary.ts'
 
 const signal = new AbortController().signal
@@ -129,9 +129,10 @@ describe('HashPool', () => {
     it('pauses for a limited time after a large file', async () => {
       await using folder = await temporaryFolder()
       const [paused, over] = [Promise.withResolvers<number>(), Promise.withResolvers<void>()]
-      replaceBuiltin(timers, 'setTimeout', async (ms: number) => {
+      mock.method(systemClock.timers, 'after', (ms: number, task: () => void) => {
         paused.resolve(ms)
-        await over.promise
+        void over.promise.then(task)
+        return () => undefined
       })
       const { second } = await hashTwice(await folder.write('a', Buffer.alloc(8 * BLOCK_BYTES)))
       assert.equal(await paused.promise, 90)
