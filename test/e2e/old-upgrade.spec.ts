@@ -33,7 +33,7 @@ for (const [release, fixture, names] of RELEASES)
     })
 
     if (fixture === 'data-5')
-      it('keeps its music tags, its followed folder and its reshared downloads, and shows no private download to an unknown peer', async () => {
+      it('keeps its music tags, its followed folder and its reshared downloads, and shows no private download to an unknown peer @long', async () => {
         const ben = await startApi('ben')
         const run = start('stranger')
         await run.line(({ type }) => type === 'ready', WITHIN.within)
@@ -109,7 +109,7 @@ for (const [release, fixture, names] of RELEASES)
     }
 
     if (fixture === 'data-6')
-      it('finishes its downloads when their provider returns, without refetching verified blocks', async () => {
+      it('finishes its downloads when their provider returns, without refetching verified blocks @long', async () => {
         const ben = await startApi('ben')
         const ana = await startApi('ana')
         await ana.connect((await ben.status()).addresses[0] as string)

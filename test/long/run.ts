@@ -64,7 +64,7 @@ const results = await Promise.all(
 )
 results.push(await passes(alone, '--grep', '@alone'))
 // Whole files, because a test may rely on the state that an earlier one has left.
-const partlyLong = globSync('test/{unit,disk,network,system}/**/*.spec.ts').filter(path =>
+const partlyLong = globSync('test/{unit,disk,network,e2e,system}/**/*.spec.ts').filter(path =>
   readFileSync(path, 'utf8').includes('@long')
 )
 results.push(await passes(partlyLong, '--parallel', '--jobs', '4'))

@@ -5,6 +5,7 @@ import { setTimeout as wait } from 'node:timers/promises'
 import type { RunningNode } from '../../src/daemon.ts'
 import type { Hit } from '../../src/node/api/api.ts'
 import { eventually } from '../../src/testnet/index.ts'
+import { VirtualTime } from '../../src/testnet/time/virtual-time.ts'
 import { writeTree } from '../support/file-tree.ts'
 import { LocalNodes } from './local-nodes.ts'
 import { getSent } from './send-nodes.ts'
@@ -135,6 +136,8 @@ describe("A downloaded copy of a peer's folder", () => {
   it('is withheld from peers until the user confirms the shares, if the data folder was restored from a backup older than the download', async () => {
     const [data, backup] = [join(nodes.folder, 'ben/data'), join(nodes.folder, 'backup')]
     await ben.stop()
+    // The node compares file timestamps with its clock, so this test needs real time.
+    VirtualTime.current?.[Symbol.dispose]()
     // Lets time pass, because file timestamps distinguish a restored data folder from the original.
     await wait(3_100)
     await cp(data, backup, { recursive: true })

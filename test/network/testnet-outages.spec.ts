@@ -62,7 +62,7 @@ describe('A download in a test network', () => {
   for (const [name, outage] of Object.entries(OUTAGES))
     for (const start of ['before it', 'during it', "after the downloader's own restart"])
       for (const provider of [0, 1])
-        it(`from node ${provider} outlasts ${name}, if it starts ${start}`, async () => {
+        it(`from node ${provider} outlasts ${name}, if it starts ${start}${provider === 1 ? ' @long' : ''}`, async () => {
           await using net = await Testnet.start({ nodes: 2, link: { rate: 1e6 }, time: 'virtual' })
           const downloader = 1 - provider
           const { cid, size } = await net.shareFile(provider, 'film.bin', randomBytes(3 << 20))

@@ -9,6 +9,7 @@ import { delimiter, dirname, join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { promisify } from 'node:util'
 import { eventually, type ProcessNode, Testnet } from '../../src/testnet/index.ts'
+import { replaceProperty } from '../../src/testnet/time/replace-property.ts'
 import { IS_WINE, requires } from '../support/platform.ts'
 
 const ROOT = resolve(import.meta.dirname, '../..')
@@ -41,7 +42,15 @@ const programs = await blocks('reference/library.md', 'ts')
 // The examples are mocha tests: importing them adds them to this run. Wine cannot link the package into their project.
 if (!IS_WINE) {
   await using examples = await project(tests)
-  for (const file of examples.files) await import(pathToFileURL(file).href)
+  for (const [i, file] of examples.files.entries()) {
+    // The examples with the most nodes belong to the long suite.
+    const isLong = /random walk|heals a split/.test(tests[i]!)
+    const { it } = globalThis
+    using _tagging = replaceProperty(globalThis, 'it', (title: string, test: Mocha.AsyncFunc) =>
+      it(isLong ? `${title} @long` : title, test)
+    )
+    await import(pathToFileURL(file).href)
+  }
 }
 
 describe('the examples in the library and test network manuals', function () {
