@@ -2,8 +2,8 @@
  * Swaps two files atomically through the optional package fs-native-extensions: `RENAME_EXCHANGE` on Linux, `RENAME_SWAP` on macOS.
  */
 import { statfsSync } from 'node:fs'
-import { createRequire } from 'node:module'
 import { debuglog } from 'node:util'
+import { nativeExtensions } from './native-extensions.ts'
 
 /** Swaps two files atomically. Returns false if the system refused, in which case nothing has changed. */
 export type SwapFiles = (a: string, b: string) => boolean
@@ -23,29 +23,17 @@ const FILE_SYSTEMS = {
 }
 
 const debug = debuglog('p2pnode')
-let loaded: { exchange?: SwapFiles } | undefined
 
 /** Returns the swap function for a folder, or undefined if files on its disk cannot be swapped. */
 export function fileSwapperIn(folder: string, platform = process.platform): SwapFiles | undefined {
-  if (!canSwap(folder, platform)) return undefined
-  loaded ??= load()
-  return loaded.exchange
+  const extensions = canSwap(folder, platform) ? nativeExtensions() : undefined
+  return extensions && ((a, b) => succeeds(() => extensions.swapSync(a, b)))
 }
 
 function canSwap(folder: string, platform: NodeJS.Platform): boolean {
   // APFS only. Its type number is not fixed, but the system volume has been APFS since macOS 10.15.
   if (platform === 'darwin') return statfsSync(folder).type === statfsSync('/').type
   return platform === 'linux' && Object.values(FILE_SYSTEMS).includes(statfsSync(folder).type)
-}
-
-function load(): { exchange?: SwapFiles } {
-  try {
-    const { swapSync } = createRequire(import.meta.url)('fs-native-extensions')
-    return { exchange: (a, b) => succeeds(() => swapSync(a, b)) }
-  } catch (error) {
-    debug('cannot load fs-native-extensions: %s', error)
-    return {}
-  }
 }
 
 function succeeds(swap: () => void): boolean {

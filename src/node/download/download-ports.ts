@@ -184,6 +184,8 @@ export interface MoveOptions {
 
 /** A partly downloaded file on disk. Disk faults are thrown as NodeError `disk`. */
 export interface PartFile {
+  /** Whether the disk fills a gap in the file with zeros, so that a later block is written twice. */
+  readonly hasCostlyGaps?: boolean
   /** Writes a block if its sha2-256 equals `digest`, and returns whether it does. Takes ownership of the buffer of `bytes`. */
   write(block: number, bytes: Uint8Array<ArrayBuffer>, digest: Uint8Array): Promise<boolean>
   /** Extends the file to `size` bytes, and makes `blocks` read as zeros. Must not run during a write. */
@@ -282,6 +284,8 @@ export interface PartFiles {
     size?: number
     key?: Uint8Array | undefined
   }): Promise<PartFile>
+  /** Returns the disk space that a download's part file already occupies. It can exceed the received bytes. */
+  allocatedBytes(part: { id: string; target: string }): Promise<number>
   /** Starts the write thread ahead of the first small files, because starting it takes as long as finalizing a hundred of them. */
   prepareForSmallFiles(): void
   /**

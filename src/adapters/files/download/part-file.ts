@@ -17,12 +17,13 @@ import type { FileAttributes } from '../../../wire/file-message.ts'
 import { BLOCK_BYTES, MAX_NAME_BYTES } from '../../../wire/limits.ts'
 import type { DiskGate } from '../../os/disk-gate.ts'
 import { diskGateOf } from '../../os/disks.ts'
-import { type FileHandle, open, readdir, statfs, unlink } from '../../os/user-fs.ts'
+import { type FileHandle, open, readdir, stat, statfs, unlink } from '../../os/user-fs.ts'
 import { diskError, errorCode, isMissing } from '../common/disk-error.ts'
 import { ensureFolderDurably } from '../common/sync-folder.ts'
 import { applyKeystream } from './apply-keystream.ts'
 import { ignoreUnsupportedChmod, PRIVATE_FILE_MODE } from './file-attributes.ts'
 import { faultIfDiskFull } from './free-space-check.ts'
+import { allocatedBytesOf, makeSparse } from './sparse-files.ts'
 import type { WriteThread } from './write-thread.ts'
 
 /**
@@ -72,13 +73,21 @@ export async function openPartFile(options: PartFileOptions, thread: WriteThread
   const path = partPath(options.target, options.id)
   try {
     const handle = await openOrCreate(path)
+    let hasCostlyGaps = false
     try {
       if (options.size != null) await checkFreeSpace(handle, path, options.size)
+      if ((options.size ?? 0) > BLOCK_BYTES) hasCostlyGaps = !(await makeSparse(handle, path))
     } catch (error) {
       await handle.close()
       throw error
     }
-    return new DiskPartFile(path, options, handle, thread, await diskGateOf(path, false))
+    return new DiskPartFile(
+      path,
+      { ...options, hasCostlyGaps },
+      handle,
+      thread,
+      await diskGateOf(path, false)
+    )
   } catch (error) {
     throw diskError(error, 'write', path)
   }
@@ -86,6 +95,7 @@ export async function openPartFile(options: PartFileOptions, thread: WriteThread
 
 export class DiskPartFile {
   readonly path: string
+  readonly hasCostlyGaps: boolean
   readonly #target: string
   readonly #key: Uint8Array | undefined
   readonly #handle: FileHandle
@@ -99,13 +109,14 @@ export class DiskPartFile {
   /** Call `openPartFile` instead of using this constructor directly. */
   constructor(
     path: string,
-    { target, key }: PartFileOptions,
+    { target, key, hasCostlyGaps = false }: PartFileOptions & { hasCostlyGaps?: boolean },
     handle: FileHandle,
     thread: WriteThread,
     gate?: DiskGate
   ) {
     this.#gate = gate
     this.path = path
+    this.hasCostlyGaps = hasCostlyGaps
     this.#target = target
     this.#key = key
     this.#handle = handle
@@ -215,6 +226,16 @@ export class DiskPartFile {
   }
 }
 
+/** Returns the disk space that a part file occupies, or 0 if it does not exist. */
+export async function allocatedBytesAt(path: string): Promise<number> {
+  try {
+    return allocatedBytesOf(await stat(path))
+  } catch (error) {
+    if (isMissing(error)) return 0
+    throw diskError(error, 'read', path)
+  }
+}
+
 /** Deletes a part file, if it still exists. */
 export async function deletePartFile(path: string): Promise<void> {
   try {
@@ -271,8 +292,7 @@ async function openOrCreate(path: string): Promise<FileHandle> {
 
 async function checkFreeSpace(handle: FileHandle, path: string, size: number): Promise<void> {
   const folder = dirname(path)
-  const [free, { blocks }] = await Promise.all([statfs(folder), handle.stat()])
-  // `stat` counts 512-byte blocks on every file system, and the holes of a sparse file use none.
-  const fault = faultIfDiskFull(folder, size - (blocks ?? 0) * 512, free)
+  const [free, stats] = await Promise.all([statfs(folder), handle.stat()])
+  const fault = faultIfDiskFull(folder, size - allocatedBytesOf(stats), free)
   if (fault !== undefined) throw new NodeError(fault)
 }

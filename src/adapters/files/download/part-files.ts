@@ -20,6 +20,7 @@ import { ignoreUnsupportedChmod, PRIVATE_FOLDER_MODE } from './file-attributes.t
 import { diskOf } from './free-space-check.ts'
 import type { MountedDisks } from './mounted-disks.ts'
 import {
+  allocatedBytesAt,
   deleteOrphanedPartFiles,
   deletePartFile,
   deletePartFilesIn,
@@ -83,6 +84,7 @@ const FILES: Omit<
   | 'move'
   | 'unlink'
 > = {
+  allocatedBytes: ({ id, target }) => allocatedBytesAt(partPath(target, id)),
   remove: ({ id, target }) => deletePartFile(partPath(target, id)),
   removeAllInFolder: ({ id, folder }) => deletePartFilesIn(folder, id),
   removeStrays: deleteOrphanedPartFiles,

@@ -327,8 +327,9 @@ export class DownloadJob implements Job {
       const part = await this.#openPartFileOnce(size)
       if (part === undefined) throw new Error('the file already exists')
       if (size !== null) this.#setSize(size)
-      // The part file of an encrypted file holds other bytes than its blocks.
-      const zeros = this.#task.key === undefined ? zeroBlocksOf(manifest) : new Bitset(manifest.blocks)
+      // The part file of an encrypted file holds other bytes than its blocks. Where gaps are costly, zeros arrive in their turn.
+      const skipsZeros = this.#task.key === undefined && !part.hasCostlyGaps
+      const zeros = skipsZeros ? zeroBlocksOf(manifest) : new Bitset(manifest.blocks)
       const flags = await this.#verifyPart(part, manifest, zeros)
       const { sequential } = this.#task
       const { random } = this.#ports
@@ -340,7 +341,8 @@ export class DownloadJob implements Job {
       await this.#reuseLocalBlocks({ manifest, part, blocks })
 
       const isInFolder = this.#options.folder !== undefined
-      const swarm = new Swarm({ blocks: manifest.blocks, done: flags, sequential, isInFolder }, random)
+      const order = part.hasCostlyGaps ? [...Array(manifest.blocks).keys()] : []
+      const swarm = new Swarm({ blocks: manifest.blocks, done: flags, sequential, isInFolder, order }, random)
       for (const [reader, block] of this.#readers) swarm.setReaderPosition(reader, block)
       const fetch: Fetch = { manifest, part, blocks, swarm }
       this.#phase = { step: 'fetching', ...fetch }
@@ -401,9 +403,11 @@ export class DownloadJob implements Job {
     const isStandalone = this.#options.folder === undefined
     const found = isStandalone ? await this.#runInVerifyingPhase(this.#plan(size)) : undefined
     if (found === undefined) {
+      const part = { id, target: this.#target }
+      const allocated = isStandalone && size !== null ? await files.allocatedBytes(part) : 0
       // The size of a single-block file is unknown, but it fits in the disk space that downloads always leave free.
-      if (isStandalone) await this.#ports.reserve((size ?? 1) - this.#bytesDone)
-      return await files.open({ id, target: this.#target, key, size: size ?? undefined })
+      if (isStandalone) await this.#ports.reserve((size ?? 1) - Math.max(this.#bytesDone, allocated))
+      return await files.open({ ...part, key, size: size ?? undefined })
     }
     this.#setSize(found.manifest.size)
     this.#bytesDone = found.manifest.size

@@ -291,7 +291,19 @@ export class FolderJob implements Job {
     const startedAt = this.#ports.clock.steadyNow()
     const plan = await planFolder(record, this.pool, this.#ports, { skipMissing, signal })
     // The part files of an earlier run already occupy disk space.
-    const missingBytes = Math.min(bytesToFetch(plan.files), (record.size ?? 0) - record.bytesDone)
+    let allocated = 0
+    await forEachLimit(
+      plan.isNew ? [] : plan.files.filter(({ isLarge }) => isLarge),
+      CONCURRENT_FILES,
+      async ({ target }) => {
+        // A path that cannot be read fails only its own file, later.
+        const bytes = await this.#ports.files
+          .allocatedBytes({ id: record.id, target })
+          .catch(this.#ports.onError)
+        allocated += bytes ?? 0
+      }
+    )
+    const missingBytes = Math.min(bytesToFetch(plan.files) - allocated, (record.size ?? 0) - record.bytesDone)
     this.#groups = undefined
     this.#files = new FolderFiles(plan, {
       isUpdate: record.update !== undefined,
