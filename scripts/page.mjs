@@ -1,7 +1,7 @@
 /**
  * Builds the web interface from src/page/ into dist/page/.
  */
-import { cpSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { build } from 'esbuild'
 import { licences } from './licences.mjs'
 
@@ -31,7 +31,16 @@ await build({ ...common, entryPoints: { reference: 'src/page/reference/main.tsx'
 const reader = await build({
   ...common,
   entryPoints: { reader: 'src/page/reader/format-worker.ts' },
-  format: 'iife'
+  splitting: true,
+  chunkNames: 'parts/[name]-[hash]'
+})
+// The content security policy allows no fonts. This one only refines script letters and primes.
+const formulaStyles = readFileSync(new URL(import.meta.resolve('temml/dist/Temml-Local.css')), 'utf8')
+await build({
+  ...common,
+  outdir: undefined,
+  outfile: 'dist/page/formulas.css',
+  stdin: { contents: formulaStyles.replace(/@font-face\s*\{[^}]*\}/, ''), loader: 'css' }
 })
 // The upload page also has to work on a guest's old phone.
 await build({

@@ -71,6 +71,8 @@ const SIGNATURES: ReadonlyArray<[pattern: RegExp, type: string]> = [
   [/^ID3/, 'audio/mpeg']
 ]
 export const SIGNATURE_BYTES = 1_024
+/** A larger file named `.ts` is a television recording, which has this size after a few seconds. */
+const MAX_TYPESCRIPT_BYTES = 4 * 1024 * 1024
 
 /** Returns the lower-case extension of a name or path, or the whole name if it has none. */
 export function extensionOf(name: string): string {
@@ -82,8 +84,17 @@ export function sourceLanguageOf(name: string): string | undefined {
 }
 
 /** Corrects the type that the usual table, or an older peer, gives to a name. */
-export function typeByName({ name, mime }: { name: string; mime: string }): string {
+export function typeByName({
+  name,
+  mime,
+  size = 0
+}: {
+  name: string
+  mime: string
+  size?: number | undefined
+}): string {
   if (mime === 'inode/directory') return mime
+  if (size > MAX_TYPESCRIPT_BYTES && keyOf(name) === 'ts') return 'video/mp2t'
 
   const language = sourceLanguageOf(name)
   return language === undefined ? (TYPES.get(keyOf(name)) ?? mime) : `text/x-${language}`

@@ -18,6 +18,22 @@ const FILES = {
   'Text/README': Buffer.from('\ufeffaño\r\n', 'utf16le'),
   'Text/marks.csv': Buffer.from(`año;nota\r\n2026;7,5\r\n${ATTACK};1\r\n`, 'latin1'),
   'Text/sheet.md': `## año\n\n${ATTACK}\n\n- ![plot](http://127.0.0.1:9/a.png)\n- [bad](javascript:1) [good](https://example.org)\n\n|a|b|\n|-|-|\n|1|2|\n\n~~~py\nimport os\n~~~\n`,
+  'Notes/first.md':
+    '# Sums\n\n$2*3*4$\n\n$$\\overline{x} = \\frac{1}{n}\\sum_{i=1}^n x_i$$\n\n![chart](../Text/photo.HEIC) ![secret](../../Other/a.png) [next](lab.ipynb)\n',
+  'Notes/lab.ipynb': JSON.stringify({
+    cells: [
+      {
+        cell_type: 'code',
+        source: 'plot()',
+        outputs: [
+          { data: { 'image/png': Buffer.from(picture(50)).toString('base64') } },
+          { data: { 'text/html': ATTACK } }
+        ]
+      }
+    ],
+    padding: ' '.repeat(2 ** 20)
+  }),
+  'Notes/short.txt': Buffer.from([0xc4, 0xe0]),
   'Text/exam.pdf': '%PDF-1.4',
   'Text/photo.HEIC': picture(100),
   'Large/line.js': 'a=[1,"b"];'.repeat(110_000),
@@ -75,7 +91,7 @@ describe(`The reader and the video player${chromium === undefined ? ' [skipped: 
     ['README', '[data-line="1"]', ['año']],
     ['main.ts', '[data-line="3"] span', ['const', `'${ATTACK}'`]],
     ['marks.csv', 'th, td', ['año', 'nota', '2026', '7,5', ATTACK, '1']],
-    ['sheet.md', 'h3, p, em, a', ['año', ATTACK, '[plot]', 'good']]
+    ['sheet.md', 'h3, p, em, a', ['año', '[x]<style>*{display:none}</style>', '[x]', '[plot]', 'good']]
   ] as const)
     it(`shows ${name} as text, and saves nothing`, async () => {
       await using dialog = await open(`Text/${name}`)
@@ -85,6 +101,28 @@ describe(`The reader and the video player${chromium === undefined ? ' [skipped: 
       assert.deepEqual(await ben.downloads(), [])
       if (name !== 'README') await inspect(page, name)
     })
+
+  it('typesets formulas, shows a picture from the share, and follows a link to a notebook', async () => {
+    await using dialog = await open('Notes/first.md')
+    await dialog.getByRole('img', { name: 'chart' }).waitFor()
+    await dialog.getByText('[secret]').waitFor()
+    assert.deepEqual(
+      await dialog.locator('math').evaluateAll(all => all.map(each => each.constructor.name)),
+      ['MathMLElement', 'MathMLElement']
+    )
+    await inspect(page, 'formulas')
+
+    await dialog.getByRole('link', { name: 'next' }).click()
+    await dialog.getByText('Output omitted: text/html').waitFor()
+    await dialog.locator('section img[src^=blob]').waitFor()
+  })
+
+  it('names the encoding of a text, and lets the user choose another', async () => {
+    await using dialog = await open('Notes/short.txt')
+    assert.equal(await dialog.getByLabel('Encoding').inputValue(), 'windows-1252')
+    await dialog.getByLabel('Encoding').selectOption('windows-1251')
+    await dialog.getByText('Да').waitFor()
+  })
 
   it('stays usable with a huge line, deep nesting and a million lines @long', async () => {
     for (const [name, note] of Object.entries({

@@ -25,7 +25,7 @@ export interface ContentPorts {
   /** The files and folders that this node shares. */
   own: BlockSource
   self: PeerKey
-  mimeOf(name: string): string
+  mimeOf(name: string, size?: number): string
   /** Called before each block is read. */
   onRead?(): void
   /** Opens a reader on the download of a cid, and starts the download if there is none. */
@@ -73,7 +73,7 @@ export function contentOf(
     cid,
     name,
     size: manifest.size,
-    mime: mimeOf(name),
+    mime: mimeOf(name, manifest.size),
     read: ({ start = 0, end = manifest.size } = {}) =>
       bytesOf(reader, start, Math.min(end, manifest.size), signal, onRead),
     close: () => reader.close()

@@ -31,7 +31,7 @@ export interface DownloadedFilesPorts {
   files: Pick<PartFiles, 'lstat' | 'manifestOf' | 'readBlock'>
   clock: Clock
   stopped: AbortSignal
-  mimeOf(name: string): string
+  mimeOf(name: string, size?: number): string
   onError(error: unknown): void
 }
 
@@ -74,7 +74,8 @@ export class DownloadedFiles {
     await forEachLimit(files, CONCURRENT_STATS, async file => {
       const current = await this.#inspectFile(file, uneditedOnly)
       const [path, name] = [savedPathOf(file.row), basename(file.path)]
-      if (current !== undefined) entries.push({ ...current, name, path, mime: this.#ports.mimeOf(name) })
+      if (current !== undefined)
+        entries.push({ ...current, name, path, mime: this.#ports.mimeOf(name, current.size) })
     })
     return entries
   }

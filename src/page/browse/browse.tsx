@@ -5,10 +5,12 @@
 
 import { useEffect, useState } from 'preact/hooks'
 import { latestDownloadOf, status } from '../api/live.ts'
-import type { LocatedItem } from '../files/pager.ts'
+import { type LocatedItem, locateItems } from '../files/pager.ts'
 import { isPeerLocation } from '../files/rows.ts'
+import { ErrorMessage, useAsyncValue } from '../ui/async-value.tsx'
+import { TranslatedError } from '../ui/attempt.ts'
 import { useCloseOnBack } from '../ui/close-on-back.ts'
-import { pathTo, routeParameters } from '../ui/routes.ts'
+import { pathTo, pathToFolder, routeParameters } from '../ui/routes.ts'
 import { uiStrings } from '../words/ui-strings.ts'
 import { DOWNLOAD, Heading, titleOf } from './folder-heading.tsx'
 import { FolderItems } from './folder-items.tsx'
@@ -26,7 +28,7 @@ import { Viewer } from './viewer.tsx'
 const FOLLOW = 'follow:'
 
 export function Browse() {
-  const { at = 'shares', path = '' } = routeParameters.value
+  const { at = 'shares', path = '', open } = routeParameters.value
   const version = at.startsWith(FOLLOW) ? latestDownloadOf(at.slice(FOLLOW.length)) : undefined
   const stable = at === status.value?.peerId ? 'shares' : at
   const place = version === undefined ? stable : DOWNLOAD + version.id
@@ -40,12 +42,13 @@ export function Browse() {
     )
   return (
     <div class="browse">
-      <Folder key={`${stable}/${path}`} at={stable} place={place} path={path} />
+      <Folder key={`${stable}/${path}/${open}`} at={stable} place={place} path={path} open={open} />
     </div>
   )
 }
 
-function Folder({ at, place, path }: FolderLocation & { at: string }) {
+/** @param open - the name of a file or subfolder to open, as a link in a document asks */
+function Folder({ at, place, path, open }: FolderLocation & { at: string; open: string | undefined }) {
   const view = useFolderView(at, { place, path })
   const { query, pager, listing, folder, isGroupRoot } = view
   const groupFolder = useGroupFolder(place, pager)
@@ -58,6 +61,15 @@ function Folder({ at, place, path }: FolderLocation & { at: string }) {
   useEffect(() => {
     if (hasNoFiles) closeViewer()
   }, [hasNoFiles])
+  const { problem } = useAsyncValue(async signal => {
+    if (open === undefined) return
+
+    const linked = path === '' ? open : `${path}/${open}`
+    const found = (await locateItems(query, new Set([linked]), signal)).get(linked)
+    if (found === undefined) throw new TranslatedError(`${open}: ${uiStrings.value.errors['not-found']}`)
+    if (found.item.isFolder) location.replace(pathToFolder(at, linked))
+    else setViewed(found)
+  })
   const trash = useTrash(groupFolder?.id ?? '', () => pager.refresh())
 
   return (
@@ -67,6 +79,7 @@ function Folder({ at, place, path }: FolderLocation & { at: string }) {
       </Heading>
       <FolderTools view={view} selection={selection} trash={trash} />
       {viewed === undefined && <DeletionResult trash={trash} />}
+      <ErrorMessage text={problem} />
       <FolderNotices at={at} view={view} />
       <FolderItems view={view} selection={selection} onView={setViewed} />
       {listing !== undefined && viewed !== undefined && (

@@ -17,11 +17,12 @@ export type PreviewedFile = Pick<FileListRow, 'name' | 'size' | 'mime' | 'place'
 export async function readPreview(
   { target, size }: Pick<PreviewedFile, 'target' | 'size'>,
   signal: AbortSignal,
-  part: 'start' | 'end' = 'start'
+  part: 'start' | 'end' = 'start',
+  maxBytes = PREVIEW_BYTES
 ): Promise<Uint8Array> {
   if (size === 0) return new Uint8Array()
 
-  const range = part === 'start' ? `bytes=0-${PREVIEW_BYTES - 1}` : `bytes=-${PREVIEW_BYTES}`
+  const range = part === 'start' ? `bytes=0-${maxBytes - 1}` : `bytes=-${maxBytes}`
   return new Uint8Array(
     await fetchContent({ params: { cid: target }, query: { preview: true }, headers: { range }, signal })
   )

@@ -128,7 +128,7 @@ export function useBlobUrl(blob: Blob | undefined): string | undefined {
 }
 
 /** Resolves once the element is in the viewport. Lists also render rows outside it. */
-function untilVisible(element: Element | null, signal: AbortSignal): Promise<void> {
+export function untilVisible(element: Element | null, signal: AbortSignal): Promise<void> {
   return new Promise((resolve, reject) => {
     if (element === null) return resolve()
     onVisible.set(element, resolve)

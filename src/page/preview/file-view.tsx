@@ -4,12 +4,12 @@
 
 import { useState } from 'preact/hooks'
 import { mayHaveThumbnail } from '../../base/covers.ts'
-import { typeByName, typeBySignature } from '../../base/file-types.ts'
+import { extensionOf, typeByName, typeBySignature } from '../../base/file-types.ts'
 import { isAudio } from '../../base/hit-folders.ts'
 import { PREVIEW_BYTES, type PreviewedFile, readPreview, useTicket } from '../files/previewed-file.ts'
 import { isPeerLocation } from '../files/rows.ts'
 import { albumStrings } from '../files/words.ts'
-import { decodeText } from '../reader/decode-text.ts'
+import { type DecodedText, decodeText } from '../reader/decode-text.ts'
 import { useAsyncValue } from '../ui/async-value.tsx'
 import { previewKindOf } from '../ui/kinds.ts'
 import { lazy } from '../ui/lazy.tsx'
@@ -22,6 +22,7 @@ const Video = lazy(async () => (await import('../video/video.tsx')).Video)
 
 /** Larger pictures and tracks are not read until the user asks. Smaller pictures keep their animation and transparency. */
 const SMALL_BYTES = 250_000
+const MAX_NOTEBOOK_BYTES = 16 * PREVIEW_BYTES
 const PDF = 'application/pdf'
 
 interface Props {
@@ -55,13 +56,13 @@ function ViewByContent({ file, onPlay, onText }: Props) {
   } = useAsyncValue(
     async signal => {
       const found = await identify(file, signal)
-      if (found.text !== undefined) onText?.()
+      if (found.decoded !== undefined) onText?.()
       return found
     },
     [file.target, file.version, file.size]
   )
-  if (content?.text !== undefined)
-    return <Reader name={file.name} text={content.text} isCut={content.isCut} />
+  if (content?.decoded !== undefined)
+    return <Reader file={file} bytes={content.bytes} decoded={content.decoded} isCut={content.isCut} />
 
   const mime = content?.mime ?? file.mime
   const view = previewKindOf(mime)
@@ -92,12 +93,20 @@ function ViewByContent({ file, onPlay, onText }: Props) {
 async function identify(
   file: PreviewedFile,
   signal: AbortSignal
-): Promise<{ mime: string | undefined; text: string | undefined; isCut: boolean }> {
-  const bytes = await readPreview(file, signal)
+): Promise<{
+  mime: string | undefined
+  bytes: Uint8Array
+  decoded: DecodedText | undefined
+  isCut: boolean
+}> {
+  // Only a whole notebook can be parsed, and its pictures make it large.
+  const isNotebook = extensionOf(file.name) === 'ipynb' && file.size <= MAX_NOTEBOOK_BYTES
+  const maxBytes = isNotebook ? MAX_NOTEBOOK_BYTES : PREVIEW_BYTES
+  const bytes = await readPreview(file, signal, 'start', maxBytes)
   const mime = typeBySignature(bytes)
   // The file may have grown since it was listed.
-  const isCut = bytes.length === PREVIEW_BYTES && file.size !== PREVIEW_BYTES
-  return { mime, text: mime === PDF ? undefined : decodeText(bytes, isCut), isCut }
+  const isCut = bytes.length === maxBytes && file.size !== maxBytes
+  return { mime, bytes, decoded: mime === PDF ? undefined : await decodeText(bytes, isCut), isCut }
 }
 
 function PlayButton({ onClick }: { onClick(): void }) {

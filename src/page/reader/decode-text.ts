@@ -1,5 +1,5 @@
 /**
- * Decodes text however it was saved: UTF-8, UTF-16 or Windows-1252, with any line ends. Pure.
+ * Decodes text however it was saved: in UTF-8, UTF-16 or a legacy encoding, with any line ends.
  */
 
 const SAMPLE_LENGTH = 8_192
@@ -8,22 +8,36 @@ const SAMPLE_LENGTH = 8_192
 const CONTROL = /[^\P{Cc}\s\b\x1b]/gu
 const MAX_CONTROL_FRACTION = 0.02
 
+export interface DecodedText {
+  text: string
+  /** Its name in the WHATWG Encoding Standard. */
+  encoding: string
+}
+
 /**
  * Returns the text with `\n` as its line end, or undefined if the bytes are not text.
  *
  * @param isCut - whether the bytes may end inside a character
  */
-export function decodeText(bytes: Uint8Array, isCut = false): string | undefined {
-  const decoded = new TextDecoder(encodingOf(bytes, isCut)).decode(bytes, { stream: isCut })
-  // DOS programs end a file with Ctrl-Z.
-  const text = decoded.replace(/\r\r\n|\r\n?/g, '\n').replace(/\cZ$/, '')
+export async function decodeText(bytes: Uint8Array, isCut = false): Promise<DecodedText | undefined> {
+  const unicode = unicodeEncodingOf(bytes, isCut)
+  if (unicode === undefined && bytes.subarray(0, SAMPLE_LENGTH).includes(0)) return undefined
+
+  const encoding = unicode ?? (await import('./legacy-encoding.ts')).legacyEncodingOf(bytes)
+  const text = decodeAs(encoding, bytes, isCut)
 
   const sample = text.slice(0, SAMPLE_LENGTH)
   const isBinary = sample.includes('\0') || count(sample, CONTROL) > sample.length * MAX_CONTROL_FRACTION
-  return isBinary ? undefined : text
+  return isBinary ? undefined : { text, encoding }
 }
 
-function encodingOf(bytes: Uint8Array, isCut: boolean): string {
+export function decodeAs(encoding: string, bytes: Uint8Array, isCut: boolean): string {
+  const decoded = new TextDecoder(encoding).decode(bytes, { stream: isCut })
+  // DOS programs end a file with Ctrl-Z.
+  return decoded.replace(/\r\r\n|\r\n?/g, '\n').replace(/\cZ$/, '')
+}
+
+function unicodeEncodingOf(bytes: Uint8Array, isCut: boolean): string | undefined {
   if (bytes[0] === 0xff && bytes[1] === 0xfe) return 'utf-16le'
   if (bytes[0] === 0xfe && bytes[1] === 0xff) return 'utf-16be'
 
@@ -36,7 +50,7 @@ function encodingOf(bytes: Uint8Array, isCut: boolean): string {
 
   // A few damaged bytes do not turn UTF-8 into another encoding.
   const utf8 = new TextDecoder('utf-8', { ignoreBOM: true }).decode(bytes, { stream: isCut })
-  return 2 * count(utf8, /\ufffd/g) <= count(utf8, /\P{ASCII}/gu) ? 'utf-8' : 'windows-1252'
+  return 2 * count(utf8, /\ufffd/g) <= count(utf8, /\P{ASCII}/gu) ? 'utf-8' : undefined
 }
 
 function count(text: string, pattern: RegExp): number {

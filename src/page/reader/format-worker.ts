@@ -4,11 +4,12 @@
 import { highlight } from './highlight.ts'
 import { markdownBlocks } from './markdown.ts'
 import { inParts, type Markup, numberedLines } from './markup.ts'
+import { notebookBlocks } from './notebook.ts'
 import { parseRows, tableParts } from './table.ts'
 
 export interface FormatRequest {
   text: string
-  layout: 'code' | 'markdown' | 'table'
+  layout: 'code' | 'markdown' | 'notebook' | 'table'
   language: string
   isCut: boolean
 }
@@ -16,16 +17,20 @@ export interface FormatRequest {
 /** The parts as JSON, so that the page decodes only those that it shows; null if the text cannot be formatted. */
 export type FormatResponse = string[] | null
 
-addEventListener('message', ({ data }: MessageEvent<FormatRequest>) => {
+addEventListener('message', async ({ data }: MessageEvent<FormatRequest>) => {
   try {
-    postMessage(Array.from(partsOf(data), part => JSON.stringify(part)))
+    postMessage(Array.from(await partsOf(data), part => JSON.stringify(part)))
   } catch (error) {
     console.debug('the text could not be formatted', error)
     postMessage(null)
   }
 })
 
-function partsOf({ text, layout, language, isCut }: FormatRequest): Iterable<Markup[]> {
+async function partsOf({ text, layout, language, isCut }: FormatRequest): Promise<Iterable<Markup[]>> {
   if (layout === 'table') return tableParts(parseRows(text, isCut))
-  return inParts(layout === 'markdown' ? markdownBlocks(text) : numberedLines(highlight(text, language)))
+  if (layout === 'code') return inParts(numberedLines(highlight(text, language)))
+
+  const mayHaveFormulas = /\$|\\begin\{|[`~]math/.test(text)
+  const context = { typeset: mayHaveFormulas ? (await import('./formula.ts')).typeset : undefined }
+  return inParts(layout === 'notebook' ? notebookBlocks(text, context) : markdownBlocks(text, context))
 }

@@ -17,7 +17,7 @@ import powershell from 'highlight.js/lib/languages/powershell'
 import scala from 'highlight.js/lib/languages/scala'
 import verilog from 'highlight.js/lib/languages/verilog'
 import vhdl from 'highlight.js/lib/languages/vhdl'
-import type { Token } from './markup.ts'
+import { type Token, unescapeHtml } from './markup.ts'
 
 const MORE_LANGUAGES = {
   cmake,
@@ -36,13 +36,6 @@ const MORE_LANGUAGES = {
   verilog,
   vhdl
 }
-const ENTITIES: Record<string, string> = {
-  '&amp;': '&',
-  '&lt;': '<',
-  '&gt;': '>',
-  '&quot;': '"',
-  '&#x27;': "'"
-}
 
 /** @param language - a name or an extension. An unknown one gives a single token */
 export function* highlight(code: string, language: string): Generator<Token> {
@@ -54,8 +47,7 @@ export function* highlight(code: string, language: string): Generator<Token> {
   const html = hljs.highlight(code, { language }).value
   const classes: string[] = []
   for (const [, opened, text] of html.matchAll(/<span class="([\w-]*)[^>]*>|<\/span>|([^<]+)/g)) {
-    if (text !== undefined)
-      yield [text.replace(/&[#\w]+;/g, entity => ENTITIES[entity] ?? entity), classes.at(-1)]
+    if (text !== undefined) yield [unescapeHtml(text), classes.at(-1)]
     else if (opened !== undefined) classes.push(opened)
     else classes.pop()
   }

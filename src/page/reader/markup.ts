@@ -5,6 +5,7 @@
 
 export type Markup = string | MarkupElement
 export interface MarkupElement {
+  /** An element's name, or one that the reader resolves: `shared-link`, `shared-picture`, `embedded-picture` or `omitted`. */
   tag: string
   attributes: Record<string, unknown>
   children: Markup[]
@@ -22,12 +23,25 @@ const CHARACTERS_PER_COST = 16
 const MAX_LINE_LENGTH = 4_000
 const SEGMENT = new RegExp(`\n|[^\n]{1,${MAX_LINE_LENGTH}}`, 'gu')
 
+const ENTITIES: Record<string, string> = {
+  '&amp;': '&',
+  '&lt;': '<',
+  '&gt;': '>',
+  '&quot;': '"',
+  '&#x27;': "'"
+}
+
 export function element(
   tag: string,
   children: Markup[] = [],
   attributes: Record<string, unknown> = {}
 ): MarkupElement {
   return { tag, attributes, children }
+}
+
+/** Restores text that a library has escaped. */
+export function unescapeHtml(text: string): string {
+  return text.replace(/&[#\w]+;/g, entity => ENTITIES[entity] ?? entity)
 }
 
 export function tokenMarkup([text, className]: Token): Markup {

@@ -1,19 +1,40 @@
 /**
- * Shows a text file as numbered lines, rendered Markdown or a table.
+ * Shows a text file as numbered lines, rendered Markdown, a notebook or a table.
  */
-import { type ComponentChild, h } from 'preact'
+import type { ComponentChild } from 'preact'
 import { useEffect, useMemo, useState } from 'preact/hooks'
 import { extensionOf, sourceLanguageOf } from '../../base/file-types.ts'
+import type { PreviewedFile } from '../files/previewed-file.ts'
 import { viewerStrings } from '../files/viewer-words.ts'
+import { type DecodedText, decodeAs } from './decode-text.ts'
 import type { FormatRequest, FormatResponse } from './format-worker.ts'
 import { inParts, type Markup, numberedLines } from './markup.ts'
+import { viewOf } from './markup-view.tsx'
 
 const FORMAT_TIMEOUT_MS = 10_000
 /** The parts that are shown without a click. They hold up to 30,000 lines. */
 const PARTS_PER_STEP = 60
 
-export function Reader({ name, text, isCut }: { name: string; text: string; isCut: boolean }) {
+const ENCODINGS =
+  `utf-8 utf-16le utf-16be windows-1250 windows-1251 windows-1252 windows-1253 windows-1254 windows-1255 windows-1256
+  windows-1257 windows-1258 windows-874 iso-8859-2 iso-8859-5 iso-8859-6 iso-8859-7 iso-8859-8 iso-8859-15 koi8-r ibm866 macintosh gb18030
+  big5 shift_jis euc-jp iso-2022-jp euc-kr`.split(/\s+/)
+
+interface Props {
+  file: PreviewedFile
+  bytes: Uint8Array
+  decoded: DecodedText
+  isCut: boolean
+}
+
+export function Reader({ file, bytes, decoded: detected, isCut }: Props) {
   const w = viewerStrings.value
+  const { name } = file
+  const [encoding, setEncoding] = useState(detected.encoding)
+  const text = useMemo(
+    () => (encoding === detected.encoding ? detected.text : decodeAs(encoding, bytes, isCut)),
+    [encoding, detected]
+  )
   const [showsSource, setShowsSource] = useState(false)
   const language = sourceLanguageOf(name) ?? extensionOf(name)
   const layout = layoutOf(language)
@@ -22,6 +43,7 @@ export function Reader({ name, text, isCut }: { name: string; text: string; isCu
   const shown = showsSource ? undefined : formatted
   const parts = useMemo(() => (shown ? decoded(shown) : inParts(numberedLines([[text]]))), [shown, text])
   const isRich = layout !== 'code'
+  const shownLayout = shown ? layout.replace('notebook', 'markdown') : 'code'
 
   return (
     <div class="reader" aria-busy={formatted === undefined}>
@@ -34,20 +56,29 @@ export function Reader({ name, text, isCut }: { name: string; text: string; isCu
             {showsSource ? w.showFormatted : w.showSource}
           </button>
         )}
+        <label>
+          {w.encoding}
+          <select value={encoding} onChange={({ currentTarget }) => setEncoding(currentTarget.value)}>
+            {[...new Set([...ENCODINGS, detected.encoding])].map(each => (
+              <option key={each}>{each}</option>
+            ))}
+          </select>
+        </label>
       </p>
+      {shownLayout === 'markdown' && <link rel="stylesheet" href="formulas.css" />}
       {/* biome-ignore lint/a11y/noNoninteractiveTabindex: a keyboard scrolls only a focused element. */}
-      <section class={`as-${shown ? layout : 'code'}`} aria-label={name} tabIndex={0}>
-        <Parts key={shown ?? text} parts={parts} />
+      <section class={`as-${shownLayout}`} aria-label={name} tabIndex={0}>
+        <Parts key={shown ?? text} parts={parts} file={file} />
       </section>
     </div>
   )
 }
 
 /** Adds one part per frame, so that the page stays responsive. */
-function Parts({ parts }: { parts: Iterator<Markup[]> }) {
+function Parts({ parts, file }: { parts: Iterator<Markup[]>; file: PreviewedFile }) {
   const withNext = (views: ComponentChild[]): ComponentChild[] => {
     const { done, value } = parts.next()
-    return done ? views : [...views, <div key={views.length}>{value.map(viewOf)}</div>]
+    return done ? views : [...views, <div key={views.length}>{value.map(block => viewOf(block, file))}</div>]
   }
   const [views, setViews] = useState(() => withNext([]))
   const [limit, setLimit] = useState(PARTS_PER_STEP)
@@ -72,7 +103,7 @@ function useFormatted(request: FormatRequest): FormatResponse | undefined {
   const [response, setResponse] = useState<FormatResponse>()
 
   useEffect(() => {
-    const worker = new Worker('reader.js')
+    const worker = new Worker('reader.js', { type: 'module' })
     const timer = setTimeout(() => fail('timeout'), FORMAT_TIMEOUT_MS)
     const finish = (result?: FormatResponse): void => {
       clearTimeout(timer)
@@ -95,13 +126,10 @@ function useFormatted(request: FormatRequest): FormatResponse | undefined {
 
 function layoutOf(language: string): FormatRequest['layout'] {
   if (language === 'csv' || language === 'tsv') return 'table'
+  if (language === 'ipynb') return 'notebook'
   return language === 'md' || language === 'markdown' ? 'markdown' : 'code'
 }
 
 function* decoded(parts: readonly string[]): Generator<Markup[]> {
   for (const part of parts) yield JSON.parse(part)
-}
-
-function viewOf(markup: Markup): ComponentChild {
-  return typeof markup === 'string' ? markup : h(markup.tag, markup.attributes, markup.children.map(viewOf))
 }

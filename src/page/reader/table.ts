@@ -6,8 +6,9 @@ import { element, inParts, type Markup } from './markup.ts'
 
 /** In order of preference. A comma comes last, because it is also a decimal separator. */
 const SEPARATORS = ['\t', ';', '|', ',']
-/** One heading above numbers such as `7,5`. */
-const ONE_DECIMAL_COLUMN = /^[^,;|\t\n]+(?:\n[-\d.]*(?:,\d*)?)+$/
+/** One heading above numbers such as `7,5` or `1.200,5`. */
+const ONE_DECIMAL_COLUMN = /^[^#,;|\t\n][^,;|\t\n]*(?:\n-?(?:[1-9]\d{0,2}(?:\.\d{3})+|\d*)(?:,\d*)?)+$/
+const COMMENT_LINES = /^(?:#.*\n)+(?=.)/
 const SAMPLE_LENGTH = 4_096
 const SAMPLE_ROWS = 100
 const MAX_COLUMNS = 1_000
@@ -24,7 +25,7 @@ export function parseRows(text: string, isCut: boolean): string[][] {
   // Excel names the separator in an extra line.
   const [hint = '', named] = /^"?sep=(.)"?\n/i.exec(text) ?? []
   const body = text.slice(hint.length)
-  const { data, errors } = parse(body, named ?? separatorOf(body))
+  const { data, errors } = parse(body, named ?? separatorOf(body), { isCut })
 
   const error = errors.find(({ code }) => !isCut || code !== 'MissingQuotes')
   if (error !== undefined) throw new SyntaxError(error.message)
@@ -57,8 +58,9 @@ export function tableParts(rows: readonly string[][]): Markup[][] {
 function separatorOf(text: string): string {
   if (ONE_DECIMAL_COLUMN.test(text.slice(0, SAMPLE_LENGTH))) return ';'
 
+  const rows = text.replace(COMMENT_LINES, '')
   const scores = SEPARATORS.map(separator => {
-    const { data, errors } = parse(text, separator, SAMPLE_ROWS)
+    const { data, errors } = parse(rows, separator, { preview: SAMPLE_ROWS })
     const split = data.filter(({ length }) => length > 1)
     if (2 * split.length <= data.length || errors.some(({ code }) => code === 'InvalidQuotes')) return 0
 
@@ -69,6 +71,11 @@ function separatorOf(text: string): string {
   return best === 0 ? ',' : (SEPARATORS[scores.indexOf(best)] as string)
 }
 
-function parse(text: string, delimiter: string, preview = 0): ParseResult<string[]> {
-  return Papa.parse(text, { delimiter, newline: '\n', skipEmptyLines: true, preview })
+/** Many programs write tab-separated values without quoting, so there a stray quote is text. */
+function parse(text: string, delimiter: string, { preview = 0, isCut = false }): ParseResult<string[]> {
+  const options = { delimiter, newline: '\n', skipEmptyLines: true, preview } as const
+  const result = Papa.parse<string[]>(text, options)
+  const isUnquoted =
+    delimiter === '\t' && result.errors.some(({ code }) => !isCut || code !== 'MissingQuotes')
+  return isUnquoted ? Papa.parse(text, { ...options, fastMode: true }) : result
 }

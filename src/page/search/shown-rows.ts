@@ -78,7 +78,7 @@ function fileRow(file: FileResult, listedAt: number): FileListRow {
     path,
     target,
     size,
-    mime: typeByName({ name, mime }),
+    mime: typeByName({ name, mime, size }),
     tags,
     duration,
     bitrate,

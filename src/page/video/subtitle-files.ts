@@ -65,7 +65,7 @@ async function listBeside({ place, path }: PreviewedFile, signal: AbortSignal): 
 
 async function load(file: SubtitleFile, signal: AbortSignal): Promise<{ blob: Blob; isCut: boolean }> {
   const isPartial = file.size > PREVIEW_BYTES
-  const converted = toWebVtt(decodeText(await readPreview(file, signal), isPartial) ?? '')
+  const converted = toWebVtt((await decodeText(await readPreview(file, signal), isPartial))?.text ?? '')
   if (converted === undefined) throw new TranslatedError(viewerStrings.value.badSubtitles)
 
   return { blob: new Blob([converted.vtt], { type: 'text/vtt' }), isCut: isPartial || converted.isCut }

@@ -1,13 +1,172 @@
 import assert from 'node:assert/strict'
+import { typeByName } from '../../../src/base/file-types.ts'
 import { seededRandom } from '../../../src/base/random.ts'
 import { decodeText } from '../../../src/page/reader/decode-text.ts'
+import { typeset } from '../../../src/page/reader/formula.ts'
 import { highlight } from '../../../src/page/reader/highlight.ts'
 import { markdownBlocks } from '../../../src/page/reader/markdown.ts'
+import type { Markup, MarkupElement } from '../../../src/page/reader/markup.ts'
+import { notebookBlocks } from '../../../src/page/reader/notebook.ts'
+import { pathInShare } from '../../../src/page/reader/path-in-share.ts'
 import { parseRows } from '../../../src/page/reader/table.ts'
 import { isNamedAfter, toWebVtt } from '../../../src/page/video/subtitles.ts'
 
+const textOf = (blocks: Markup[]): string =>
+  blocks.map(each => (typeof each === 'string' ? each : textOf(each.children))).join('')
+const elementsOf = (blocks: Markup[]): MarkupElement[] =>
+  blocks.flatMap(each => (typeof each === 'string' ? [] : [each, ...elementsOf(each.children)]))
+const withTag = (blocks: Markup[], tag: string) => elementsOf(blocks).filter(each => each.tag === tag)
+
+/** Encodes a text by inverting the decoder, for characters of one or two bytes. */
+function encode(text: string, encoding: string): Uint8Array {
+  const decoder = new TextDecoder(encoding)
+  const codes = new Map<string, number[]>()
+  for (let code = 0; code < 0x10000; code = code === 0xff ? 0x8140 : code + 1) {
+    const bytes = code > 0xff ? [code >> 8, code & 0xff] : [code]
+    const character = decoder.decode(Uint8Array.from(bytes))
+    if (!codes.has(character)) codes.set(character, bytes)
+  }
+  return Uint8Array.from([...text].flatMap(character => codes.get(character)!))
+}
+
+describe('Formulas in Markdown', () => {
+  const FORMULAS = [
+    '$2*3*4 = 24$',
+    '$x^* + y^*=z^*$',
+    '$\\{1\\} \\|v\\|$',
+    '$ a_1 + b_1 $',
+    '$$a*b*c$$',
+    '$$\na\n- b\n=\nc\n$$',
+    '\\begin{align}\na &= b \\\\\nc &= d\n\\end{align}'
+  ]
+
+  it('are typeset, and otherwise keep every character', () => {
+    for (const formula of FORMULAS) {
+      const text = formula.includes('\n') ? `So:\n${formula}` : `So ${formula}.`
+      assert.equal(withTag(markdownBlocks(text, { typeset }), 'math').length, 1, formula)
+      assert.ok(textOf(markdownBlocks(text)).includes(formula), formula)
+    }
+  })
+
+  it('are shown as written if they are invalid, untrusted or too large', () => {
+    const bomb = `\\def\\a{${'x'.repeat(99)}}\\def\\b{${'\\a'.repeat(99)}}\\b`
+    for (const tex of [
+      'a*\\nosuch*b',
+      '50% *x*',
+      '\\href{javascript:1}{x}',
+      '\\style{color:red}{x}',
+      '\\includegraphics{a.png}',
+      bomb
+    ])
+      assert.equal(textOf(markdownBlocks(`$${tex}$`, { typeset })), `$${tex}$`)
+  })
+
+  it('are not seen in prices, variables or code', () => {
+    for (const text of ['from $5 to $10', 'US$5-US$6', '5$ or 6$', 'pay $ 5 or $ 6', 'in $HOME/$USER'])
+      assert.deepEqual(markdownBlocks(text, { typeset }), [{ tag: 'p', attributes: {}, children: [text] }])
+    assert.equal(withTag(markdownBlocks('$5 for `a$b`, `$x$`', { typeset }), 'math').length, 0)
+  })
+})
+
+describe('HTML in Markdown', () => {
+  it('loses its comments and layout tags, but no words', () => {
+    const text =
+      '<!-- a\n\nb -->\n<p align="center"><b>Title</b></p>\n\nA List<T>, Set<table> or a<b and c>d<!-- x -->, x<sup>2</sup>'
+    const blocks = markdownBlocks(text)
+    assert.equal(textOf(blocks).trim(), 'TitleA List<T>, Set<table> or a<b and c>d, x2')
+    assert.equal(withTag(blocks, 'sup').length, 1)
+  })
+
+  it('refers only to pictures and files in its own share', () => {
+    const blocks = markdownBlocks(
+      '![a](a.png) <img src="b.png"> ![c](//host/c.png) ![d](https://host/d.png) [e](e.md) [f](file:///f)'
+    )
+    assert.deepEqual(
+      elementsOf(blocks).flatMap(({ attributes }) => attributes.address ?? []),
+      ['a.png', 'b.png', 'e.md']
+    )
+
+    const resolve = (address: string) =>
+      pathInShare({ place: 'peer', path: 'Course/Week 1/notes.md' }, address)
+    assert.deepEqual(['a%20b.png#top', '../index.md', '/index.md'].map(resolve), [
+      'Course/Week 1/a b.png',
+      'Course/index.md',
+      'Course/index.md'
+    ])
+    for (const address of ['../../Private/a', '%2e%2e/%2E%2E/Private', '..\\..\\a', '/../a', '..%2f..%2fa'])
+      assert.equal(resolve(address), undefined)
+    assert.equal(pathInShare({ place: 'peer', path: 'notes.md' }, 'Private/a'), undefined)
+  })
+})
+
+describe('A notebook', () => {
+  it('reads as its cells, and names the output that it omits', () => {
+    const outputs = [
+      { text: ['one\n', 'x'.repeat(200_000)] },
+      { traceback: ['\x1b[31mNameError\x1b[0m'] },
+      { data: { 'image/png': 'AAAA', 'text/plain': '<Figure>' } },
+      { data: { 'text/html': '<script>1</script>', 'text/plain': 'table' } }
+    ]
+    const cells = [
+      { cell_type: 'markdown', source: ['# Lab\n', '$a*b*c$'] },
+      { cell_type: 'code', source: 'import os', outputs }
+    ]
+    const blocks = notebookBlocks(JSON.stringify({ cells }), { typeset })
+
+    assert.equal(textOf(blocks).replace(/x{2,}/, ''), 'Laba∗b∗cimport osone\nNameErrortable')
+    assert.deepEqual(
+      ['embedded-picture', 'omitted'].map(tag => withTag(blocks, tag)[0]?.attributes),
+      [{ type: 'image/png', base64: 'AAAA', alt: '<Figure>' }, { types: 'text/html' }]
+    )
+    assert.throws(() => notebookBlocks('{"worksheets":[]}'), TypeError)
+  })
+})
+
 describe('The reader', () => {
-  it('decodes a text alike in every encoding and with all line ends', () => {
+  it('detects legacy encodings, and keeps short Western texts right @slow', async () => {
+    for (const [encoding, text] of [
+      ['windows-1251', 'Завтра будет экзамен по истории, и мы должны повторить все темы этого года.'],
+      [
+        'windows-1250',
+        'Jutro będzie egzamin z historii, więc musimy powtórzyć wszystkie tematy, które są w książce.'
+      ],
+      [
+        'windows-1253',
+        'Αύριο είναι η εξέταση της ιστορίας και πρέπει να διαβάσουμε όλα τα θέματα του έτους.'
+      ],
+      ['windows-1254', 'Yarın tarih sınavı var ve bu yılın bütün konularını bir daha çalışmamız gerekiyor.'],
+      ['shift_jis', '明日は歴史の試験があるので、今年のすべての内容を復習しなければなりません。'],
+      ['gb18030', '明天有历史考试，所以我们必须复习今年的所有内容，这是一个很大的工作。'],
+      ...[
+        'año',
+        'Sí',
+        '¿Qué?',
+        'niño;añadió\n1;2',
+        'ÁNGEL MUÑOZ',
+        'Grüße aus Köln',
+        "l'été à la fenêtre"
+      ].map(each => ['windows-1252', each])
+    ] as const)
+      assert.equal(
+        (await decodeText(encode(`1\n00:00:01,000 --> 00:00:02,000\n${text}\n`, encoding!)))?.text.split(
+          '000\n'
+        )[1],
+        `${text}\n`
+      )
+  })
+
+  it('keeps the columns of unquoted tab-separated values, and of numbers below a comment', () => {
+    assert.deepEqual(parseRows('year\ttitle\n1889\t"Emperor" Waltz\n', false)[1], ['1889', '"Emperor" Waltz'])
+    for (const heading of ['# Geiger counter', '# a\n# b\n# c', 'Geiger counter'])
+      assert.deepEqual(parseRows(`${heading}\n0.5,142\n1.0,201\n`, false).at(-1), ['1.0', '201'])
+  })
+
+  it('is not used for a television recording', () => {
+    const types = [5_000, 500e6].map(size => typeByName({ name: 'news.ts', mime: 'video/mp2t', size }))
+    assert.deepEqual(types, ['text/x-typescript', 'video/mp2t'])
+  })
+
+  it('decodes a text alike in every encoding and with all line ends', async () => {
     const text = 'Lección 1\n\n¿año? 5 €\n'
     for (const end of ['\n', '\r\n', '\r']) {
       const saved = text.replaceAll('\n', end)
@@ -17,14 +176,14 @@ describe('The reader', () => {
         Buffer.from(each, 'utf16le').swap16()
       ])
       for (const bytes of [...unicode, Buffer.from(saved.replace('€', '\x80'), 'latin1')])
-        assert.equal(decodeText(bytes), text)
+        assert.equal((await decodeText(bytes))?.text, text)
     }
   })
 
-  it('drops a character that the cut divides, and refuses binary data', () => {
-    assert.equal(decodeText(Buffer.from('añ').subarray(0, 2), true), 'a')
+  it('drops a character that the cut divides, and refuses binary data', async () => {
+    assert.equal((await decodeText(Buffer.from('añ').subarray(0, 2), true))?.text, 'a')
     for (const bytes of [seededRandom(1).bytes(4_000), new Uint8Array(100)])
-      assert.equal(decodeText(bytes), undefined)
+      assert.equal(await decodeText(bytes), undefined)
   })
 
   it('reads a table alike with every separator', () => {

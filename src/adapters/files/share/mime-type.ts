@@ -9,6 +9,6 @@ import { typeByName } from '../../../base/file-types.ts'
 const UNKNOWN = 'application/octet-stream'
 
 /** @param name - a file name or path */
-export function mimeType(name: string): string {
-  return typeByName({ name, mime: mime.getType(extname(name)) ?? UNKNOWN })
+export function mimeType(name: string, size?: number): string {
+  return typeByName({ name, size, mime: mime.getType(extname(name)) ?? UNKNOWN })
 }

@@ -15,6 +15,7 @@ const FILES = [
   ['/parts/:part', 'parts', 'text/javascript; charset=utf-8'],
   ['/reader.js', 'reader.js', 'text/javascript; charset=utf-8'],
   ['/page.css', 'page.css', 'text/css; charset=utf-8'],
+  ['/formulas.css', 'formulas.css', 'text/css; charset=utf-8'],
   ['/api', 'reference.html', 'text/html; charset=utf-8'],
   ['/reference.js', 'reference.js', 'text/javascript; charset=utf-8'],
   ['/reference.css', 'reference.css', 'text/css; charset=utf-8'],

@@ -34,7 +34,7 @@ export interface EntriesPorts extends FetchedFoldersPorts {
   index: FileIndex
   library: Pick<Library, 'refresh'>
   scanner: Pick<ShareScanner, 'ignoreDigests'>
-  mimeOf(name: string): string
+  mimeOf(name: string, size?: number): string
 }
 
 export type AnnouncedFolder = Omit<FolderEntry, 'files'>
@@ -217,7 +217,7 @@ export class ShareEntries implements ListedContent {
     const { path, place, since, earlier } = known
     const entryPath = path === '' ? this.#section.name : `${this.#section.name}/${path}`
     const name = entryPath.slice(entryPath.lastIndexOf('/') + 1)
-    const mime = this.#ports.mimeOf(name)
+    const mime = this.#ports.mimeOf(name, file.size)
     try {
       checkEntry({ cid, name, path: entryPath, size: file.size, mime, modified: 0 })
     } catch (error) {
@@ -252,7 +252,7 @@ export class ShareEntries implements ListedContent {
     place?: string
   ): void {
     const { name, mime: stored } = row.entry
-    const mime = this.#ports.mimeOf(name)
+    const mime = this.#ports.mimeOf(name, file.size)
     if (mime === stored) return
 
     const { path, cid, since, withheld } = row
