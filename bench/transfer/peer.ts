@@ -145,6 +145,7 @@ async function getOurs(node: Libp2p, job: Job, peer: string): Promise<string> {
       add: async () => {},
       usesCopy: () => false,
       copyRules: async () => {},
+      beforeRenames: async () => {},
       isPublic: () => false,
       mayServeRunning: () => true
     },

@@ -177,6 +177,8 @@ function noteResult({ out, proc }: Pick<Context, 'out' | 'proc'>, body: GetReque
     )
   if (body.update && updated === undefined)
     out.note(t`there was nothing to update, so this is a new download`)
+  if (body.update && isFolder && !body.sameFolder && updated === undefined)
+    out.note(t`if you already have a copy of this folder, update it with: --same-folder -o PATH`)
 }
 
 function noteDestination(out: Output, body: GetRequest, result: Download): void {

@@ -131,6 +131,33 @@ describe("Ben's copy of Ana's course", () => {
     )
   })
 
+  it('keeps an unshared part unshared when Ana renames and edits it', async () => {
+    await ben.unshare(join((await get('Course')).path, 'Week 1'))
+    await rename(net.path('Course/Week 1'), net.path('Course/First week'))
+    await net.write('Course/First week/exam.txt', 'moved to 5 May')
+    await settle()
+
+    await get('Course', { update: true })
+    await settle()
+    assert.deepEqual(
+      (await ana.browse(ben.peerId)).map(({ name }) => name).filter(name => name.endsWith('.txt')),
+      ['about.txt']
+    )
+  })
+
+  it('is repaired by sameFolder after an update without it, which refuses the parent of the copy', async () => {
+    const { path } = await get('Course')
+    await assert.rejects(get('Course', { update: true, sameFolder: true, output: join(path, '..') }), {
+      field: 'output'
+    })
+    ana = await net.join('reinstalled')
+    await publish(ana, 'new/Course', { ...COURSE, 'about.txt': 'corrected' })
+
+    assert.equal((await get('Course', { update: true, output: path })).updated?.conflicts.length, 1)
+    await get('Course', { update: true, sameFolder: true, output: path })
+    assert.deepEqual(await saved(), await saved('new/Course'))
+  })
+
   for (const method of ['get', 'follow'])
     it(`continues by ${method} from a new owner, and keeps the files that she lacks`, async () => {
       const output = net.path('ben/downloads/Course')

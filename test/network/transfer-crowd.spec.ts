@@ -58,6 +58,7 @@ describe('A downloader in a swarm', () => {
             add,
             usesCopy: () => false,
             copyRules: async () => {},
+            beforeRenames: async () => {},
             isPublic: () => false,
             mayServeRunning: () => true
           }

@@ -228,6 +228,7 @@ export async function startGetter(
       add: async download => void finished.push(download),
       usesCopy: () => false,
       copyRules: async () => {},
+      beforeRenames: async () => {},
       isPublic: () => false,
       mayServeRunning: () => true
     },

@@ -433,9 +433,11 @@ export const SPANISH: Readonly<Record<string, string>> = {
     'archivos que faltan porque su propietario no puede ofrecerlos ahora: {}; inténtalo más tarde con --update',
   'added {}': 'añadido: {}',
   'kept {}: its owner cannot offer it now': 'se conserva {}: su propietario no puede ofrecerlo ahora',
-  'kept {}: the new folder does not have it': 'se conserva {}: la carpeta nueva no lo tiene',
+  "kept {}: it is not in the owner's folder": 'se conserva {}: no está en la carpeta del propietario',
   "the owner's folder is unavailable, so nothing was removed, and your copy may be outdated":
     'la carpeta del propietario no está disponible, así que no se eliminó nada y tu copia puede estar desactualizada',
+  'if you already have a copy of this folder, update it with: --same-folder -o PATH':
+    'si ya tienes una copia de esta carpeta, actualízala con: --same-folder -o RUTA',
   'already up to date': 'ya está al día',
   '{} added, {} replaced, {} removed': '{} añadidos, {} reemplazados, {} eliminados',
   '{} moved': '{} movidos',

@@ -56,7 +56,7 @@ function updateNotes(report: UpdateReport, skipped: string[], isIncomplete: bool
   ]
   const spared = [
     ...unavailable.map(path => t`kept ${escapeForTerminal(path)}: its owner cannot offer it now`),
-    ...kept.map(path => t`kept ${escapeForTerminal(path)}: the new folder does not have it`)
+    ...kept.map(path => t`kept ${escapeForTerminal(path)}: it is not in the owner's folder`)
   ]
   const lines = [
     ...capped(changes, replaced.length + removed.length + moved.length + added),

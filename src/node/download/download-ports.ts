@@ -514,6 +514,8 @@ export interface DownloadsOptions extends TransferPorts {
     usesCopy(copy: LocalCopy): boolean
     isPublic(copy: LocalCopy): boolean
     mayServeRunning(record: DownloadRecord, realTarget: string): boolean
+    /** Applies the rules of a local copy's files to the paths to which an update will move them. */
+    beforeRenames(copy: LocalCopy, renames: ReadonlyArray<{ from: string; to: string }>): Promise<void>
     /** Applies the rules of a directory to its new path or origin too. */
     copyRules(move: { copy: LocalCopy; from: string; to: string }): Promise<void>
   }

@@ -143,11 +143,17 @@ export class ResharePolicy {
         to
       }))
     ]
-    for (const { path, to } of copies) {
-      const current = this.audienceOf({ path })
-      if (!admits(to, current)) rules.set({ path, to: commonAudience(to, current) })
-    }
+    for (const { path, to } of copies) this.narrow(path, to)
     if (!rules.isSaved) await rules.save()
+  }
+
+  /** Limits a real path to an audience, unless it is limited already. The rule is durable after `rules.save`. */
+  narrow(path: string, to: RuleAudience): void {
+    const current = this.audienceOf({ path })
+    if (admits(to, current)) return
+
+    this.rules.set({ path, to: commonAudience(to, current) })
+    this.#matches = new WeakMap()
   }
 
   /** Must be called when a download has changed the rows of a local copy. */

@@ -144,7 +144,8 @@ export class Reshares {
     const isNew = await link(reshare)
     // The reshare is saved, so a node that is stopping need not wait until the files are checked.
     await abortable(reshare.onDownloadFinished(arrival, isNew), signal)
-    if (isNew && reshare.isFolder && !reshare.isTree) await this.#absorbInto(reshare)
+    if ((isNew || (isUpdate && !copy.follow)) && reshare.isFolder && !reshare.isTree)
+      await this.#absorbInto(reshare)
   }
 
   /** Returns the reshare that may serve a download, and creates it if necessary. @param top - the root of its tree of downloads */
@@ -203,6 +204,25 @@ export class Reshares {
       : await destinations.realPath(from)
     const origin = copy.isFolder ? policy.subjectOf(copy).origin : undefined
     await policy.copyRules({ path: before, origin }, await destinations.realPath(to))
+  }
+
+  /** @param renames - paths relative to the local copy's root @throws NodeError `disk` */
+  async beforeRenames(copy: LocalCopy, renames: ReadonlyArray<{ from: string; to: string }>): Promise<void> {
+    const { resharePolicy: policy, destinations, files } = this.#ports
+    if (policy.rules.size === 0) return
+
+    const root = await destinations.realPath(copy.root)
+    for (const rename of renames) {
+      const [from, to] = [join(root, rename.from), join(root, rename.to)]
+      for (const rule of policy.rules.covering({ path: from })) {
+        // If the owner has renamed the rule's folder, the rule also covers the files that have changed since.
+        const inside = from.slice(rule.path.length)
+        const folder = to.endsWith(inside) ? to.slice(0, to.length - inside.length) : to
+        const isCovered = admits(rule.to, policy.audienceOf({ path: to }))
+        if (!isCovered) policy.narrow((await files.lstat(folder)) === undefined ? folder : to, rule.to)
+      }
+    }
+    if (!policy.rules.isSaved) await policy.rules.save()
   }
 
   isPublic(copy: LocalCopy): boolean {

@@ -66,6 +66,7 @@ export interface LocalCopyUpdaterPorts
     'destinations' | 'files' | 'placed' | 'placements' | 'clock' | 'holdings' | 'isPrivate' | 'onError'
   > {
   earlier: PreviouslyDownloadedFiles
+  reshares?: Pick<DownloadsOptions['reshares'], 'beforeRenames'>
 }
 
 /** The changes in a new folder version. `rows` lists the files and folders to process, with `wanted` taken from that version. */
@@ -175,6 +176,11 @@ export class LocalCopyUpdater {
       )
     }
     if (!isEmpty) await forEachLimit(wanted, CONCURRENT_FILES, step => this.#registerExisting(step))
+    const renames = Array.from(moves, ([step, donor]) => ({
+      from: savedPathOf(donor.row),
+      to: savedPathOf(step.row)
+    }))
+    if (renames.length > 0) await this.#ports.reshares?.beforeRenames(this.copy, renames)
     for (const [step, donor] of moves) await this.#move(donor, step)
   }
 
