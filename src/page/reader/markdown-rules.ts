@@ -6,8 +6,13 @@ import type { MarkdownIt, StateBlock, StateInline } from 'markdown-it'
 const DISPLAYED_FORMULA = /\$\$((?:\\[\s\S]|[^\\$]|\$(?!\$))+?)\$\$/y
 /** A closing sign before a digit or capitals starts a price or a variable, and an opening sign after a digit ends a price. */
 const INLINE_FORMULA = /(?<![\d$])\$((?:\\[\s\S]|[^\\$`])+)\$(?!\d|[A-Z]{2})/y
-/** What shows that text with a space beside its dollar signs is a formula. */
-const TEX = /[\\^_={]|^ .*\*.* $/
+/** LaTeX's delimiters, and GitHub's. The former are also how Markdown escapes brackets. */
+const BRACKETED_FORMULA = /\\\((.+?)\\\)|\\\[(.+?)\\\]|\$`([^`]+)`\$/sy
+/** A command or operator that prose lacks. */
+const TEX = /\\[a-z]|(?<!\\)[\^_={]/i
+const PROSE = /\p{L}{2} \p{L}{2}|^ ?\d.* \p{L}{2,}(?: |$)/su
+/** Stands for a vertical bar in a formula, which would otherwise divide a table's cells. */
+const BAR = '\ufdd0'
 
 const COMMENT = /<!--[\s\S]*?-->/y
 const TAG = /<(\/?)([a-z][a-z\d]*)((?:\s+(?:open|[\w:-]+\s*=\s*(?:"[^"]*"|'[^']*'|[^\s"'<>]+)))*)\s*\/?>/y
@@ -29,6 +34,7 @@ export function addRules(parser: MarkdownIt, text: string): void {
   const options = { alt: ['paragraph', 'blockquote', 'list'] }
 
   parser.block.ruler.before('table', 'verbatim', verbatimBlock, options)
+  parser.block.ruler.before('reference', 'footnote', footnote)
   parser.inline.ruler.before('escape', 'formula', formula)
   parser.inline.ruler.before('escape', 'layout', (state, isSilent) => layoutTag(state, isSilent, closed))
 }
@@ -56,14 +62,46 @@ function verbatimBlock(state: StateBlock, first: number, end: number, isSilent: 
 }
 
 function formula(state: StateInline, isSilent: boolean): boolean {
-  if (state.src[state.pos] !== '$') return false
+  if (!'$\\'.includes(state.src[state.pos] ?? ' ')) return false
 
-  const displayed = matchAt(state, DISPLAYED_FORMULA)
-  const [source, tex = ''] = displayed ?? matchAt(state, INLINE_FORMULA) ?? []
-  if (source === undefined || (!displayed && tex !== tex.trim() && !TEX.test(tex))) return false
+  const match =
+    matchAt(state, BRACKETED_FORMULA) ?? matchAt(state, DISPLAYED_FORMULA) ?? matchAt(state, INLINE_FORMULA)
+  const [source, tex] = [match?.[0], match?.slice(1).join('') ?? '']
+  if (source === undefined || !isFormula(source, tex)) return false
 
-  if (!isSilent) pushFormula(state, source, tex, displayed !== undefined)
+  if (!isSilent) pushFormula(state, source, tex, /^(?:\$\$|\\\[)/.test(source))
   state.pos += source.length
+  return true
+}
+
+/** Tells a formula from prices, shell variables and escaped brackets. */
+function isFormula(source: string, tex: string): boolean {
+  if (TEX.test(tex)) return true
+  if (source.startsWith('\\') || PROSE.test(tex)) return false
+  return source.startsWith('$$') || tex === tex.trim() || /^ .*[a-z*].* $/i.test(tex)
+}
+
+/** Hides the bars of the formulas in table rows from the parser. */
+export function hideBars(text: string): string {
+  const hide = (source: string, tex: string): string =>
+    isFormula(source, tex) && !/^[\d.,]* \|/.test(tex) ? source.replaceAll('|', BAR) : source
+  return text.replace(/^ *\|.*/gm, row => row.replace(/(?<![\d\\])\$([^\s$](?:[^$]*[^\s$])?)\$(?!\d)/g, hide))
+}
+
+export function restoreBars(text: string): string {
+  return text.replaceAll(BAR, '|')
+}
+
+/** Keeps a footnote as a paragraph. One of a single word would otherwise define a link, and disappear. */
+function footnote(state: StateBlock, line: number, _end: number, isSilent: boolean): boolean {
+  const content = state.getLines(line, line + 1, state.blkIndent, false).trim()
+  if (!/^\[\^[^\]]+\]:/.test(content)) return false
+  if (isSilent) return true
+
+  state.push('paragraph_open', 'p', 1)
+  Object.assign(state.push('inline', '', 0), { content, children: [] })
+  state.push('paragraph_close', 'p', -1)
+  state.line = line + 1
   return true
 }
 
@@ -90,7 +128,7 @@ function layoutTag(state: StateInline, isSilent: boolean, closed: ReadonlySet<st
   const meaningful = matchAt(state, MEANINGFUL)
   if (meaningful) return take(meaningful[0], 'styled', { tag: meaningful[1], content: meaningful[2] })
 
-  const [source = '', isClosing, name = '', attributes = ''] = matchAt(state, TAG) ?? []
+  const [source = '', , name = '', attributes = ''] = matchAt(state, TAG) ?? []
   const attribute = (key: string): string =>
     new RegExp(`\\s${key}\\s*=\\s*(?:"([^"]*)"|'([^']*)'|(\\S+))`).exec(attributes)?.slice(1).join('') ?? ''
   if (name === 'img' && attributes !== '')
@@ -99,7 +137,7 @@ function layoutTag(state: StateInline, isSilent: boolean, closed: ReadonlySet<st
   if (!closed.has(name) && !VOID_TAGS.has(name)) return false
   if (INLINE_TAGS.has(name)) return take(source)
   if (CELL_TAGS.has(name)) return take(source, 'softbreak')
-  return BLOCK_TAGS.has(name) && take(source, isClosing || VOID_TAGS.has(name) ? 'layout_break' : 'softbreak')
+  return BLOCK_TAGS.has(name) && take(source, 'layout_break')
 }
 
 function matchAt({ src, pos, posMax }: StateInline, pattern: RegExp): RegExpExecArray | undefined {

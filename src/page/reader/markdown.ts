@@ -3,7 +3,7 @@
  */
 import MarkdownIt, { type Token } from 'markdown-it'
 import { highlight } from './highlight.ts'
-import { addRules } from './markdown-rules.ts'
+import { addRules, hideBars, restoreBars } from './markdown-rules.ts'
 import { element, type Markup, type MarkupElement, tokenMarkup } from './markup.ts'
 
 /** Below the depth at which the parser silently drops content. */
@@ -29,7 +29,7 @@ export interface MarkdownContext {
 export function markdownBlocks(text: string, context: MarkdownContext = {}): Markup[] {
   const parser = new MarkdownIt({ html: false, linkify: true })
   addRules(parser, text)
-  const tokens = parser.parse(text.replace(FRONT_MATTER, '~~~yaml\n$1\n~~~\n'), {})
+  const tokens = parser.parse(hideBars(text).replace(FRONT_MATTER, '~~~yaml\n$1\n~~~\n'), {})
   const root = element('div')
   const open = [root]
   const { headings = [] } = context
@@ -84,7 +84,8 @@ function containerOf(token: Token): MarkupElement {
 }
 
 function leafOf(token: Token, context: MarkdownContext): Markup {
-  const { type, tag, content, info } = token
+  const { type, tag, info } = token
+  const content = restoreBars(token.content)
   const formula = (isDisplayed: boolean, source: string): Markup => {
     const math = context.typeset?.(content, isDisplayed)
     const className = isDisplayed ? 'formula displayed' : 'formula'
@@ -96,7 +97,7 @@ function leafOf(token: Token, context: MarkdownContext): Markup {
 
   switch (type) {
     case 'formula':
-      return formula(tag === 'div', token.markup)
+      return formula(tag === 'div', restoreBars(token.markup))
     case 'styled':
       return element(tag, [content])
     case 'fence':

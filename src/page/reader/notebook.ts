@@ -9,6 +9,8 @@ const PICTURE_TYPES = ['image/png', 'image/jpeg']
 const MARKDOWN_TYPES = ['text/markdown', 'text/latex']
 // biome-ignore lint/suspicious/noControlCharactersInRegex: tracebacks are coloured with escape sequences.
 const COLOUR = /\x1b\[[\d;]*[A-Za-z]/g
+/** A progress display returns to the start of its line. */
+const OVERWRITTEN = /(?<=^|\n)[^\n]*\r(?=[^\r\n])/g
 /** A long output continues in another block, preferably at the end of a line. */
 const BLOCK = /[\s\S]{1,20000}(?:\n|$)|[\s\S]{1,20000}/gu
 
@@ -64,7 +66,7 @@ function bundleBlocks(bundle: Bundle, context: MarkdownContext): Markup[] {
 }
 
 function outputBlocks(text: Text): Markup[] {
-  const blocks = textOf(text).replace(COLOUR, '').match(BLOCK) ?? []
+  const blocks = textOf(text).replace(COLOUR, '').replace(OVERWRITTEN, '').match(BLOCK) ?? []
   return blocks.map(block => element('pre', [block], { class: 'output' }))
 }
 

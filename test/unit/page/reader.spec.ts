@@ -36,6 +36,10 @@ describe('Formulas in Markdown', () => {
     '$\\{1\\} \\|v\\|$',
     '$ a_1 + b_1 $',
     '$$a*b*c$$',
+    '$ x + y $',
+    '\\(a_i\\,b\\)',
+    '\\[ \\int x\\,dx \\]',
+    '$`\\sqrt2`$',
     '$$\na\n- b\n=\nc\n$$',
     '\\begin{align}\na &= b \\\\\nc &= d\n\\end{align}'
   ]
@@ -62,9 +66,28 @@ describe('Formulas in Markdown', () => {
   })
 
   it('are not seen in prices, variables or code', () => {
-    for (const text of ['from $5 to $10', 'US$5-US$6', '5$ or 6$', 'pay $ 5 or $ 6', 'in $HOME/$USER'])
+    for (const text of [
+      'from $5 to $10',
+      'US$5-US$6',
+      '5$ or 6$',
+      'pay $ 5 or $ 6',
+      'in $HOME/$USER',
+      'US$20 or 30$.',
+      'PID $$ and then $$ again'
+    ])
       assert.deepEqual(markdownBlocks(text, { typeset }), [{ tag: 'p', attributes: {}, children: [text] }])
     assert.equal(withTag(markdownBlocks('$5 for `a$b`, `$x$`', { typeset }), 'math').length, 0)
+  })
+})
+
+describe('Markdown', () => {
+  it('keeps the bars of formulas in a table, and footnotes', () => {
+    const table = markdownBlocks('|a|b|c|\n|-|-|-|\n| $P(A|B)$ | $\\|x\\|$ | $10 |\n| $5 | 6$ | x |')
+    assert.deepEqual(
+      withTag(table, 'td').map(({ children }) => textOf(children)),
+      ['$P(A|B)$', '$\\|x\\|$', '$10', '$5', '6$', 'x']
+    )
+    assert.equal(textOf(markdownBlocks('So[^1] \\[2\\]\n\n[^1]: Footnote.')), 'So[^1] [2][^1]: Footnote.')
   })
 })
 
@@ -102,7 +125,7 @@ describe('HTML in Markdown', () => {
 describe('A notebook', () => {
   it('reads as its cells, and names the output that it omits', () => {
     const outputs = [
-      { text: ['one\n', 'x'.repeat(200_000)] },
+      { text: ['0%\rone\n', 'x'.repeat(200_000)] },
       { traceback: ['\x1b[31mNameError\x1b[0m'] },
       { data: { 'image/png': 'AAAA', 'text/plain': '<Figure>' } },
       { data: { 'text/html': '<script>1</script>', 'text/plain': 'table' } }
