@@ -49,6 +49,7 @@ export class FaultSchedule implements AsyncDisposable {
   #folders: Folder[] = []
   #downloads: Array<{ index: number; id: string; folder: Folder }> = []
   #shareCount = 0
+  #splitCount = 0
 
   private constructor(net: Testnet, random: Random, roles: Roles) {
     this.net = net
@@ -129,7 +130,9 @@ export class FaultSchedule implements AsyncDisposable {
     await this.#share(this.#pick(this.#side))
     await this.#share(this.#pick(rest))
     await this.#withdraw()
-    await this.net.sleep(this.#pick([70 * SECOND, 70 * SECOND, 3 * MINUTE]))
+    // After a short cut, dials that were already pending may join the halves, so the first cut outlasts them.
+    const cutMs = this.#pick([70 * SECOND, 70 * SECOND, 3 * MINUTE])
+    await this.net.sleep(this.#splitCount++ === 0 ? 12 * MINUTE : cutMs)
 
     this.net.restore(this.#side, rest)
     await this.net.sleep(GRACE.networkMs)
