@@ -14,7 +14,7 @@ const never = { signal: new AbortController().signal }
 const COURSE = { 'about.txt': 'about', 'Week 1/exam.txt': 'on 12 May', 'Week 1/draft.txt': 'a draft' }
 
 describe('The law of saving', () => {
-  for (const seed of [2, 3]) it(`holds for the random history ${seed}`, () => checkSavingLaw(seed))
+  for (const seed of [3, 92]) it(`holds for the random history ${seed}`, () => checkSavingLaw(seed))
 })
 
 describe("Ben's copy of Ana's course", () => {

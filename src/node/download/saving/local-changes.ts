@@ -229,7 +229,8 @@ async function updatedRow(
   signal: AbortSignal
 ): Promise<DownloadedFileRow | undefined> {
   const { written, wanted, savedAs } = row
-  if (wanted === null) return found && row
+  // The folder may have been moved, and its next update must still know a file that waits.
+  if (wanted === null) return found || row.state === 'unavailable' ? row : undefined
   if (!isIntact(found, written))
     return { ...row, state: found === undefined || savedAs !== null ? 'pending' : 'edited' }
   const local =
