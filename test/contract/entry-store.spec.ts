@@ -136,7 +136,7 @@ export function entryStoreContract(
       assert.deepEqual(found(`cid:${cid} cid:${other}`, { limit: 9_000 }), paths(pages.flat()))
     })
 
-    it('returns each unchanged match once, however the catalog pages change between two calls of a paginated search', () => {
+    it('returns each unchanged match once, however the catalog pages change between two calls of a paginated search @slow', () => {
       const store = open()
       const [kept, removed] = [entries(20, 'apple'), entries(10, 'old apple')]
       store.putPage('ana', '0', kept.slice(0, 10))

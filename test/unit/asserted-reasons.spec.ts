@@ -49,7 +49,7 @@ function assertedIn(source: string): Reason[] {
 }
 
 describe('the scan of the test suite for asserted error reason codes @slow', () => {
-  it('finds an assertion for every reason that is not exempt', () => {
+  it('finds an assertion for every reason that is not exempt @slow', () => {
     const asserted = globSync('**/*.spec.ts', { cwd: TESTS })
       .filter(path => !SAMPLE_TESTS.test(path.replaceAll(sep, '/')))
       .flatMap(path => assertedIn(readFileSync(join(TESTS, path), 'utf8')))

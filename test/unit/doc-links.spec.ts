@@ -36,7 +36,7 @@ function links(page: string): { text: string; path: string; anchor: string | und
 }
 
 describe('links in the documentation', () => {
-  it('lead to existing files and headings', () => {
+  it('lead to existing files and headings @slow', () => {
     const all = PAGES.flatMap(links)
     assert.notEqual(all.length, 0)
     const broken = all.filter(

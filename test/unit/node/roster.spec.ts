@@ -60,7 +60,7 @@ function record(name: string) {
 }
 
 describe('the roster of a group', () => {
-  it('marks exactly the transitively connected devices as online, and knows their nicknames', () => {
+  it('marks exactly the transitively connected devices as online, and knows their nicknames @slow', () => {
     const link = fc.shuffledSubarray(NAMES, { minLength: 2, maxLength: 2 })
     fc.assert(
       fc.property(fc.array(fc.array(link, { maxLength: 6 }), { maxLength: 8 }), steps => {

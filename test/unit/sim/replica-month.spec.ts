@@ -14,7 +14,7 @@ function report(copies: number, given: Partial<typeof REPLICA_MONTH_DEFAULTS> = 
 }
 
 describe('the simulated month of replication', () => {
-  it('is deterministic for a seed, and loses fewer files with more replicas', () => {
+  it('is deterministic for a seed, and loses fewer files with more replicas @slow', () => {
     assert.deepEqual(report(2), report(2))
     const [one, three] = [report(1, { leavingPerWeek: 0.5 }), report(3, { leavingPerWeek: 0.5 })]
     assert.ok(one.aliveWithoutAuthor < three.aliveWithoutAuthor, JSON.stringify([one, three]))

@@ -110,7 +110,7 @@ describe('parsing typed or pasted text', () => {
     for (const text of queries) assert.equal(parseQueryOrTarget(text).kind, 'words', text)
   })
 
-  it('treats at most 5 % of random key fragments as search queries, but still treats random-looking file names as queries', () => {
+  it('treats at most 5 % of random key fragments as search queries, but still treats random-looking file names as queries @slow', () => {
     for (const length of [24, 30, 36]) {
       const pieces = Array.from({ length: 1_000 }, (_, i) =>
         createHash('sha256').update(String(i)).digest('base64url').slice(0, length)

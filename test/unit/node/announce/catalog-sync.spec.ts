@@ -226,7 +226,7 @@ describe('CatalogSync (exchanges heads, the signed summaries of catalogs)', () =
       assert.deepEqual(await node.listings(), ['0 scanning', '0 whole'])
     })
 
-    it('builds its catalog pages only once during a scan whose batches of entries arrive slowly', async () => {
+    it('builds its catalog pages only once during a scan whose batches of entries arrive slowly @slow', async () => {
       await using node = await withShares('scanning')
       await node.clock.advance(500)
       const update = node.pages.rebuildPages.bind(node.pages)

@@ -43,7 +43,7 @@ describe('A search that builds its first result page', () => {
     assert.equal(foldersOf(await net.search(LOVE_SONG))[0], 'best')
   })
 
-  it('interleaves the hits of cached catalogs, however many matches each catalog has', async () => {
+  it('interleaves the hits of cached catalogs, however many matches each catalog has @slow', async () => {
     await using net = new VirtualSearches(3, star(3))
     net.node(1).share(scattered(5, 'small'))
     net.node(2).share(scattered(3_000, 'large'))
@@ -56,7 +56,7 @@ describe('A search that builds its first result page', () => {
     )
   })
 
-  it("lists every provider whose cached catalog contains a result, even if the search reads only part of each catalog's matches", async () => {
+  it("lists every provider whose cached catalog contains a result, even if the search reads only part of each catalog's matches @slow", async () => {
     await using net = new VirtualSearches(3, star(3))
     net.node(1).share(scattered(3_000, 'same'))
     net.node(2).share(scattered(3_000, 'same').toReversed())

@@ -114,7 +114,7 @@ describe('A search (a gap is a reported reason why its results may be incomplete
     assert.deepEqual(outcomeOf(await net.search(SONG)), [0, 'horizon n8'])
   })
 
-  it('queries a provider for the remaining hits if its cached catalog was replaced between two result pages', async () => {
+  it('queries a provider for the remaining hits if its cached catalog was replaced between two result pages @slow', async () => {
     await using net = netOf([0, 1_100])
     net.gossip(() => true)
     const first = await net.search({ ...SONG, limit: 1_000 })
@@ -180,7 +180,7 @@ describe('A search that cannot cover every provider (a gap is the reported reaso
     })
   }
 
-  it('fetches all hits of a responsive provider even if retries to busy providers compete for the limited floods per result page', async () => {
+  it('fetches all hits of a responsive provider even if retries to busy providers compete for the limited floods per result page @slow', async () => {
     await using net = behindHub(9, NO_DIAL)
     for (const node of net.nodes.slice(2, 10)) {
       node.share(entries(100, 'song'))

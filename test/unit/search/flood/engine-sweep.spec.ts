@@ -65,7 +65,7 @@ describe('A sweep (the flood of a large network)', () => {
     assert.deepEqual(receivers(engine.onMessage(4, late, 0)), [1, 2, 5])
   })
 
-  it('relays a bounded number of providers’ response confirmations from one neighbour, without penalising it for the excess', () => {
+  it('relays a bounded number of providers’ response confirmations from one neighbour, without penalising it for the excess @slow', () => {
     const [engine, incoming] = [node(), sweep(3)]
     engine.onMessage(3, incoming, 0)
     const summary = { count: 0, digest: '00'.repeat(16), busy: false, listing: 'whole', files: 1 } as const
