@@ -11,10 +11,7 @@ const changed = [
 ].filter(Boolean)
 
 // `check` would analyse the whole project even if it skips that rule.
-const COMMANDS = [
-  ['lint', '--error-on-warnings', '--skip=nursery/noFloatingPromises'],
-  ['check', '--linter-enabled=false']
-]
+const COMMANDS = [['lint', '--error-on-warnings', '--skip=nursery/noFloatingPromises'], ['format']]
 const biome = createRequire(import.meta.url).resolve('@biomejs/biome/bin/biome')
 
 for (const command of changed.length > 0 ? COMMANDS : []) {

@@ -254,12 +254,13 @@ async function openFile({ id, path }: Download): Promise<void> {
 
 /** Shows where a finished download was saved, and which of its files were skipped or renamed. */
 function Saved({
-  download: { name, size, path, trash, renamed = [], skipped = [] }
+  download: { name, size, path, trash, renamed = [], skipped = [], waitingFiles, updated }
 }: {
   download: Download
 }) {
   const w = uiStrings.value
   const notes = [...skipped.map(w.skippedFile), ...renamed.map(file => w.savedAs(file.name, file.path))]
+  if (waitingFiles || updated?.isOwnerUnavailable) notes.unshift(w.filesWait)
   const lines = [
     skipped.length > 0 ? w.savedPartly(parentOf(path)) : w.arrived(w.f.bytes(size ?? 0), parentOf(path)),
     ...(path.split(/[/\\]/).at(-1) === name || renamed.some(file => file.path === path)

@@ -564,7 +564,7 @@ export const en = {
   getLater: 'Get later',
   update: {
     action: 'Update',
-    help: (path: string) => `This folder has changed. Update your copy in ${path}`,
+    help: (path: string) => `The owner has changed this. Update your copy in ${path}`,
     sure: (name: string) => `Update ${name}?`,
     large: 'This update moves much of your copy to its trash. Nothing has been changed yet.'
   },
@@ -854,6 +854,8 @@ export const en = {
   arrived: (size: string, folder: string) => `Downloaded. ${size} saved in ${folder}.`,
   savedPartly: (folder: string) => `Saved in ${folder}, except:`,
   savedAs: (name: string, path: string) => `${name} was saved as ${path}`,
+  filesWait:
+    'The owner could not offer some files, so they are missing or outdated. Update the folder later.',
   skippedFile: (path: string) => `${path} already exists and was not replaced`,
   uploads: {
     clear: 'Delete history',

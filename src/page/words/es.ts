@@ -568,7 +568,7 @@ export const es: UiStrings = {
   getLater: 'Más tarde',
   update: {
     action: 'Actualizar',
-    help: path => `Esta carpeta ha cambiado. Actualiza tu copia en ${path}`,
+    help: path => `El propietario lo ha cambiado. Actualiza tu copia en ${path}`,
     sure: name => `¿Actualizar ${name}?`,
     large:
       'Esta actualización mueve gran parte de tu copia a su papelera. Si la papelera se llena, se borran sus archivos más antiguos. Aún no se ha cambiado nada.'
@@ -886,6 +886,8 @@ export const es: UiStrings = {
   arrived: (size, folder) => `Descargado. ${size}, en ${folder}.`,
   savedPartly: folder => `Guardado en ${folder}, excepto:`,
   savedAs: (name, path) => `${name} se guardó como ${path}`,
+  filesWait:
+    'El propietario no pudo ofrecer algunos archivos, así que faltan o están desactualizados. Actualiza la carpeta más tarde.',
   skippedFile: path => `${path} ya existe y no se reemplazó`,
   uploads: {
     clear: 'Borrar historial',
