@@ -104,7 +104,7 @@ describe(`the web interface of a node among music-sharing peers${chromium === un
   }
   const saved = (...path: string[]) => readdir(join(ben.folder, 'downloads', ...path))
 
-  it('shows a new album on the Home page, and links a saved search to its matches @long', async () => {
+  it('shows a new album on the Home page, and links a saved search to its matches', async () => {
     await searchFor(page, 'meadowlark')
     await button(page, 'Notify me').click()
     await page.getByText('This page will notify you').waitFor()
@@ -240,7 +240,7 @@ describe(`the web interface of a node among music-sharing peers${chromium === un
     await uploader.getByText('Music/Aurora/Greatest Hits').waitFor()
   })
 
-  it('waits for a track whose only source has gone offline @long', async () => {
+  it('waits for a track whose only source has gone offline', async () => {
     await searchFor(page, 'lullaby')
     await button(page, 'Play Lullaby.mp3').waitFor()
     await cleo.stop()
@@ -248,7 +248,7 @@ describe(`the web interface of a node among music-sharing peers${chromium === un
     await page.getByText('Waiting for cleo…').waitFor()
   })
 
-  it('plays, searches and downloads on a phone with a user account, while a member is offline @long', async () => {
+  it('plays, searches and downloads on a phone with a user account, while a member is offline', async () => {
     await post(ben, '/users', { name: 'ben', password: 'correct horse', role: 'user' })
     await using phone = await browser.newPage({ ...PHONE, locale: 'en-GB', bypassCSP: true })
     phone.on('pageerror', error => faults.push(error.message))

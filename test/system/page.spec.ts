@@ -106,7 +106,7 @@ describe('the web interface', () => {
   const audienceOf = async (name: string): Promise<unknown> =>
     (await sharer.shares()).find(each => each.name === name)?.to
 
-  it('shows how many files were searched, loads more results on request, and omits a query that resembles a secret from the URL @long', async () => {
+  it('shows how many files were searched, loads more results on request, and omits a query that resembles a secret from the URL', async () => {
     const net = test.use(await Testnet.start({ nodes: 2, isolation: 'process', node: { cachedEntries: 1 } }))
     const [owner, searcher] = net.nodes as [ProcessNode, ProcessNode]
     const names = ['banana-waffle.txt', ...Array.from({ length: 70 }, (_, i) => `${i}/waltz.txt`)]
