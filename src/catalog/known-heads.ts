@@ -66,8 +66,8 @@ export interface KnownHead {
    * its hop count to the provider.
    */
   wasWithheld: boolean
-  /** Whether this node forwarded the provider's latest announcement on the pubsub topic. */
-  forwarded: boolean
+  /** The peers to which this node forwarded the provider's latest announcement on the pubsub topic. */
+  forwardedTo: readonly PeerKey[]
 }
 
 /** A received catalog head, with the route by which it arrived. */
@@ -125,7 +125,7 @@ export class KnownHeads {
     const known = this.#heads.get(provider)
     if (known == null) return
     known.version = ++this.#version
-    known.forwarded = false
+    known.forwardedTo = []
     if (known.wasWithheld) known.locatedVersion = known.version
     known.wasWithheld = false
   }
@@ -241,7 +241,7 @@ export class KnownHeads {
       locatedVersion:
         before == null || before.wasWithheld || distance < before.hops ? version : before.locatedVersion,
       wasWithheld: false,
-      forwarded: false
+      forwardedTo: []
     })
   }
 

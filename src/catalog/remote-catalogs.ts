@@ -268,14 +268,14 @@ export class RemoteCatalogs {
    * before that, and a dead provider's head would otherwise survive by passing from one new node to the next. A legacy neighbour
    * would request the pages of every head, so it receives only the heads whose pages are cached locally.
    *
-   * @param about.hasForwarded - the neighbour has received the announcements that this node forwarded on the topic. Those carry
-   *   no hop count, so each provider's head is still sent once
+   * A neighbour that received an announcement from this node needs only its hop count, which is sent once. A new link receives
+   * every head, because the neighbour may have restarted.
    */
   headNotices(
     neighbour: PeerKey,
     version: number,
     now: number,
-    about: { hasForwarded?: boolean; hasLibrary?: boolean } = {}
+    about: { hasLibrary?: boolean } = {}
   ): { heads: HeadNotice[]; version: number } {
     const pageless = about.hasLibrary === true ? this.#chooseHeadsWithoutPages() : undefined
     const heads: HeadNotice[] = []
@@ -285,7 +285,7 @@ export class RemoteCatalogs {
       const sender = known.senders.find(({ peer }) => peer === neighbour)
       const hasHead =
         (sender !== undefined && (sender.hasPages || !hasPages)) ||
-        (about.hasForwarded === true && known.forwarded)
+        (version > 0 && known.forwardedTo.includes(neighbour))
       const isNearer = known.locatedVersion > version && known.hops + 1 < (sender?.hops ?? MAX_HEAD_HOPS)
       if (hasHead && !isNearer) continue
       if (known.forwardUntil <= now || !(hasPages || pageless?.has(provider))) known.wasWithheld = true
@@ -309,10 +309,10 @@ export class RemoteCatalogs {
       known.senders = known.senders.filter(({ peer }) => peer !== neighbour)
   }
 
-  /** Records that a provider's announcement was forwarded on the pubsub topic. */
-  onAnnouncementForwarded(provider: PeerKey): void {
+  /** Records that a provider's announcement was forwarded to the peers that are in the topic's mesh now. */
+  onAnnouncementForwarded(provider: PeerKey, mesh: readonly PeerKey[]): void {
     const known = this.#heads.get(provider)
-    if (known != null) known.forwarded = true
+    if (known != null) known.forwardedTo = mesh
   }
 
   /** Increases with every change that `headNotices` would report. */

@@ -152,9 +152,10 @@ export class AnnouncementReceiver {
     }
 
     const forward = this.#budget.take(from, sizeBytes, clock.now())
+    const next = topic?.mesh().filter(peer => peer !== from) ?? []
     if (verdict.kind !== 'refused') {
       const isForwarded = forward === 'forward'
-      if (isForwarded) known.onAnnouncementForwarded(verdict.provider)
+      if (isForwarded) known.onAnnouncementForwarded(verdict.provider, next)
       onVerdict(verdict, isForwarded)
       if (!verdict.complete && announcement.added.length > 0)
         this.#init.onHints?.(verdict.provider, announcement.added)
@@ -163,7 +164,6 @@ export class AnnouncementReceiver {
       return [this.#countVerdict(`announcement-${forward}`, 'ignore'), `not forwarded: ${forward}`]
 
     this.counts.add('forwarded-bytes', sizeBytes)
-    const next = topic?.mesh().filter(peer => peer !== from) ?? []
     const route = next.length > 0 ? `forwarded to ${next.join(', ')}` : 'not forwarded: no other gossip peer'
     return [this.#countVerdict('forwarded', 'accept'), `${verdictText(verdict)}, ${route}`]
   }

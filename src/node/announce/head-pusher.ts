@@ -6,7 +6,7 @@ import { Counters } from '../../base/counters.ts'
 import { PeerTokenBuckets } from '../../base/peer-token-buckets.ts'
 import type { Clock, DebugLog, PeerKey } from '../../base/ports.ts'
 import { TokenBucket } from '../../base/token-bucket.ts'
-import type { AnnounceTopic, CatalogLinks, OwnCatalog, RemoteCatalogs } from '../../catalog/index.ts'
+import type { CatalogLinks, OwnCatalog, RemoteCatalogs } from '../../catalog/index.ts'
 import type { HeadNotice } from '../../wire/catalog-message.ts'
 import { MAX_HEADS_PER_FRAME } from '../../wire/limits.ts'
 import { DelayedTask } from '../timing/delayed-task.ts'
@@ -46,7 +46,6 @@ export interface HeadPusherInit {
   own: OwnCatalog
   known: RemoteCatalogs
   links: CatalogLinks
-  topic: AnnounceTopic
   clock: Clock
   log?: DebugLog | undefined
   onError(error: unknown): void
@@ -193,10 +192,8 @@ export class HeadPusher {
     peer: PeerKey,
     state: PushState
   ): { heads: HeadNotice[]; ownSeq: number; version: number; isAll: boolean } {
-    const { own, known, topic, links, clock } = this.#init
-    // A new neighbour has missed the catalog heads that were forwarded on the pubsub topic before it joined.
-    const hasForwarded = state.version > 0 && topic.mesh().includes(peer)
-    const about = { hasForwarded, hasLibrary: links.servesLibraryProtocol(peer) }
+    const { own, known, links, clock } = this.#init
+    const about = { hasLibrary: links.servesLibraryProtocol(peer) }
     const pending = known.headNotices(peer, state.version, clock.now(), about)
     const isAll = state.version > 0 || pending.heads.length <= MAX_HEADS_PER_FRAME || this.#mayPushAll(peer)
     const { heads, version } = isAll ? pending : { heads: [] as HeadNotice[], version: 0 }

@@ -76,7 +76,10 @@ class Neighbourhood {
     const announcement = decodeAnnouncement(published.announcement)
     const verdict = catalog.onAnnouncement(published.signed, announcement, this.#key(from), NOW)
     if (verdict.kind === 'refused') return
-    catalog.onAnnouncementForwarded(PROVIDER)
+    catalog.onAnnouncementForwarded(
+      PROVIDER,
+      [...this.neighboursOf(to)].map(node => this.#key(node))
+    )
     this.#spread(to, published)
   }
 
@@ -94,7 +97,6 @@ class Neighbourhood {
     const { catalog, notified } = this.#nodes.get(from) as Node
     const before = notified.get(to) ?? 0
     const { heads, version } = catalog.headNotices(this.#key(to), before, NOW, {
-      hasForwarded: before > 0,
       hasLibrary: this.#hasLibrary
     })
     notified.set(to, version)

@@ -15,7 +15,7 @@ import {
   wantedOf
 } from './known-providers.ts'
 
-const IN_MESH = { hasForwarded: true }
+const MESH = [peer('bob')]
 const WITH_LIBRARY = { hasLibrary: true }
 
 describe('RemoteCatalogs', () => {
@@ -79,13 +79,14 @@ describe('RemoteCatalogs', () => {
       const { catalogue } = known()
       const ana = provider('ana')
       catalogue.onHead((await publishAll(ana, NOW)).signed, 1, NEIGHBOUR, NOW)
-      const { version } = catalogue.headNotices(peer('bob'), 0, NOW, IN_MESH)
+      const { version } = catalogue.headNotices(peer('bob'), 0, NOW)
       catalogue.onHead((await publishAll(ana, NOW + 1)).signed, 1, NEIGHBOUR, NOW)
-      catalogue.onAnnouncementForwarded(peer('ana'))
-      assert.deepEqual(catalogue.headNotices(peer('bob'), version, NOW, IN_MESH).heads, [])
-      assert.equal(catalogue.headNotices(peer('bob'), version, NOW).heads.length, 1)
+      catalogue.onAnnouncementForwarded(peer('ana'), MESH)
+      assert.deepEqual(catalogue.headNotices(peer('bob'), version, NOW).heads, [])
+      assert.equal(catalogue.headNotices(peer('bob'), 0, NOW).heads.length, 1)
+      assert.equal(catalogue.headNotices(peer('cleo'), version, NOW).heads.length, 1)
       catalogue.onHead((await publishAll(ana, NOW + 2)).signed, 1, NEIGHBOUR, NOW)
-      assert.equal(catalogue.headNotices(peer('bob'), version, NOW, IN_MESH).heads.length, 1)
+      assert.equal(catalogue.headNotices(peer('bob'), version, NOW).heads.length, 1)
     })
 
     it("sends a provider's hop count once, and again when it decreases, even if gossip forwarded the head", async () => {
@@ -94,8 +95,8 @@ describe('RemoteCatalogs', () => {
       let version = 0
       const sentHops = async (hops: number): Promise<number[]> => {
         catalogue.onHead((await publishAll(ana, NOW)).signed, hops, NEIGHBOUR, NOW)
-        catalogue.onAnnouncementForwarded(peer('ana'))
-        const notices = catalogue.headNotices(peer('bob'), version, NOW, IN_MESH)
+        catalogue.onAnnouncementForwarded(peer('ana'), MESH)
+        const notices = catalogue.headNotices(peer('bob'), version, NOW)
         version = notices.version
         return notices.heads.map(head => head.hops)
       }
@@ -109,14 +110,14 @@ describe('RemoteCatalogs', () => {
       const { catalogue } = known()
       const ana = await publishedProvider('ana', 3)
       catalogue.onHead(ana.currentHead as SignedHead, 0, peer('ana'), NOW)
-      const { heads, version } = catalogue.headNotices(peer('bob'), 0, NOW, IN_MESH)
+      const { heads, version } = catalogue.headNotices(peer('bob'), 0, NOW)
       assert.deepEqual(heads, [])
       pull(catalogue, ana)
       ana.change([entry('late')], [])
       const published = await publishAll(ana, NOW + 1)
       announce(catalogue, published)
-      catalogue.onAnnouncementForwarded(peer('ana'))
-      assert.deepEqual(catalogue.headNotices(peer('bob'), version, NOW, IN_MESH).heads, [
+      catalogue.onAnnouncementForwarded(peer('ana'), MESH)
+      assert.deepEqual(catalogue.headNotices(peer('bob'), version, NOW).heads, [
         { envelope: published.signed.envelope, hops: 1 }
       ])
     })

@@ -6,35 +6,23 @@ import { ManualClock } from '../../../support/manual-clock.ts'
 
 const HEADS = 250
 
-/**
- * Creates a node with many heads of other providers, and one neighbour that can reconnect. `mesh` lists the peers that the topic
- * reaches.
- */
-function pusher(mesh: string[] = [], { hasLibrary = false, count = HEADS } = {}) {
+/** Creates a node with many heads of other providers, and one neighbour that can reconnect. */
+function pusher({ hasLibrary = false, count = HEADS } = {}) {
   const clock = new ManualClock()
   let isConnected = true
   let version = 1
   const pushed: number[] = []
   /** The 1-based positions of the messages that were marked `last`. */
   const lasts: number[] = []
-  const forwardedFlags: boolean[] = []
   const heads = Array.from({ length: count }, () => ({ envelope: Uint8Array.of(1), hops: 1 }))
   const own = { currentHead: { head: { seq: 7 }, envelope: Uint8Array.of(2) } }
   const pushes = new HeadPusher({
     own: own as unknown as OwnCatalog,
     known: {
-      headNotices: (
-        _peer: string,
-        sentVersion: number,
-        _now: number,
-        { hasForwarded }: { hasForwarded: boolean }
-      ) => {
-        forwardedFlags.push(hasForwarded)
-        return {
-          heads: sentVersion === 0 ? [...heads] : heads.slice(0, Math.min(1, version - sentVersion)),
-          version
-        }
-      }
+      headNotices: (_peer: string, sentVersion: number) => ({
+        heads: sentVersion === 0 ? [...heads] : heads.slice(0, Math.min(1, version - sentVersion)),
+        version
+      })
     } as unknown as RemoteCatalogs,
     links: {
       neighbours: () => (isConnected ? ['ann'] : []),
@@ -46,7 +34,6 @@ function pusher(mesh: string[] = [], { hasLibrary = false, count = HEADS } = {})
       request: () => assert.fail('nothing is pulled here'),
       serve: () => {}
     },
-    topic: { mesh: () => mesh, publish: async () => mesh, onAnnouncement: () => {} },
     clock,
     onError: error => assert.fail(String(error))
   })
@@ -56,7 +43,6 @@ function pusher(mesh: string[] = [], { hasLibrary = false, count = HEADS } = {})
     pushes,
     pushed,
     lasts,
-    asked: forwardedFlags,
     own,
     stopping,
     /** Simulates a change to another provider's head. */
@@ -100,7 +86,7 @@ describe('HeadPusher (sends heads, the signed summaries of catalogs)', () => {
     { name: 'sends no end-of-heads marker to a neighbour on an older protocol', options: {}, messages: [] }
   ]) {
     it(name, async () => {
-      const { clock, pushes, lasts, own, stopping, change } = pusher([], options)
+      const { clock, pushes, lasts, own, stopping, change } = pusher(options)
       Object.assign(own, { currentHead: undefined })
       pushes.start(stopping.signal)
       await clock.advance(0)
@@ -132,12 +118,10 @@ describe('HeadPusher (sends heads, the signed summaries of catalogs)', () => {
     await pushes.stop()
   })
 
-  it('skips heads that the gossip topic delivers, except in the first push to a new neighbour', async () => {
-    const { clock, pushes, pushed, asked: forwardedFlags, own, stopping, change } = pusher(['ann'])
+  it('does not push its own head again after the gossip topic has delivered it', async () => {
+    const { clock, pushes, pushed, own, stopping, change } = pusher()
     pushes.start(stopping.signal)
     await clock.advance(0)
-    assert.equal(forwardedFlags[0], false)
-    assert.equal(forwardedFlags.at(-1), true)
     pushed.length = 0
     own.currentHead.head.seq = 8
     pushes.onPublished(8, ['ann'])
@@ -150,7 +134,7 @@ describe('HeadPusher (sends heads, the signed summaries of catalogs)', () => {
   })
 
   it("sends this node's first head to a neighbour directly as well as by gossip, but leaves later heads to gossip", async () => {
-    const { clock, pushes, pushed, own, stopping, change } = pusher(['ann'])
+    const { clock, pushes, pushed, own, stopping, change } = pusher()
     const current = own.currentHead
     Object.assign(own, { currentHead: undefined })
     pushes.start(stopping.signal)
@@ -171,7 +155,7 @@ describe('HeadPusher (sends heads, the signed summaries of catalogs)', () => {
   })
 
   it('pushes only its own head to a neighbour that keeps reconnecting, and the other heads after a delay', async () => {
-    const { clock, pushes, pushed, lasts, stopping, comeBack } = pusher([], { hasLibrary: true })
+    const { clock, pushes, pushed, lasts, stopping, comeBack } = pusher({ hasLibrary: true })
     pushes.start(stopping.signal)
     await clock.advance(0)
     for (let i = 0; i < 3; i++) {
