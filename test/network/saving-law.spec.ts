@@ -58,6 +58,41 @@ describe("Ben's copy of Ana's course", () => {
     assert.deepEqual(await saved(), COURSE)
   })
 
+  it('loses no file to an update while she does not respond', async () => {
+    const cleo = await net.join('cleo')
+    await get('Course')
+    await correct()
+    const { link } = await ana.link(net.path('Course'))
+    await cleo.get({ target: link })
+    await settle()
+    await ana.kill()
+
+    assert.equal((await ben.get({ target: link, update: true })).updated?.isOwnerUnavailable, true)
+    assert.deepEqual(await saved(), { ...COURSE, 'Week 1/exam.txt': 'moved to 5 May' })
+  })
+
+  it('stays followed if sameFolder fails', async () => {
+    const { path: output, id } = await ben.follow({ target: `${ana.peerId}/Course`, keepDeleted: true })
+    await publish(ana, 'Autumn', COURSE)
+
+    // The signal aborts once the former follow has been stopped.
+    const stop = new AbortController()
+    const throwIfAborted = stop.signal.throwIfAborted.bind(stop.signal)
+    stop.signal.throwIfAborted = () => {
+      if (new Error().stack?.includes('take-over')) stop.abort(new Error('interrupted'))
+      throwIfAborted()
+    }
+    const request = { target: `${ana.peerId}/Autumn`, output, sameFolder: true }
+    await assert.rejects(ben.api.follows.add(request, { signal: stop.signal }), /interrupted/)
+    await correct()
+
+    assert.deepEqual(
+      (await ben.follows()).map(follow => follow.id),
+      [id]
+    )
+    assert.deepEqual(await saved(), { ...COURSE, 'Week 1/exam.txt': 'moved to 5 May' })
+  })
+
   it('receives a new part in place, and offers updates for the changed ones', async () => {
     await get('Course', { output: net.path('My course') })
     await net.write('Course/Week 1/slides.txt', 'slides')

@@ -59,16 +59,21 @@ export class Follows implements FollowsApi {
 
   /** Loads the saved follows. Must run before the downloads start, which need to know the followed folders. */
   async load(): Promise<void> {
-    for (const saved of await this.#ports.store.load()) {
-      const { watch } = this.#registerFollower(saved)
-      await watch.load()
-      if (saved.network !== this.#ports.network) watch.obstacle = 'other-network'
-    }
+    for (const saved of await this.#ports.store.load()) await this.#restore(saved)
+  }
+
+  async #restore(saved: SavedFollow): Promise<void> {
+    const { watch } = this.#registerFollower(saved)
+    await watch.load()
+    if (saved.network !== this.#ports.network) watch.obstacle = 'other-network'
   }
 
   start(): void {
-    for (const follower of this.#followers.values())
-      if (follower.saved.network === this.#ports.network) follower.start()
+    for (const follower of this.#followers.values()) this.#startIfInNetwork(follower)
+  }
+
+  #startIfInNetwork(follower: Follower | undefined): void {
+    if (follower !== undefined && follower.saved.network === this.#ports.network) follower.start()
   }
 
   async stop(): Promise<void> {
@@ -194,15 +199,26 @@ export class Follows implements FollowsApi {
     const former = this.#followers
       .values()
       .find(({ saved: { path, groupFolder } }) => path === saved.path && !groupFolder)
-    if (former !== undefined) {
-      saved.only ??= former.saved.only
-      saved.keepDeleted ??= former.saved.keepDeleted
-      await this.#remove(former)
+    if (former === undefined) {
+      // Throws if the path overlaps another follow.
+      await this.#findIdentical(saved)
+      return await declareSameFolder(target, saved.path, this.#ports, signal)
     }
 
-    // Throws if the path overlaps another follow.
-    await this.#findIdentical(saved)
-    await declareSameFolder(target, saved.path, this.#ports, signal)
+    saved.only ??= former.saved.only
+    saved.keepDeleted ??= former.saved.keepDeleted
+
+    // The former follow stays stored until its files have been taken over, so that an interruption does not lose it.
+    await former.stop()
+    this.#ports.destinations.follows.delete(saved.path)
+    try {
+      await declareSameFolder(target, saved.path, this.#ports, signal)
+      await this.#remove(former)
+    } catch (error) {
+      if (this.#followers.has(former.saved.id)) await this.#restore(former.saved)
+      if (!this.#isStopped) this.#startIfInNetwork(this.#followers.get(former.saved.id))
+      throw error
+    }
   }
 
   async #refuseLoop(

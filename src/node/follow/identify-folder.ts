@@ -17,6 +17,8 @@ import type { WatchPorts } from './version-watch.ts'
 
 /** The request timeout. Without a response, the follow starts anyway and repeats the request. */
 const REQUEST_TIMEOUT_MS = 3_000
+/** The timeout before an update, which removes nothing without a response. */
+const UPDATE_TIMEOUT_MS = 10_000
 
 type Ports = Pick<WatchPorts, 'links' | 'seal' | 'clock' | 'onError'>
 
@@ -31,7 +33,7 @@ export async function identifyFolder(
   signal: AbortSignal = new AbortController().signal
 ): Promise<FolderId | undefined> {
   const found = await requestVersion({ author, folder, wait: false }, ports, signal)
-  if (found === undefined || found === 'unavailable') return undefined
+  if (found === 'unknown' || found === 'unavailable' || found === 'silent') return undefined
   // p2pnode 0.2.0 responds with any share of the same name.
   const path = folder.listed?.split('/').slice(1).join('/')
   if (found !== 'ambiguous' && (path === undefined || found.path === path))
@@ -52,25 +54,25 @@ export async function unavailableMarksOf(
 ): Promise<UnavailableMarks | undefined> {
   if (author === undefined || folder === undefined) return undefined
 
-  let version = await requestVersion({ author, folder, wait: false }, ports, signal)
+  let version = await requestVersion({ author, folder, wait: false }, ports, signal, UPDATE_TIMEOUT_MS)
   // A folder is briefly unavailable during every change.
-  if (version === 'unavailable')
-    version = (await requestVersion({ author, folder, wait: true }, ports, signal)) ?? version
+  if (version === 'unavailable') version = await requestVersion({ author, folder, wait: true }, ports, signal)
 
-  if (version === 'unavailable') return 'all'
+  if (version === 'unavailable' || version === 'silent') return 'all'
   if (typeof version !== 'object') return waitingFiles ? 'all' : undefined
   // The marks of a later version may lack a file that was waiting when the folder was listed.
   if (waitingFiles && version.root !== cid) return 'all'
   return version.unreadable.length > 0 ? [...version.unreadable] : undefined
 }
 
-/** Returns undefined if the author does not respond in time, or does not know the folder. @throws the reason of `signal` */
+/** Returns `silent` if the author does not respond in time, and `unknown` if it signs no such folder. @throws the reason of `signal` */
 async function requestVersion(
   request: Pick<VersionRequest, 'author' | 'folder' | 'wait'>,
   { links, seal, clock, onError }: Ports,
-  signal: AbortSignal
-): Promise<FolderVersion | 'ambiguous' | 'unavailable' | undefined> {
-  using limit = timeLimit(clock, REQUEST_TIMEOUT_MS, signal)
+  signal: AbortSignal,
+  timeoutMs: number = REQUEST_TIMEOUT_MS
+): Promise<FolderVersion | 'ambiguous' | 'unavailable' | 'unknown' | 'silent'> {
+  using limit = timeLimit(clock, timeoutMs, signal)
   try {
     const { author } = request
     const response = await links.request(
@@ -85,10 +87,10 @@ async function requestVersion(
       return response.reason
 
     const opened = response.type === 'newer' ? await seal.open(response.envelope) : undefined
-    return opened?.signer === author ? decodeVersion(opened.payload) : undefined
+    return opened?.signer === author ? decodeVersion(opened.payload) : 'unknown'
   } catch (error) {
     signal.throwIfAborted()
     onError(error)
-    return undefined
+    return 'silent'
   }
 }
