@@ -43,6 +43,7 @@ export {
   prefixOf,
   requiredTags,
   requiredWord,
+  similarQueryText,
   wordCount
 } from './query-text.ts'
 export { promoteExactFolderMatch, rank } from './ranking.ts'

@@ -60,6 +60,10 @@ const TERM = new RegExp(`(-?)"([^"]*)"?|${FILTER_TERM}|${TAG_TERM}|\\S+`, 'gi')
  * anyway.
  */
 const PREFIX_TERM = new RegExp(`(?:(?![${UNSPACED_SCRIPT_CHARS}])[\\p{L}\\p{N}\\p{M}]){3,}\\*$`, 'u')
+/** A word of letters that is no phrase, filter or exclusion, and is long enough to be a prefix. */
+const PLAIN_WORD = new RegExp(`^(?:(?![${UNSPACED_SCRIPT_CHARS}])\\p{L}\\p{M}*){3,}$`, 'u')
+/** The ending of a plural: `es` after at least four letters, or else `s` after at least three. */
+const PLURAL_ENDING = /(?<=(?:\p{L}\p{M}*){4})es$|(?<=(?:\p{L}\p{M}*){3})s$/iu
 const CURLY_QUOTES = /[“”„«»]/g
 /** The dashes that phones and word processors substitute for a `-` before a word. */
 const DASHES = /(?<!\S)[‐‑–—−](?=\S)/g
@@ -97,6 +101,12 @@ export function parseQuery(text: string, now: number): ParsedQuery {
   query.words = [...new Set(query.words)]
   query.wireWords = [...new Set(query.wireWords)]
   return query
+}
+
+/** Returns the query for other forms of a query's words: `lectures` becomes `lectur*`. Undefined if it has no plain word. */
+export function similarQueryText({ terms }: ParsedQuery): string | undefined {
+  if (!terms.some(term => PLAIN_WORD.test(term))) return undefined
+  return terms.map(term => (PLAIN_WORD.test(term) ? `${term.replace(PLURAL_ENDING, '')}*` : term)).join(' ')
 }
 
 export const MATCH_ALL_QUERY = parseQuery('size:>=0', 0)

@@ -66,6 +66,16 @@ export const searchQuerySchema = z
           "continue a search: the `next` token from its `done` event, or `last` for this terminal's last search",
         examples: ['last']
       }),
+    similar: z
+      .string()
+      .min(1)
+      .max(MAX_PARAM_LENGTH)
+      .optional()
+      .meta({
+        description:
+          'continue a search with plurals and longer forms of its words: the `similar` token from its `done` event. `limit` then counts rows',
+        examples: ['9f2c4e0a7b1d48c6a35e9d0f1b7c2a64']
+      }),
     all: z
       .stringbool()
       .optional()
@@ -147,7 +157,7 @@ export const searchQuerySchema = z
       .optional()
       .meta({ examples: [10_000] })
   })
-  .refine(({ text, after }) => text !== undefined || after !== undefined, {
+  .refine(({ text, after, similar }) => (text ?? after ?? similar) !== undefined, {
     path: ['text'],
     error: 'is required'
   })

@@ -209,7 +209,8 @@ const fileResultSchema = z.object({
     .optional()
     .meta({ description: 'every holder of the whole content has it as a download' }),
   have: z.enum(['all', 'some']).optional().meta({ description: 'how many of its files this node has' }),
-  ownFolder: z.string().optional()
+  ownFolder: z.string().optional(),
+  isSimilar: z.literal(true).optional().meta({ description: 'only another form of the words matches' })
 })
 
 const resultRowSchema = fileResultSchema
@@ -288,6 +289,14 @@ const searchDoneSchema = z
       .string()
       .optional()
       .meta({ description: 'token to pass as `after` for the next page; valid for ten minutes' }),
+    similar: z.string().optional().meta({
+      description:
+        'only with `rows`, after the last exact result: token to pass as `similar`; valid for ten minutes'
+    }),
+    similarText: z
+      .string()
+      .optional()
+      .meta({ description: 'the query for other forms of the words, if this page has its results' }),
     wholeWordsOnly: z.literal(true).optional().meta({
       description:
         'most of the network could be searched by whole words only: prefixes, such as holid*, were matched only against known files and nearby nodes'

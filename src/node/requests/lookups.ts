@@ -7,6 +7,7 @@ import type { PeerFolders } from '../listings/peer-folders.ts'
 import { CollectedPage } from '../results/collected-page.ts'
 import { withFolders, withNumberedHits } from '../results/hit-events.ts'
 import { RowEvents, type RowEventsPorts } from '../results/row-events.ts'
+import { SimilarPages } from '../results/similar-pages.ts'
 import { HIDDEN_LIST_TERMINAL_ID, type ListedRows } from '../search/listed-rows.ts'
 import { withExclusions } from '../search/search-request.ts'
 import type { InternalSearchOptions, Searches } from '../search/searches.ts'
@@ -28,6 +29,7 @@ export interface LookupsPorts extends RowEventsPorts, Pick<InternalSearchOptions
 export class Lookups {
   readonly #ports: LookupsPorts
   readonly #rowEvents: RowEvents
+  readonly #similarPages = new SimilarPages()
 
   constructor(ports: LookupsPorts) {
     this.#ports = ports
@@ -40,11 +42,18 @@ export class Lookups {
     listed: ListedRows = this.#ports.rows
   ): AsyncGenerator<SearchEvent> {
     const { searches, targets, findCopies, sharedPathOf, onUserWaits, onCidsFound } = this.#ports
-    const after = given.after === 'last' ? listed.continuationTokenOf(options.terminal) : given.after
+    const after =
+      given.after === 'last' ? listed.continuationTokenOf(options.terminal) : (given.after ?? given.similar)
     const from = given.from === undefined ? undefined : targets.resolvePeer(given.from)
     const request = { ...given, after, from }
 
     const page = new CollectedPage(request, options, listed.beginList(options.terminal, after))
+    const held = this.#similarPages.heldPage(after, options)
+    if (held !== undefined) {
+      page.list.recordSearch(held)
+      return yield { ...held, ...this.#offlineMembersFor(request) }
+    }
+
     const events = searches.search(request, {
       ...options,
       accepts: withExclusions(request, options.accepts, cid => sharedPathOf(cid, options) !== undefined),
@@ -53,10 +62,14 @@ export class Lookups {
       onLocations: request.rows || request.group || request.folders ? page.addLocations : undefined
     })
 
+    const { isSimilar, isNearby } = searches.kindOf(request)
+    page.isNearby = isNearby
+
     page.list.recordSearch()
     onUserWaits?.()
     try {
-      for await (const event of this.#withResults(events, page)) {
+      for await (const found of this.#withResults(events, page)) {
+        const event = isSimilar ? this.#similarPages.present(found, request, options) : found
         onUserWaits?.()
         if (event.type === 'done') {
           page.list.recordSearch(event)

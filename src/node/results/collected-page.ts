@@ -15,6 +15,8 @@ export class CollectedPage {
   readonly options: SearchOptions
   /** The numbered rows for `get N`. */
   readonly list: ReturnType<ListedRows['beginList']>
+  /** Whether the search may not dial. */
+  isNearby = false
   readonly #hits = new Map<number, Hit>()
   readonly #locations: PageLocations[] = []
 
@@ -68,6 +70,7 @@ export class CollectedPage {
   inspectOptions(done: SearchDoneEvent | undefined): InspectOptions {
     const unreachable = done?.gaps.flatMap(({ reason, peers }) => (reason === 'unreachable' ? peers : []))
     const absent = new Set(unreachable?.map(({ peerId }) => peerId))
-    return { ...this.options, offline: this.request.offline, absent, isProvisional: done === undefined }
+    const { options, request, isNearby } = this
+    return { ...options, offline: request.offline, absent, isNearby, isProvisional: done === undefined }
   }
 }

@@ -62,6 +62,8 @@ export interface FolderInspectorPorts {
 export interface InspectOptions extends AskOptions {
   /** The peers that the search could not reach, although they may be connected. */
   absent: ReadonlySet<PeerKey>
+  /** Whether only connected peers may be asked. */
+  isNearby?: boolean
   /** Whether to use only what this node has stored. */
   isProvisional?: boolean
   /** Whether this node has a cid. If set, folders that it may have completely are listed. */
@@ -209,7 +211,9 @@ class PageInspection {
   }
 
   #mayAsk(peer: PeerKey): boolean {
-    return !this.#options.isProvisional && !this.#options.absent.has(peer) && !this.#asked.has(peer)
+    const { isProvisional, isNearby, absent } = this.#options
+    if (isNearby && !this.#ports.isConnected(peer)) return false
+    return !isProvisional && !absent.has(peer) && !this.#asked.has(peer)
   }
 
   #isOfflineMember(peer: PeerKey): boolean {

@@ -22,7 +22,7 @@ import type { NumberedRows, RowNumbering } from './row-order.ts'
 const PROVISIONAL_MS = 400
 /** Provisional rows are rebuilt often, so more folders than this are not compared for them. */
 const MAX_PROVISIONAL_FOLDERS = 300
-const MAX_NUMBERINGS = 64
+const MAX_NUMBERINGS = 256
 
 export interface RowEventsPorts {
   places: Pick<FolderInspector, 'inspect'>
@@ -90,7 +90,8 @@ export class RowEvents {
         yield { ...event, folders: [] }
       } else {
         const { rows, numbering } = await build(event)
-        if (event.next !== undefined) setMostRecent(this.#numberings, event.next, numbering, MAX_NUMBERINGS)
+        for (const token of [event.next, event.similar])
+          if (token !== undefined) setMostRecent(this.#numberings, token, numbering, MAX_NUMBERINGS)
         yield { ...event, rows, ...page.cutHolders() }
       }
     }

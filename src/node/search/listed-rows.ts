@@ -13,6 +13,8 @@ import { MAX_LISTED_ROWS } from '../api/limits.ts'
 import type { ResultRowStore, SavedResultRow } from '../node-ports.ts'
 import { inDisplayOrder, isAboveListing, subfolderRows } from './folder-rows.ts'
 
+type SearchEnd = { next?: string | undefined; similar?: string | undefined; truncated?: boolean }
+
 /** The maximum number of terminals whose result rows are remembered. The terminal with the oldest list is evicted first. */
 const MAX_TERMINALS = 64
 
@@ -27,10 +29,7 @@ export class ListedRows {
   readonly #onError: (error: unknown) => void
   readonly #byTerminal = new Map<string, SavedResultRow[]>()
   /** The last search of each terminal. The key '' holds the most recent search overall. */
-  readonly #searches = new Map<
-    string,
-    { rows: SavedResultRow[]; next?: string | undefined; isOver: boolean; hasGaps: boolean }
-  >()
+  readonly #searches = new Map<string, { rows: SavedResultRow[]; end: SearchEnd | undefined }>()
   /** The most recent result list. It is loaded from disk on first use. */
   #last: SavedResultRow[] | undefined
   #saving: Promise<void> = Promise.resolve()
@@ -55,11 +54,12 @@ export class ListedRows {
     /** Replaces all rows after `last`. */
     replace(last: number, results: readonly ResultRow[]): void
     /** Records that the list belongs to a search, which is still running or has finished with `end`. */
-    recordSearch(end?: { next?: string | undefined; truncated?: boolean }): void
+    recordSearch(end?: SearchEnd): void
     saveSoon(): void
   } {
     const earlier = this.#searches.get(terminal)
-    const rows = after !== undefined && after === earlier?.next ? [...earlier.rows] : []
+    const continues = after !== undefined && [earlier?.end?.next, earlier?.end?.similar].includes(after)
+    const rows = continues && earlier ? [...earlier.rows] : []
     let isShown = false
     const set = (
       row: number,
@@ -89,10 +89,13 @@ export class ListedRows {
         for (const match of result.matches ?? []) if (match.row !== undefined) set(match.row, savedRow(match))
       }
     }
-    const recordSearch = (end?: { next?: string | undefined; truncated?: boolean }): void => {
+    const recordSearch = (end?: SearchEnd): void => {
       // Do not record the start of a later result page, so that the page can be requested again if it is interrupted.
       if (terminal === HIDDEN_LIST_TERMINAL_ID || (end === undefined && after !== undefined)) return
-      const search = { rows, next: end?.next, isOver: end !== undefined, hasGaps: end?.truncated === true }
+      const search = {
+        rows,
+        end: end && { next: end.next, similar: end.similar, truncated: end.truncated === true }
+      }
       for (const key of [terminal, '']) setMostRecent(this.#searches, key, search, MAX_TERMINALS)
     }
     return { set, replace, recordSearch, saveSoon: () => this.#saveSoon(rows) }
@@ -107,13 +110,13 @@ export class ListedRows {
         'there is no search to continue; start one with: p2pnode search WORDS',
         'search-expired'
       )
-    if (!search.isOver)
+    if (search.end === undefined)
       throw badInputError('after', 'the last search was interrupted; run it again', 'search-expired')
-    if (search.next !== undefined) return search.next
+    if (search.end.next !== undefined) return search.end.next
     throw new NodeError({
       code: 'not-found',
       reason: 'no-more-results',
-      message: search.hasGaps
+      message: search.end.truncated
         ? 'the last search was incomplete and cannot be continued; run it again'
         : 'the last search has no more results'
     })

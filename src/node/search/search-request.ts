@@ -2,7 +2,8 @@
  * Validates search requests, and fills in their defaults.
  */
 
-import { type ParsedQuery, parseQuery, QueryError } from '../../catalog/index.ts'
+import { tryOrUndefined } from '../../base/try-or-undefined.ts'
+import { type ParsedQuery, parseQuery, QueryError, similarQueryText } from '../../catalog/index.ts'
 import { ContentError, parsePastedLink } from '../../content/index.ts'
 import {
   DEFAULT_LIMIT,
@@ -15,10 +16,12 @@ import { parseQueryOrTarget } from '../../typed/parse-target.ts'
 import type { Entry } from '../../wire/entry.ts'
 import { MAX_QUERY_HOPS, MAX_TYPED_QUERY_BYTES } from '../../wire/limits.ts'
 import type { SearchQuery } from '../api/api.ts'
-import { badInputError } from '../api/errors.ts'
+import { badInputError, NodeError } from '../api/errors.ts'
 import { MAX_SEARCH_LIMIT, MAX_SEARCH_MS } from '../api/limits.ts'
 import { checkQueryText } from '../secrets.ts'
 
+/** The default time limit of a search for similar words, in ms. */
+const SIMILAR_TIMEOUT_MS = 3_000
 const STRATEGIES = ['auto', 'flood', 'index'] as const
 
 export interface ValidatedSearch {
@@ -81,6 +84,31 @@ export function validateContinuation(
         `"${field}" cannot change when a search is continued; omit it, or start a new search`
       )
   return { ...earlier, options: { ...earlier.options, ...checkPage(request, earlier.options) } }
+}
+
+/**
+ * Returns the search for other forms of an earlier search's words. Undefined if there are none, or the words were withheld.
+ *
+ * @param hasExactHit - if true, the search neither floods nor dials
+ */
+export function similarSearchOf(
+  { query, options }: ValidatedSearch,
+  hasExactHit: boolean,
+  now: number,
+  frequency: WordFrequency
+): ValidatedSearch | undefined {
+  const text = options.isWithheld || options.isByCid ? undefined : similarQueryText(query)
+  if (text === undefined) return undefined
+
+  const { from, limit } = options
+  const timeoutMs = Math.min(options.timeoutMs, SIMILAR_TIMEOUT_MS)
+  // With a ttl below the maximum, a provider that cannot be queried is not remembered as missing.
+  const reach = hasExactHit ? { ttl: 1 } : { ttl: options.ttl, wide: options.wide }
+  // The longer text may exceed the limit of a query.
+  const similar = tryOrUndefined(NodeError, () =>
+    validateSearch({ text, from, limit, timeoutMs, ...reach, rows: true, network: true }, now, frequency)
+  )
+  return similar && { ...similar, options: { ...similar.options, isNearby: hasExactHit } }
 }
 
 /** Extends an entry filter with the request's `without` exclusions. */

@@ -52,6 +52,7 @@ import { RecentHitEntries } from './recent-hit-entries.ts'
 import { SearchContinuations } from './search-continuations.ts'
 import {
   parseSearchText,
+  similarSearchOf,
   type ValidatedSearch,
   validateContinuation,
   validateSearch
@@ -140,6 +141,8 @@ interface Search extends Omit<InternalSearchOptions, 'signal'> {
   keptFrom?: PeerKey
   /** Whether the search is for a restricted cid, which only the providers of restricted shares may see. */
   isPrivate: boolean
+  /** `next` if a search for similar words may follow this one, and `now` if this is that search. */
+  similar?: 'next' | 'now' | undefined
 }
 
 export class Searches {
@@ -302,6 +305,12 @@ export class Searches {
       : this.#continuations.get(after, now).checked.query
   }
 
+  /** Returns whether a request that `search` has accepted is for similar words, and whether it may neither flood nor dial. */
+  kindOf({ after }: SearchQuery): { isSimilar: boolean; isNearby: boolean } {
+    const search = after === undefined ? undefined : this.#continuations.get(after, this.#options.clock.now())
+    return { isSimilar: search?.similar === 'now', isNearby: search?.checked.options.isNearby === true }
+  }
+
   /** Reserves `count` row numbers that the caller has assigned after a result page, so that the next page skips them. */
   skipRows(token: string, count: number): void {
     this.#continuations.get(token, this.#options.clock.now()).progress.nextRow += count
@@ -314,19 +323,42 @@ export class Searches {
     if (options.isLocal) checked.options.isWithheld = true
     if (isPrivate) Object.assign(checked.options, { strategy: 'auto', from: undefined })
     const kept = request.offline === true && !isPrivate ? this.#options.kept : undefined
+    const similar = request.rows && request.strategy === undefined && !isPrivate ? 'next' : undefined
+    return this.#withStore({ ...options, checked, progress: new SearchProgress(), isPrivate, kept, similar })
+  }
+
+  /** Adds the store from which a search reads its local hits. */
+  #withStore(search: Omit<Search, 'local'>): Search {
+    const { kept, checked } = search
     const stored = kept ? this.#searchOf(kept.store, () => kept.library.providers()) : this.#store
-    const local =
-      (this.#options.unlisted ?? options.findCopies)
-        ? new UnlistedMatches(stored, this.#findUnlistedFiles(checked.query, options), this.#options)
-        : stored
-    const search = { ...options, checked, progress: new SearchProgress(), isPrivate, kept }
     const { from } = checked.options
-    if (from === undefined || !kept?.library.providers().includes(from)) return { ...search, local }
-    return {
-      ...search,
-      keptFrom: from,
-      local: { find: (query, _, cursor, accepts) => stored.find(query, from, cursor, accepts) }
-    }
+    if (from !== undefined && kept?.library.providers().includes(from))
+      return {
+        ...search,
+        keptFrom: from,
+        local: { find: (query, _, cursor, accepts) => stored.find(query, from, cursor, accepts) }
+      }
+
+    if ((this.#options.unlisted ?? search.findCopies) === undefined) return { ...search, local: stored }
+    const unlisted = this.#findUnlistedFiles(checked.query, search)
+    return { ...search, local: new UnlistedMatches(stored, unlisted, this.#options) }
+  }
+
+  /** Stores the search for similar words, once a search has shown its last exact result. Returns its token. */
+  #offerSimilar(search: Search, { gaps }: SearchDoneEvent, hasMore: boolean): string | undefined {
+    const { store, clock } = this.#options
+    const { shown, nextRow } = search.progress
+    const mayShowMore = hasMore && (shown.size > 0 || gaps.some(({ reason }) => reason === 'more'))
+    if (search.similar !== 'next' || mayShowMore) return undefined
+
+    const checked = similarSearchOf(search.checked, shown.size > 0, clock.now(), wordFrequency(store, clock))
+    if (checked === undefined) return undefined
+
+    const progress = Object.assign(new SearchProgress(), { nextRow, excluded: new Set(shown.keys()) })
+    return this.#continuations.add(
+      { ...search, checked, progress, similar: 'now', suggests: false },
+      clock.now()
+    )
   }
 
   async *#findUnlistedFiles(
@@ -357,7 +389,9 @@ export class Searches {
       if (isBlocked(entry.cid) || providers.every(({ peerId }) => isBlocked(peerId)))
         progress.pool.delete(entry.cid)
     progress.locations?.removeBlocked(isBlocked)
-    return { ...earlier, checked, progress }
+    const search = { ...earlier, checked, progress }
+    // A search for similar words has not read the store yet.
+    return progress.pages === 0 ? this.#withStore(search) : search
   }
 
   /** Yields the hits of one result page, or of every page with `isAll`, followed by a single `done`. */
@@ -391,6 +425,7 @@ export class Searches {
         total.elapsedMs += done.elapsedMs
         if (!isAll || !hasMore || progress.isStuck) {
           const next = hasMore ? this.#continuations.add(search, clock.now()) : undefined
+          const similar = this.#offerSimilar(search, done, hasMore)
           this.#upkeep.wake()
           const isEmpty = search.suggests && progress.shown.size === 0
           const suggestions = isEmpty
@@ -405,6 +440,8 @@ export class Searches {
             ...total,
             coverage: this.#withOfflineMembers(search, done.coverage),
             ...(next !== undefined && { next }),
+            ...(similar !== undefined && { similar }),
+            ...(search.similar === 'now' && { similarText: checked.query.text }),
             ...(suggestions.length > 0 && { suggestions })
           }
         }
@@ -460,7 +497,10 @@ export class Searches {
         timeoutMs
       },
       progress,
-      accepts,
+      accepts:
+        progress.excluded.size === 0
+          ? accepts
+          : entry => !progress.excluded.has(entry.cid) && accepts?.(entry) !== false,
       store: local,
       nicknameOf,
       isBlocked,
@@ -525,24 +565,27 @@ export class Searches {
     const { links, library, catalog, seal, index, providers, restricted, random, knownNodeCount } =
       this.#options
     const { isPrivate, publicOnly, isBackground, kept, keptFrom } = search
+    const { isNearby } = search.checked.options
     const own = (): ProvidersToSearch['own'] =>
       kept && keptFrom
         ? { files: kept.library.fileCountOf(keptFrom), listing: 'whole' }
         : catalog.ownCatalogSummary()
+    const isOutOfReach = (peer: PeerKey): boolean =>
+      kept?.library.providers().includes(peer) === true || (isNearby === true && !library.isConnected(peer))
     const has: ProviderCheck['has'] = async (peer, cid, signal) =>
-      kept?.library.providers().includes(peer) ? null : ((await providers?.has(peer, cid, signal)) ?? null)
+      isOutOfReach(peer) ? null : ((await providers?.has(peer, cid, signal)) ?? null)
     return {
       now: () => this.#now(),
       random,
       providersToSearch: () =>
         isPrivate || keptFrom !== undefined
           ? { own: own(), providers: [], isJoining: false, hasHorizon: false }
-          : this.#providersToSearch(),
+          : { ...this.#providersToSearch(), ...(isNearby && { isJoining: false }) },
       knownNodeCount: () => knownNodeCount?.() ?? 0,
-      neighbours: () => (isPrivate ? [] : links.neighbours()),
+      neighbours: () => (isPrivate || isNearby ? [] : links.neighbours()),
       restrictedProviders: () => (publicOnly ? [] : (restricted?.providers() ?? [])),
       isConnected: peer => library.isConnected(peer),
-      canDial: library.canDial,
+      canDial: library.canDial && !isNearby,
       isBackground,
       mayFlood: () => !isBackground || this.#backgroundFloods.take(1, this.#now()),
       prepareQuery: (...query) => this.#prepareQuery(...query),
@@ -553,7 +596,7 @@ export class Searches {
           response => request[2].onResponse(response ?? { kind: 'unreachable' })
         ),
       verify: (...signed) => seal.verify(...signed),
-      index: isPrivate ? undefined : index,
+      index: isPrivate || isNearby ? undefined : index,
       queryServer: (peer, decoy, { onResponse, ...options }) =>
         void this.#request(async () => index?.request(peer, decoy, options), onResponse),
       confirm:

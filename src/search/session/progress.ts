@@ -17,6 +17,8 @@ export class SearchProgress {
   coverage = new CoverageTracker()
   /** The cids shown on any result page so far. A cid's result row is retained only if it may still gain a provider. */
   shown = new Map<string, HitRow | undefined>()
+  /** The cids that an earlier search has shown, and that this one omits. */
+  excluded: ReadonlySet<string> = new Set()
   pool = new HitPool()
   /** Set if the results include folders. */
   locations: HitLocations | undefined
@@ -45,7 +47,9 @@ export class SearchProgress {
     ]
     return hits.reduce(
       (sum, { path }) => sum + HIT_BYTES + 2 * path.length,
-      this.shown.size * SHOWN_BYTES + this.coverage.size * SOURCE_BYTES + (this.locations?.bytes ?? 0)
+      (this.shown.size + this.excluded.size) * SHOWN_BYTES +
+        this.coverage.size * SOURCE_BYTES +
+        (this.locations?.bytes ?? 0)
     )
   }
 
