@@ -1,8 +1,11 @@
 import assert from 'node:assert/strict'
+import { execFile } from 'node:child_process'
 import { mkdtemp, readdir, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { promisify } from 'node:util'
 import { seededRandom } from '../../src/base/random.ts'
+import { PROGRAM_PATH } from '../../src/cli/invocation.ts'
 import { DEMO_NETWORK, nodesDialledBy } from '../../src/testnet/demo.ts'
 import { eventually } from '../../src/testnet/eventually.ts'
 import { ProgramRun } from '../../src/testnet/index.ts'
@@ -30,6 +33,16 @@ describe('p2pnode demo', () => {
       assert.equal(steps.filter(seen => seen === step).length, 1, step)
     }
     assert.deepEqual(await readdir(folder), [])
+  })
+
+  it('shows the four protocols on one screen, with names', async () => {
+    const { stdout } = await promisify(execFile)(process.execPath, [PROGRAM_PATH, 'demo'])
+    const lines = stdout.trimEnd().split('\n')
+    assert.ok(lines.length < 24 && lines.slice(0, -1).every(line => line.length <= 80), stdout)
+    assert.match(
+      stdout,
+      /1\. Discovery.*2\. Gossip.*eva \(3 hops\).*3\. Flood.*└─ ana: 1 hit; TTL used up.*: cleo\..*4\. Download.*ben is killed.*Next/s
+    )
   })
 
   it('connects the downloading node directly to two sources at any network size, so that one source can be killed', () => {

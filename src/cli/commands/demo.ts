@@ -4,6 +4,7 @@
 import type { Command } from 'commander'
 import type { ActionRunner, Context } from '../context.ts'
 import { parseInteger } from '../input/values.ts'
+import { programInvocation } from '../invocation.ts'
 
 const DEFAULT_NODES = 5
 /** Each node uses about 130 MB of memory. */
@@ -26,4 +27,6 @@ async function demo({ out, proc, signal }: Context, given: string | undefined) {
     signal
   })
   signal.throwIfAborted()
+  if (!out.json)
+    proc.stdout.write(`\nNext, start your own node and open its page: ${programInvocation(proc)} open\n`)
 }

@@ -1,0 +1,97 @@
+/**
+ * Describes what the nodes of `p2pnode demo` did, in lines of at most 80 columns. Pure.
+ */
+import type { Visit } from '../wire/search-message.ts'
+import type { Edge } from './topology.ts'
+
+const NAMES = ['ana', 'ben', 'cleo', 'dan', 'eva', 'finn', 'gia', 'hugo']
+const INDENT = '   '
+const COLUMNS = 80
+
+export function nameOf(index: number): string {
+  return (
+    NAMES[index % NAMES.length] + (index < NAMES.length ? '' : String(1 + Math.floor(index / NAMES.length)))
+  )
+}
+
+export function linkLines(edges: readonly Edge[]): string[] {
+  const byDialler = Map.groupBy(edges, ([, dialler]) => dialler)
+  const clauses = Array.from(
+    byDialler,
+    ([dialler, links]) => `${nameOf(dialler)} dialled ${links.map(([to]) => nameOf(to)).join(' and ')}`
+  )
+  return paragraph(`${clauses.join(', ')}.`)
+}
+
+/** @param spreadMs - the time between the first and the last arrival */
+export function gossipLines(
+  author: number,
+  reached: readonly number[],
+  edges: readonly Edge[],
+  spreadMs: number
+): string[] {
+  const hops = distancesFrom(author, edges)
+  const byHops = [...Map.groupBy(reached, node => hops.get(node) ?? 0)].sort(([a], [b]) => a - b)
+  const rings = byHops.map(
+    ([count, nodes]) => `${nodes.map(nameOf).join(' and ')} (${counted(count, 'hop')})`
+  )
+
+  return [
+    ...paragraph(`${nameOf(author)} shares a note, and announces its name and hash, not its content.`),
+    ...paragraph(`That reaches ${rings.join(', ')} within ${spreadMs} ms.`)
+  ]
+}
+
+/** Draws who forwarded a query to whom. @param flood.peers - the PeerId of each node, by index */
+export function floodTree(flood: {
+  origin: number
+  ttl: number
+  visits: readonly Visit[]
+  peers: readonly string[]
+}): string[] {
+  const { origin, ttl, visits, peers } = flood
+  const name = (peer: string): string => nameOf(peers.indexOf(peer))
+  const byHops = visits.toSorted((a, b) => a.hops - b.hops || peers.indexOf(a.peer) - peers.indexOf(b.peer))
+  const first = byHops.filter(
+    (visit, i) => byHops.findIndex(({ peer }) => peer === visit.peer) === i && visit.peer !== peers[origin]
+  )
+
+  const branches = (from: string, prefix: string): string[] =>
+    first
+      .filter(visit => visit.from === from)
+      .flatMap(({ peer, hops }, i, siblings) => {
+        const isLast = i === siblings.length - 1
+        const hits = Math.max(...visits.map(visit => (visit.peer === peer ? visit.hits : 0)))
+        const left = hops < ttl ? `forwards with TTL ${ttl - hops}` : 'TTL used up, does not forward'
+        return [
+          `${prefix}${isLast ? '└─' : '├─'} ${name(peer)}: ${counted(hits, 'hit')}; ${left}`,
+          ...branches(peer, prefix + (isLast ? '   ' : '│  '))
+        ]
+      })
+
+  const missed = peers.filter((peer, i) => i !== origin && !first.some(visit => visit.peer === peer))
+  return [
+    `${INDENT}${nameOf(origin)} searches for "note" with TTL ${ttl}; each hop subtracts 1`,
+    ...branches(peers[origin] ?? '', INDENT),
+    ...(missed.length === 0 ? [] : paragraph(`Too far for this query: ${missed.map(name).join(', ')}.`))
+  ]
+}
+
+function distancesFrom(start: number, edges: readonly Edge[]): Map<number, number> {
+  const distances = new Map([[start, 0]])
+  for (const [node, distance] of distances)
+    for (const [a, b] of edges) {
+      const next = a === node ? b : a
+      if ((a === node || b === node) && !distances.has(next)) distances.set(next, distance + 1)
+    }
+  return distances
+}
+
+function counted(count: number, noun: string): string {
+  return `${count} ${noun}${count === 1 ? '' : 's'}`
+}
+
+function paragraph(text: string): string[] {
+  const line = new RegExp(`\\S.{0,${COLUMNS - INDENT.length - 2}}(?= |$)`, 'g')
+  return Array.from(text.matchAll(line), ([words]) => INDENT + words)
+}
