@@ -182,6 +182,7 @@ export async function runDaemon(options: DaemonOptions): Promise<RunningDaemon> 
     trustedProxies: options.trustProxy,
     tls,
     login: options.login,
+    openCommand: options.openCommand,
     pendingRestart: () => gate.pendingRestart(),
     onError: err => context.log.error({ err }, 'api')
   })

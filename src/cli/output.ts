@@ -8,8 +8,8 @@ import { rewriteCommandHints } from './invocation.ts'
 import { t } from './language/language.ts'
 import type { ProcessContext } from './process-context.ts'
 import { logLine } from './render/log-line.ts'
-import { escapeForTerminal, jsonLine } from './render/safe-text.ts'
-import { type Column, table } from './render/table.ts'
+import { displayWidth, escapeForTerminal, jsonLine, wrapProse } from './render/safe-text.ts'
+import { type Column, table, terminalWidth } from './render/table.ts'
 
 export interface OutputOptions {
   json: boolean
@@ -63,6 +63,14 @@ export class Output {
   /** Prints a note to stderr, except with `--json` or `--quiet`. `text` must be sanitised and have no final newline. */
   note(text: string): void {
     if (!this.json && !this.quiet) this.#writeStderr(`${text}\n`)
+  }
+
+  /** Like `note`, but wrapped to the width of a terminal. `text` must be one line. */
+  wrappedNote(text: string): void {
+    const width = terminalWidth(this.#proc.stderr)
+    const whole = this.rewriteCommandHints(withoutInvitations(text))
+    const lines = displayWidth(whole) <= width ? [whole] : wrapProse(whole, width - 2)
+    if (!this.json && !this.quiet) this.#proc.stderr.write(`${lines.join('\n  ')}\n`)
   }
 
   /** Like `note`, but also printed with `--quiet`. */

@@ -23,6 +23,7 @@ interface Entry {
 
 export const STATE_FILES = {
   'format.json': { scope: 'own', durable: true },
+  '.gitignore': { scope: 'own', durable: false },
   key: { scope: 'own', durable: true },
   'accounts.json': { scope: 'own', durable: true },
   'account-items.json': { scope: 'own', durable: false },

@@ -2,8 +2,8 @@
  * The view for a visitor who is not logged in.
  */
 
-import { useState } from 'preact/hooks'
-import { ApiError, isLocalhost, logIn } from './api/client.ts'
+import { useEffect, useState } from 'preact/hooks'
+import { ApiError, absoluteUrl, isLocalhost, logIn } from './api/client.ts'
 import { type ErrorText, explainError } from './ui/attempt.ts'
 import { uiStrings } from './words/ui-strings.ts'
 
@@ -16,7 +16,7 @@ export function SignedOut() {
       {isLocalhost ? (
         <>
           <p>{w.closedHelp}</p>
-          <p class="spoken">p2pnode open</p>
+          <OpenCommand />
           <details>
             <summary>{w.account}</summary>
             <LogIn />
@@ -30,6 +30,17 @@ export function SignedOut() {
       )}
     </main>
   )
+}
+
+/** Shows the command that opens this page with a session, as it must be typed for this installation. */
+function OpenCommand() {
+  const [command, setCommand] = useState('p2pnode open')
+  useEffect(() => {
+    fetch(absoluteUrl('/open-command'))
+      .then(async response => setCommand((await response.json()).command ?? command))
+      .catch(error => console.debug('the node did not name its command', error))
+  }, [])
+  return <code class="command">{command}</code>
 }
 
 function LogIn() {

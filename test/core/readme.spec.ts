@@ -134,6 +134,8 @@ describe('the README', function () {
       stripVTControlCharacters(text)
         .replaceAll(folder, '/tmp/p2p')
         .replace(/^.*\r(?!\n)|\r/gm, '')
+        // The longer path of this test moves a command to its own line.
+        .replace(/:\n +/g, ': ')
         .replace(/\d{4}-\d\d-\d\d/g, date => ' '.repeat(date.length))
         .replace(/~\w{4}|[\d.]+ m?s\b|^LICENSE: .*\n/gm, '')
         .trim()

@@ -89,7 +89,9 @@ for (const mode of ['cached', 'too large to cache', 'offline'])
       const proc = aProcessContext()
       Object.assign(proc.stdout, { isTTY: true, columns: 80 })
       await run(['--data', cleo.data, 'search', 'midterm'], proc)
-      assert.match(proc.printed.out, /1 +Course\/Midterm\/.*teacher.* 2 +Midterm\/.*ana.*copy/s)
+      assert.match(proc.printed.out, /1 +Midterm\/.*Course +teacher.* 2 +Midterm\/.*copy.*ana/s)
+      await run(['--data', cleo.data, 'search', 'midterms'], proc)
+      assert.match(proc.printed.out, /similar words \(midterm\*\):\n.*\n 1 +Midterm\/.*Course +teacher/)
 
       if (mode === 'offline') {
         await cleo.api.getBatch([{ target: '1' }], { signal: AbortSignal.timeout(30_000) })

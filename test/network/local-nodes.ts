@@ -31,6 +31,8 @@ export interface LocalNode extends TestApi {
   address: string
   data: string
   cli(...words: string[]): Promise<{ code: number; out: string; err: string }>
+  /** Like `cli`, with stdout and stderr on a terminal. */
+  terminal(screen: { isTTY: boolean; columns: number }, ...words: string[]): ReturnType<LocalNode['cli']>
   /** Puts `path` with one replica, unless `request` specifies otherwise, and asserts that the put is safe. */
   backUp(path: string, request?: Partial<PutRequest>): Promise<PutDone>
   replica(cid: string): Promise<Replica | undefined>
@@ -130,10 +132,13 @@ export class LocalNodes implements AsyncDisposable {
       peerId,
       data,
       address: api.status().addresses[0] as string,
-      async cli(...words) {
+      cli: (...words) => node.terminal({ isTTY: false, columns: 0 }, ...words),
+      async terminal(screen, ...words) {
         server ??= serve(api, data)
         await server
         const environment = aProcessContext()
+        if (screen.isTTY)
+          for (const stream of [environment.stdout, environment.stderr]) Object.assign(stream, screen)
         return { code: await run(['--data', data, ...words], environment), ...environment.printed }
       },
       async backUp(path, request) {

@@ -1,9 +1,7 @@
 import assert from 'node:assert/strict'
 import { readdir } from 'node:fs/promises'
 import { basename } from 'node:path'
-import { run } from '../../src/cli/main.ts'
 import { eventually } from '../../src/testnet/index.ts'
-import { aProcessContext } from '../support/cli-context.ts'
 import { type LocalNode, LocalNodes, WITHIN } from './local-nodes.ts'
 
 const tracks = (folder: string, name: string, count: number, ending = 'mp3') =>
@@ -45,15 +43,14 @@ describe('Search results from peers with overlapping files', function () {
   })
   after(() => net[Symbol.asyncDispose]())
 
-  /** Returns the lines that a search prints in a terminal of 80 columns. */
+  /** Returns the rows that a search prints in a terminal of 120 columns, without their sizes and dates. */
   async function terminal(...words: string[]): Promise<string[]> {
-    const proc = aProcessContext()
-    Object.assign(proc.stdout, { isTTY: true, columns: 80 })
-    assert.equal(await run(['--data', ben.data, 'search', ...words], proc), 0, proc.printed.err)
-    const lines = proc.printed.out.split('\n').filter(Boolean)
+    const { code, out, err } = await ben.terminal({ isTTY: true, columns: 120 }, 'search', ...words)
+    assert.equal(code, 0, err)
+    const [, ...lines] = out.split('\n').filter(Boolean)
     return lines.map(line =>
       line
-        .replace(/~\w+|\d{4}-\d\d-\d\d|(\d+ files, )?\d+ B/g, '')
+        .replace(/\d{4}-\d\d-\d\d|\d+ files, |\d+ B/g, '')
         .trim()
         .replace(/ +/g, ' ')
     )
@@ -72,12 +69,12 @@ describe('Search results from peers with overlapping files', function () {
       lines.map(line => Number.parseInt(line, 10)),
       [1, 2, 3, 4, 5]
     )
-    assert.deepEqual(lines.map(line => line.slice(2).replace(/.*Barn\/ MP3 \S+ \S+/, 'Barn')).sort(), [
-      'Barn you have it',
-      'Live/ MP3 ana you have some',
-      'Meadow/ MP3 ana',
-      'Music/Larks - Meadow (FLAC)/ FLAC cleo',
-      'Music/Larks/ ana you have some'
+    assert.deepEqual(lines.map(line => line.slice(2).replace(/.*Barn\/ (\(.*\)).*/, 'Barn $1')).sort(), [
+      'Barn (MP3, you have it)',
+      'Larks - Meadow (FLAC)/ (FLAC) Music cleo',
+      'Larks/ (you have some) Music ana',
+      'Live/ (MP3, you have some) Music/Larks ana',
+      'Meadow/ (MP3, cleo has part of it) Music/Larks ana'
     ])
   })
 

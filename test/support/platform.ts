@@ -20,6 +20,7 @@ const FEATURES = {
   // On macOS, this command is LibreSSL, which has other options.
   openssl: () => String(spawnSync('openssl', ['version']).stdout).startsWith('OpenSSL'),
   // The BSD version takes other arguments.
+  git: () => spawnSync('git', ['--version']).status === 0,
   'script of util-linux': () => String(spawnSync('script', ['--version']).stdout).includes('util-linux'),
   'root and exfat-fuse': () =>
     canMount('mkfs.exfat', 'mount.exfat-fuse', 'losetup') && existsSync('/dev/loop-control'),

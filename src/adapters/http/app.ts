@@ -29,6 +29,7 @@ import {
   checkHostAndOrigin,
   contentTicket,
   findKeyForTicket,
+  isFromThisMachine,
   type ServerNames,
   sessionOf,
   webUiUrl
@@ -67,6 +68,8 @@ export interface ApiOptions {
   tls?: Certificate | undefined
   /** Controls starting the node at login. Absent for a node that was not started by `p2pnode start`. */
   login?: LoginApi | undefined
+  /** The command that opens the web interface. Default: `p2pnode open`. */
+  openCommand?: string | undefined
   heartbeatMs?: number
   /** Returns a promise while the node restarts. Requests wait for it. */
   pendingRestart?(): Promise<void> | undefined
@@ -78,12 +81,20 @@ const API_PATH = '/api/v1'
 const LOGIN_ROUTE = '/login'
 /** The only route that accepts a content ticket (an access token in the URL). */
 const CONTENT_ROUTE = '/content/:cid'
+const OPEN_COMMAND_PATH = '/open-command'
 const METRICS_PATH = '/metrics'
 const DESCRIPTION =
   'Local control of a node. When an event stream fails, it ends with `failed` and `error` events that carry the same data, ' +
   'because EventSource also uses `error` for connection errors. Event ids in `/events` are consecutive; a gap means that events ' +
   'were missed or are hidden from the account, or the node was restarted.'
-const OPEN_PATHS = new Set(['/healthz', '/readyz', LOGIN_ROUTE, `${API_PATH}${LOGIN_ROUTE}`, ...WEB_UI_PATHS])
+const OPEN_PATHS = new Set([
+  '/healthz',
+  '/readyz',
+  OPEN_COMMAND_PATH,
+  LOGIN_ROUTE,
+  `${API_PATH}${LOGIN_ROUTE}`,
+  ...WEB_UI_PATHS
+])
 /** Routes that may end the caller's own session, and must still respond. */
 const ENDS_SESSIONS = /\/logout$|\/users\/:name/
 /** Running requests are checked for expired sessions at this interval, ms. */
@@ -198,6 +209,10 @@ export function buildApi(options: ApiOptions): Api {
   app.addHook('preClose', async () => closing.abort())
 
   app.get('/healthz', () => ({ ok: true }))
+  // The command may contain local paths, so only a browser on this machine gets it.
+  app.get(OPEN_COMMAND_PATH, { schema: { hide: true } as object }, request => ({
+    command: (isFromThisMachine(request) && options.openCommand) || 'p2pnode open'
+  }))
   app.get('/readyz', () => {
     try {
       node.status()

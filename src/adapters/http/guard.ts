@@ -75,6 +75,13 @@ export function checkHostAndOrigin(request: FastifyRequest, site: ServerNames = 
   }
 }
 
+/** Whether a request came over loopback, to a loopback name, and not through a proxy that announces itself. */
+export function isFromThisMachine({ headers, socket }: FastifyRequest): boolean {
+  const host = URL.parse(`http://${headers.host}`)?.hostname.replace(/^\[|\]$/g, '') ?? ''
+  const isProxied = Object.keys(headers).some(name => /^(forwarded|via|x-real-ip|x-forwarded-.*)$/.test(name))
+  return !isProxied && isLoopback(host) && isLoopback(socket.remoteAddress?.replace(/^::ffff:/, '') ?? '')
+}
+
 /**
  * Returns a content ticket: a URL credential that grants access only to `target`. It is derived from `key` (the API token or a
  * session hash), and is valid as long as `key` is.

@@ -6,12 +6,12 @@
  */
 
 import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs'
-import { mkdir, readFile, rm } from 'node:fs/promises'
+import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { debuglog } from 'node:util'
 import type { LevelDatastore } from 'datastore-level'
 import { conflictError, NodeError } from '../../node/api/errors.ts'
-import { dataPath } from '../../node/stored-state.ts'
+import { dataPath, STATE_FILES } from '../../node/stored-state.ts'
 import { quarantineFile, syncFolder, TEMPORARY_SUFFIX } from '../os/atomic-write.ts'
 import { DataFolderGuard } from '../os/data-folder-guard.ts'
 import { renameFile } from '../os/rename.ts'
@@ -62,6 +62,7 @@ export async function openDataFolder(path: string, onError?: (error: unknown) =>
     const message = `the data folder ${path} cannot be created: ${(cause as Error).message}`
     throw new NodeError({ code: 'disk', message }, { cause })
   }
+  if (!hasFormat) await hideFromGit(path).catch(error => onError?.(error))
   const damage = await retireOldStores(path).catch(async error => {
     throw error instanceof NodeError ? error : await toOpenError(path, error)
   })
@@ -77,6 +78,12 @@ export async function openDataFolder(path: string, onError?: (error: unknown) =>
     folderLostError: () => (folderGuard.isFolderLost() ? folderLostError(path) : undefined),
     close: () => store.close().finally(() => folderGuard[Symbol.dispose]())
   }
+}
+
+/** Keeps the private key of a data folder inside a project out of git. A folder that also holds the user's files is left alone. */
+async function hideFromGit(path: string): Promise<void> {
+  const isNew = (await readdir(path)).every(name => name in STATE_FILES && name !== '.gitignore')
+  if (isNew) await writeFile(dataPath(path, '.gitignore'), '*\n')
 }
 
 /** Returns a `conflict` error, because systemd does not restart the node after that error's exit code. */

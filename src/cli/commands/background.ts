@@ -6,6 +6,7 @@ import { EXIT_CODES } from '../../client/exit-codes.ts'
 import { startArguments, startEnvVariables } from '../../daemon/core/start-arguments.ts'
 import type { DaemonOptions } from '../../daemon.ts'
 import type { Context } from '../context.ts'
+import { reportJoin } from '../join-report.ts'
 import { logPath, spawnNode } from '../node-process.ts'
 import { escapeForTerminal } from '../render/safe-text.ts'
 import { type StartupInfo, startupBanner } from '../render/startup-banner.ts'
@@ -27,6 +28,8 @@ export async function startInBackground(context: Context, options: DaemonOptions
   )
   for (const warning of warnings) out.warn(escapeForTerminal(warning))
   await printLanNotices(context, startedAt)
+  const node = await context.client()
+  await reportJoin(context, withSaved.bootstrap, () => node.request('GET /status'), context.signal)
   out.event({ type: 'done' })
   return EXIT_CODES.done
 }

@@ -11,6 +11,7 @@ import type { ActionRunner, Context } from '../context.ts'
 import { t } from '../language/language.ts'
 import { stopNode } from '../node-process.ts'
 import { eventLine } from '../render/event-line.ts'
+import { withHostPorts } from '../render/host-port.ts'
 import { networkName } from '../render/network-name.ts'
 import { escapeForTerminal } from '../render/safe-text.ts'
 import { formatPairs, table } from '../render/table.ts'
@@ -48,9 +49,21 @@ async function id({ client, out }: Context) {
 }
 
 async function status(context: Context) {
-  const { client, out } = context
-  const nodeStatus = await (await client()).request('GET /status')
-  out.result(nodeStatus, () => statusText(nodeStatus, Date.now()))
+  const { client, out, proc } = context
+  const node = await client()
+  const nodeStatus = await node.request('GET /status')
+  const rows = statusRows(nodeStatus, Date.now())
+
+  if (out.json || !proc.stdout.isTTY) out.result(nodeStatus, () => formatPairs(rows))
+  else {
+    rows.splice(
+      rows.findIndex(([name]) => name === t('data')),
+      0,
+      ['API', node.url]
+    )
+    const short = rows.map(([name, value]) => [name, out.rewriteCommandHints(withHostPorts(value))] as const)
+    proc.stdout.write(formatPairs(short, proc.stdout))
+  }
   await warnOfOlderNode(context)
 }
 
@@ -70,7 +83,7 @@ function reachRows(reach: Status['reach'] | undefined): [name: string, value: st
   return rows
 }
 
-function statusText(nodeStatus: Status, now: number): string {
+function statusRows(nodeStatus: Status, now: number): [name: string, value: string][] {
   const { shares, catalogue } = nodeStatus
   const hashing = shares.pending > 0 ? t`, ${formatCount(shares.pending, 'file')} to hash` : ''
   const rows: [name: string, value: string][] = [
@@ -97,7 +110,7 @@ function statusText(nodeStatus: Status, now: number): string {
     ['downloads', nodeStatus.downloads],
     ...nodeStatus.warnings.map(warning => ['warning', warning] as [string, string])
   ]
-  return formatPairs(rows.map(([name, value]) => [t(name), value]))
+  return rows.map(([name, value]) => [t(name), value])
 }
 
 async function stats({ client, out }: Context) {
@@ -122,13 +135,14 @@ async function events({ client, out, proc }: Context) {
   out.event({ type: 'done' })
 }
 
-async function doctor({ client, out }: Context) {
+async function doctor({ client, out, proc }: Context) {
   const { checks } = await (await client()).request('GET /doctor')
+  const shown = proc.stdout.isTTY ? withHostPorts : String
   out.result({ checks }, () =>
     checks
       .map(
         ({ name, ok, detail }) =>
-          `${ok ? 'ok  ' : 'BAD '}  ${escapeForTerminal(name)}: ${escapeForTerminal(detail)}\n`
+          `${ok ? 'ok  ' : 'BAD '}  ${escapeForTerminal(name)}: ${escapeForTerminal(shown(detail))}\n`
       )
       .join('')
   )

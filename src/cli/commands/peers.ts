@@ -9,6 +9,7 @@ import { peerName } from '../../typed/peer-name.ts'
 import type { ActionRunner, Context } from '../context.ts'
 import { parseHostAddress } from '../input/host-address.ts'
 import { t } from '../language/language.ts'
+import { withHostPorts } from '../render/host-port.ts'
 import { presenceText } from '../render/presence.ts'
 import { escapeForTerminal } from '../render/safe-text.ts'
 import { table } from '../render/table.ts'
@@ -44,9 +45,9 @@ async function peers({ client, out, proc }: Context) {
   const others = table(
     members ?? [],
     [
-      { title: 'MEMBER', cellText: member => peerName(member) },
+      { title: 'MEMBER', cellText: member => peerName(member), cut: 'middle' },
       { title: 'PEER ID', cellText: member => member.peerId, spare: true },
-      { title: 'STATE', cellText: member => presenceText(member, now) }
+      { title: 'STATE', cellText: member => presenceText(member, now), cut: 'end' }
     ],
     proc.stdout
   )
@@ -56,7 +57,7 @@ async function peers({ client, out, proc }: Context) {
       table(
         list.peers,
         [
-          { title: 'PEER', cellText: peer => peerName(peer) },
+          { title: 'PEER', cellText: peer => peerName(peer), cut: 'middle' },
           { title: 'PEER ID', cellText: peer => peer.peerId, spare: true },
           { title: 'ROLE', cellText: peer => (peer.neighbour ? t`neighbour` : t`contact`) },
           { title: 'PATH', cellText: peer => t(peer.path) },
@@ -66,13 +67,17 @@ async function peers({ client, out, proc }: Context) {
             right: true
           },
           { title: 'AGE', cellText: ({ since }) => formatDuration(Math.max(0, now - since)), right: true },
-          { title: 'ADDRESS', cellText: addressText, cut: 'middle' }
+          {
+            title: 'ADDRESS',
+            cellText: peer => (proc.stdout.isTTY ? withHostPorts(addressText(peer)) : addressText(peer)),
+            cut: 'middle'
+          }
         ],
         proc.stdout
       ) + (members?.length ? `${list.peers.length > 0 ? '\n' : ''}${others}` : '')
   )
   if (list.peers.length === 0)
-    out.note(
+    out.wrappedNote(
       members
         ? t`no member is connected; see: p2pnode doctor`
         : t`no peers yet; connect to one with: p2pnode connect HOST:PORT`

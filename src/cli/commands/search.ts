@@ -20,12 +20,14 @@ import { parseDurationMs, parseInteger } from '../input/values.ts'
 import { t } from '../language/language.ts'
 import { usesMemberCatalogs } from '../member-catalogs.ts'
 import type { OutputStream } from '../process-context.ts'
-import { searchCoverageLine } from '../render/coverage.ts'
+import { searchCoverageLine, similarGapLine } from '../render/coverage.ts'
 import { DelayedStatusLine } from '../render/delayed-status-line.ts'
 import { floodSvg } from '../render/flood-svg.ts'
-import { escapeForTerminal } from '../render/safe-text.ts'
-import { pipedResultLines, rowCountText, terminalLines } from '../render/search-results.ts'
+import { rowCountText, terminalLines } from '../render/result-table.ts'
+import { escapeForTerminal, shorten } from '../render/safe-text.ts'
+import { pipedResultLines } from '../render/search-results.ts'
 import { searchStageNotes, searchStageTable } from '../render/search-stages.ts'
+import { terminalWidth } from '../render/table.ts'
 import { formatCount, formatDuration } from '../render/units.ts'
 
 export interface SearchFlags {
@@ -46,8 +48,10 @@ export interface SearchFlags {
 
 type SearchDone = Extract<SearchEvent, { type: 'done' }>
 
-/** The time limit of the extra prefix search that follows a search without results, in ms. */
+/** The time limit of the prefix search that follows a search without results in a pipe, in ms. */
 const SIMILAR_MS = 3_000
+/** The number of rows for similar words that a terminal shows before --more. */
+const SIMILAR_ROWS = 10
 /** Matches a prefix term such as `holid*`, but not `ext:*.jpg`. */
 const PREFIX_TERM = /[\p{L}\p{N}\p{M}]\*(?:\s|$)/u
 const SHORT_PREFIX = /(?:^|\s)[\p{sc=Latin}\p{sc=Cyrillic}\p{N}]{1,2}\*(?:\s|$)/u
@@ -125,11 +129,12 @@ async function search(context: Context, words: string[], flags: SearchFlags) {
     reportRows(proc, event)
     if (event.type === 'hit') for (const { peerId, nickname } of event.providers) found.set(peerId, nickname)
     if (event.type !== 'done') continue
+    const similar = out.json ? undefined : await showSimilar(context, request, event)
     if (flags.explain === true && !out.json) {
       const notes = searchStageNotes(event.stages)
       proc.stdout.write(`\n${searchStageTable(event.stages)}${notes === '' ? '' : `\n${notes}`}`)
     }
-    if (!out.json) await explainEnd(context, request, event)
+    if (!out.json) await explainEnd(context, request, event, similar)
     if (svg !== undefined) {
       const node = await client()
       const { peerId, nickname } = await node.request('GET /status')
@@ -156,49 +161,87 @@ function hitCountText(hits: number): string {
   return formatCount(hits, 'file or folder', 'files or folders')
 }
 
-/** Prints the notes that follow the hits. The last line reports the search's coverage. */
-async function explainEnd(context: Context, request: SearchQuery, done: SearchDone): Promise<void> {
+/**
+ * Prints the notes that follow the hits. The last line reports the search's coverage.
+ *
+ * @param similar - the end of the search for similar words that followed, if any
+ */
+async function explainEnd(
+  context: Context,
+  request: SearchQuery,
+  done: SearchDone,
+  similar: SearchDone | undefined
+): Promise<void> {
   const { client, out, proc } = context
   const { text = '', after, ttl, strategy = 'auto' } = request
   const { gaps = [], elapsedMs } = done
   const isFound = hasResults(done)
   const isEmpty = !isFound && after === undefined
-  // A search without results is retried with its words as prefixes, unless the node withheld the query from peers: the retry
-  // would reveal the query to them.
-  const prefixes =
-    isEmpty && !gaps.some(({ reason }) => reason === 'withheld') ? asPrefixQuery(text) : undefined
-  const similar = prefixes === undefined ? undefined : await showSimilar(context, request, prefixes)
-  if (similar !== undefined) out.note(t`download one with: p2pnode get ROW`)
+  const hasSimilar = similar !== undefined && hasResults(similar)
+  const last = hasSimilar && !isFound ? similar : done
+
+  if (last === similar) out.wrappedNote(t`download one with: p2pnode get ROW`)
   else if (isEmpty && (await (await client()).request('GET /status')).neighbours === 0)
-    out.note(t`nothing found locally, and this node has no neighbours to query; see: p2pnode status`)
-  else if (!isFound) out.note(t`nothing found in ${formatDuration(elapsedMs)}`)
+    out.wrappedNote(t`nothing found locally, and this node has no neighbours to query; see: p2pnode status`)
+  else if (!isFound) out.wrappedNote(t`nothing found in ${formatDuration(elapsedMs)}`)
   else
-    out.note(
+    out.wrappedNote(
       t`${countText(done, proc.stdout)} in ${formatDuration(elapsedMs)}; download one with: p2pnode get ROW`
     )
-  if ((similar ?? done).areHoldersCut)
-    out.note(t`some peers have matches in folders that are not shown; add --from PEER`)
+  if (hasSimilar && done.similar !== undefined && similar.next !== undefined)
+    out.wrappedNote(t`more results for similar words: p2pnode search --more`)
+  if (last.areHoldersCut)
+    out.wrappedNote(t`some peers have matches in folders that are not shown; add --from PEER`)
   if (done.suggestions !== undefined)
-    out.note(t`did you mean: ${done.suggestions.map(escapeForTerminal).join(' | ')}`)
+    out.wrappedNote(t`did you mean: ${done.suggestions.map(escapeForTerminal).join(' | ')}`)
   if (done.wholeWordsOnly && (!isFound || PREFIX_TERM.test(text)))
-    out.note(t`most nodes in this network match whole words only: type the complete words`)
-  if (text.includes('\ufffd')) out.note('\ufffd replaces characters that were not valid UTF-8; retype them')
+    out.wrappedNote(t`most nodes in this network match whole words only: type the complete words`)
+  if (text.includes('\ufffd'))
+    out.wrappedNote('\ufffd replaces characters that were not valid UTF-8; retype them')
   if (SHORT_PREFIX.test(text))
-    out.note(t`a prefix needs at least three letters, so shorter prefixes are matched as whole words`)
+    out.wrappedNote(t`a prefix needs at least three letters, so shorter prefixes are matched as whole words`)
   if (ttl !== undefined && strategy === 'auto' && !gaps.some(({ reason }) => reason === 'horizon'))
-    out.note(
+    out.wrappedNote(
       t`--ttl limits only the flood; announced files are found at any distance. To limit results by hops, add --strategy flood`
     )
+  const leftOut = isFound && similar ? similarGapLine(similar, done) : undefined
+  if (leftOut !== undefined) out.wrappedNote(leftOut)
   // A node of an earlier release does not report the search's coverage.
-  if ('coverage' in done) out.note(searchCoverageLine(similar ?? done, request))
+  if ('coverage' in done) out.wrappedNote(searchCoverageLine(last, request))
 }
 
-/** Runs a prefix search and lists its matches on stderr, so that scripts reading stdout still see no result. */
+/** Lists the results for other forms of the words, after the last exact result. */
 async function showSimilar(
+  context: Context,
+  request: SearchQuery,
+  done: SearchDone
+): Promise<SearchDone | undefined> {
+  const { client, proc } = context
+  const { similar, rows } = done
+  if (similar === undefined) return await retryWithPrefixes(context, request, done)
+
+  const { all, offline } = request
+  const limit = all ? undefined : Math.min(request.limit ?? SIMILAR_ROWS, SIMILAR_ROWS)
+  const events = (await client()).events('GET /search', {
+    query: { similar, rows: true, all, offline, limit }
+  })
+  for await (const event of printHits(events, proc.stdout, request, rows)) {
+    reportRows(proc, event)
+    if (event.type === 'done') return event
+  }
+  throw new CliError('not-running', 'the node stopped during the search')
+}
+
+/** Repeats a search without results with its words as prefixes. The matches go to stderr, so that scripts still see no result. */
+async function retryWithPrefixes(
   { client, out, proc }: Context,
   request: SearchQuery,
-  text: string
+  done: SearchDone
 ): Promise<SearchDone | undefined> {
+  // The retry would reveal a query that the node withheld from peers.
+  const isWithheld = (done.gaps ?? []).some(({ reason }) => reason === 'withheld')
+  const text = asPrefixQuery(request.text ?? '')
+  if (hasResults(done) || request.after !== undefined || isWithheld || text === undefined) return undefined
   if (out.quiet || Buffer.byteLength(text) > MAX_TYPED_QUERY_BYTES) return undefined
   const query = {
     text,
@@ -213,7 +256,7 @@ async function showSimilar(
   }
   const events = await Array.fromAsync((await client()).events('GET /search', { query }))
   if (!events.some(({ type }) => type === 'hit')) return undefined
-  out.note(
+  out.wrappedNote(
     t`nothing matches ${escapeForTerminal(request.text ?? '')}; showing results for ${escapeForTerminal(text)}:`
   )
   for await (const event of printHits(events, proc.stderr, request)) reportRows(proc, event)
@@ -232,16 +275,26 @@ function foldersFor({ isTTY }: OutputStream): Pick<SearchQuery, 'group' | 'folde
   return isTTY === true ? { group: true, rows: true } : { folders: true }
 }
 
-/** Yields every event and prints the hits once, at the end, or earlier if there are too many to buffer. */
+/**
+ * Yields every event and prints the hits once, at the end, or earlier if there are too many to buffer.
+ *
+ * @param above - the rows that this command has already printed
+ */
 async function* printHits(
   events: AsyncIterable<SearchEvent> | SearchEvent[],
   screen: OutputStream,
-  { all }: SearchQuery
+  { all }: SearchQuery,
+  above: readonly ResultRow[] = []
 ): AsyncGenerator<SearchEvent> {
   const hits = new Map<number, Hit>()
   let rows: ResultRow[] | undefined
   using waiting = new DelayedStatusLine(screen)
-  const print = ({ folders = [], gaps = [], offlineMembers = [] }: Partial<SearchDone> = {}): void => {
+  const print = ({
+    folders = [],
+    gaps = [],
+    offlineMembers = [],
+    similarText
+  }: Partial<SearchDone> = {}): void => {
     const results = { hits: [...hits.values()], folders }
     const offlinePeers = [
       ...offlineMembers,
@@ -252,9 +305,14 @@ async function* printHits(
       offline: new Set(offlinePeers.map(({ peerId }) => peerId))
     }
     const lines = rows
-      ? terminalLines(rows, view)
+      ? terminalLines(rows, view, above)
       : pipedResultLines(results, screen.isTTY ? screen.columns : undefined)
     waiting.clear()
+    if (lines.length > 0 && (similarText !== undefined || rows?.some(({ isSimilar }) => isSimilar))) {
+      const title =
+        similarText === undefined ? t`similar words:` : t`similar words (${escapeForTerminal(similarText)}):`
+      lines.unshift(shorten(title, terminalWidth(screen)))
+    }
     if (lines.length > 0) screen.write(`${lines.join('\n')}\n`)
     hits.clear()
     rows = undefined

@@ -17,6 +17,7 @@ import type { ActionRunner, Context } from '../context.ts'
 import { parseHostAddress } from '../input/host-address.ts'
 import { addStartOptions, daemonOptions, type StartFlags } from '../input/start-options.ts'
 import { commandLineFor } from '../invocation.ts'
+import { reportJoin } from '../join-report.ts'
 import { eventLine } from '../render/event-line.ts'
 import { escapeForTerminal } from '../render/safe-text.ts'
 import { newAddressJoinHint, startupBanner } from '../render/startup-banner.ts'
@@ -121,8 +122,10 @@ export async function runNode(
   const { out, signal, proc, configFile } = context
   proc.outlivesOutput = true
   const logTo = { write: (line: string) => out.log(line) }
+  // The page is read in no particular folder, so the command must not contain a relative path.
+  const openCommand = commandLineFor({ ...proc, cwd: options.data }, options.data, 'open')
   const daemon = await awaitStartUnlessAborted(
-    runDaemon({ protectedHome: proc.home, ...options, logTo }),
+    runDaemon({ protectedHome: proc.home, ...options, logTo, openCommand }),
     signal
   )
   if (daemon === undefined) return EXIT_CODES.done
@@ -131,10 +134,11 @@ export async function runNode(
       ? undefined
       : (await import('../config-reload.ts')).watchConfig(configFile, context, flags, daemon)
 
+  const running = { ...options, ...daemon.options }
   out.result({ type: 'ready', ...daemon.ready }, () =>
     startupBanner(
       { ready: daemon.ready, shares: daemon.node.shares(), group: daemon.node.group.current() },
-      { ...options, ...daemon.options },
+      running,
       proc
     )
   )
@@ -146,6 +150,10 @@ export async function runNode(
   using _address = out.json || out.quiet ? undefined : printPublicAddress(context, daemon)
   const stopped = new AbortController()
   const eventsPrinted = printEvents(context, daemon, stopped.signal)
+  reportJoin(context, running.bootstrap ?? [], () => daemon.node.status(), stopped.signal).catch(error => {
+    if (!signal.aborted)
+      out.note(`cannot tell whether the node has joined: ${escapeForTerminal(error.message)}`)
+  })
   const { tuneHeap } = await import('../heap-growth.ts')
   tuneHeap(daemon.node, stopped.signal).catch(error => out.log(`heap limit: ${error}\n`))
   await Promise.race([daemon.closed, untilAborted(signal)])

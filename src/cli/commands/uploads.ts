@@ -9,6 +9,7 @@ import { peerName } from '../../typed/peer-name.ts'
 import type { Context } from '../context.ts'
 import type { Output } from '../output.ts'
 import { escapeForTerminal } from '../render/safe-text.ts'
+import type { Column } from '../render/table.ts'
 import { formatCount, formatDuration, formatRate } from '../render/units.ts'
 
 /** The number of most recent finished rows shown in the table: a few for each member of a class. */
@@ -20,7 +21,24 @@ type Row = Omit<FolderUpload, 'state' | 'kind'> & {
   position?: number | null
 }
 
-export async function listUploads({ client, out }: Context): Promise<void> {
+const TRANSFER_COLUMNS: readonly Column<Row>[] = [
+  { title: 'PEER', cellText: receiverText, cut: 'middle' },
+  { title: 'SENT', cellText: ({ bytes }) => formatBytes(bytes), right: true },
+  {
+    title: 'RATE',
+    cellText: ({ state, rate }) => (state === 'sending' ? formatRate(rate) : ''),
+    right: true
+  },
+  { title: 'STATE', cellText: stateText }
+]
+const TERMINAL_COLUMNS: readonly Column<Row>[] = [
+  { title: 'NAME', cellText: namesText, cut: 'middle', isCutLast: true },
+  { title: 'IN', cellText: row => row.folder ?? sendMark(row).trim(), cut: 'middle' },
+  ...TRANSFER_COLUMNS
+]
+const PIPE_COLUMNS: readonly Column<Row>[] = [...TRANSFER_COLUMNS, { title: 'NAME', cellText: contentText }]
+
+export async function listUploads({ client, out, proc }: Context): Promise<void> {
   const node = await client()
   const { uploads } = await node.request('GET /uploads')
   const stored = (await node.supports('GET /uploads/history'))
@@ -38,21 +56,13 @@ export async function listUploads({ client, out }: Context): Promise<void> {
   out.table(
     { uploads, ...stored },
     [...finished.slice(-MAX_SHOWN_FINISHED), ...active],
-    [
-      { title: 'PEER', cellText: receiverText },
-      { title: 'SENT', cellText: ({ bytes }) => formatBytes(bytes), right: true },
-      {
-        title: 'RATE',
-        cellText: ({ state, rate }) => (state === 'sending' ? formatRate(rate) : ''),
-        right: true
-      },
-      { title: 'STATE', cellText: stateText },
-      { title: 'NAME', cellText: contentText, cut: 'end' }
-    ]
+    proc.stdout.isTTY ? TERMINAL_COLUMNS : PIPE_COLUMNS
   )
   if (finished.length > MAX_SHOWN_FINISHED)
-    out.note(`and ${finished.length - MAX_SHOWN_FINISHED} more; to list all uploads: p2pnode uploads --json`)
-  if (rows.length === 0) out.note('no uploads')
+    out.wrappedNote(
+      `and ${finished.length - MAX_SHOWN_FINISHED} more; to list all uploads: p2pnode uploads --json`
+    )
+  if (rows.length === 0) out.wrappedNote('no uploads')
   if (stored !== undefined) noteTotals(out, stored)
 }
 
@@ -63,9 +73,9 @@ export async function clearUploads({ client, out }: Context): Promise<void> {
 
 function noteTotals(out: Output, { totals, droppedRows }: UploadHistory): void {
   for (const total of totals)
-    out.note(`total sent to ${escapeForTerminal(receiverText(total))}: ${formatBytes(total.bytes)}`)
+    out.wrappedNote(`total sent to ${escapeForTerminal(receiverText(total))}: ${formatBytes(total.bytes)}`)
   if (droppedRows > 0)
-    out.note(
+    out.wrappedNote(
       `the history is full and omits ${formatCount(droppedRows, 'older row')}; the totals still include them, except for sends`
     )
 }
@@ -90,11 +100,20 @@ function receiverText({ peer, nickname }: Pick<Row, 'peer' | 'nickname'>): strin
 function stateText({ state, position, sentAt }: Row): string {
   if (state === 'waiting') return `waiting, place ${position}`
   if (state === 'sending' || sentAt === 0) return state
-  return `${state === 'partial' ? 'partly sent' : state} ${formatDuration(Math.max(0, Date.now() - sentAt))} ago`
+  // A receiver needs fewer bytes than the file has if blocks are zeros or come from others.
+  return `${state === 'partial' ? 'sent' : state} ${formatDuration(Math.max(0, Date.now() - sentAt))} ago`
 }
 
-function contentText({ kind, folder, names, files }: Row): string {
-  const place = kind === 'send' || kind === 'browser' ? '(send) ' : ''
+function contentText(row: Row): string {
+  const { folder, names, files } = row
   const count = files > names.length ? `${formatCount(files, 'file')}, including ` : ''
-  return `${folder === null ? place : `${folder}: `}${count}${names.join(', ')}`
+  return `${folder === null ? sendMark(row) : `${folder}: `}${count}${names.join(', ')}`
+}
+
+function namesText({ names: [name = ''], files }: Row): string {
+  return files > 1 ? `${name} +${files - 1}` : name
+}
+
+function sendMark({ kind }: Row): string {
+  return kind === 'send' || kind === 'browser' ? '(send) ' : ''
 }

@@ -1,6 +1,7 @@
 /**
  * Describes a search's coverage, its gaps, and how the user can close them.
  */
+import { peersLeftOut } from '../../base/peers-left-out.ts'
 import type { Gap, GapReason, SearchEvent, SearchQuery } from '../../node/api/api.ts'
 import { formatInteger, t } from '../language/language.ts'
 import { offlineMemberText } from '../member-catalogs.ts'
@@ -33,6 +34,14 @@ export function searchCoverageLine(done: SearchDone, request: SearchQuery): stri
   const gaps = done.gaps.flatMap(gap => (absences.includes(gap) ? withoutPeers(gap, offline) : gap))
 
   return `${searchedText(done, gaps, request)}; ${t`offline: ${namesOf({ count: members.length, peers: members })}`}`
+}
+
+/** Reports the providers that a search has covered, but the search for similar words after it has left out. */
+export function similarGapLine(similar: SearchDone, exact: SearchDone): string | undefined {
+  const leftOut = peersLeftOut(similar.gaps, exact.gaps)
+  if (leftOut === undefined) return undefined
+
+  return t`similar words were not searched on ${namesOf(leftOut)}; to include them, search for: ${escapeForTerminal(similar.similarText ?? '')}`
 }
 
 /** Returns the rest of a gap, or nothing if only the given peers caused it. */

@@ -1,58 +1,47 @@
 /**
- * Renders namesakes: different search results that have the same name. The facts that tell them apart are wrapped, never
- * truncated.
+ * Tells apart namesakes: different search results that a table shows under the same name.
  */
+import { folderOf } from '../../base/hit-folders.ts'
 import { type ShownResult, shownPath } from './result-holders.ts'
-import { displayWidth, escapeForTerminal, wrap } from './safe-text.ts'
-import { alignCells, pad } from './table.ts'
+import { displayWidth, escapeForTerminal } from './safe-text.ts'
 import { formatDate, formatDateTime } from './units.ts'
 
 /** The trailing path segments that are never omitted: the name and its parent folder. */
 const KEPT_SEGMENTS = 2
 
-export interface NamesakeLayout {
-  /** Returns the columns that remain after a result's number and indentation. */
-  widthOf(result: ShownResult): number
-  /** Returns the cells that follow a result's path. */
-  cellsOf(result: ShownResult, date: string): string[]
+/** A result, with its name and folder as the table has cut them. */
+export interface ShownCells {
+  result: ShownResult
+  name: string
+  place: string
 }
 
-/** Returns the lines of each result that has a namesake. */
-export function namesakeLines(
-  results: readonly ShownResult[],
-  layout: NamesakeLayout
-): Map<ShownResult, string[]> {
-  const byName = Map.groupBy(results, result => result.name.normalize().toLowerCase() + suffixOf(result))
+/** Returns the facts that tell a result from its namesakes, and that its cells lack: its path and its time of day. */
+export function namesakeNotes(rows: readonly ShownCells[], width: number): Map<ShownResult, string[]> {
+  const notes = new Map(rows.map(({ result }) => [result, [] as string[]]))
+  const groupsBy = (keyOf: (row: ShownCells) => string): ShownResult[][] =>
+    Array.from(Map.groupBy(rows, row => keyOf(row).normalize().toLowerCase()).values(), group =>
+      group.map(({ result }) => result)
+    )
+  const countOf = (group: ShownResult[], textOf: (result: ShownResult) => string): number =>
+    new Set(group.map(textOf)).size
 
-  // One file may be listed under several folders.
-  const identityOf = (result: ShownResult): unknown => (result.kind === undefined && result.cid) || result
-  const groups = byName.values().filter(group => new Set(group.map(identityOf)).size > 1)
+  for (const group of groupsBy(({ name, place }) => `${place}/${name}`)) {
+    if (countOf(group, result => `${folderOf(shownPath(result))}/${result.name}`) === 1) continue
+    for (const [i, title] of distinctTitles(group, width).entries())
+      notes.get(group[i] as ShownResult)?.push(title)
+  }
 
-  return new Map(groups.flatMap(group => groupLines(group, layout)))
-}
+  for (const group of groupsBy(({ name }) => name)) {
+    const timeOf = ({ modified }: ShownResult): string => formatDateTime(modified)
+    const hasDays = countOf(group, timeOf) === countOf(group, ({ modified }) => formatDate(modified))
+    // One file may be listed under several folders.
+    if (hasDays || countOf(group, ({ cid, row }) => cid ?? String(row)) === 1) continue
+    for (const result of group)
+      if (timeOf(result) !== '') notes.get(result)?.push(timeOf(result).slice(-'09:30'.length))
+  }
 
-/** Renders results of one name in the same form, so that they are easy to compare. */
-function groupLines(
-  group: readonly ShownResult[],
-  { widthOf, cellsOf }: NamesakeLayout
-): Array<[ShownResult, string[]]> {
-  const width = group.reduce((least, result) => Math.min(least, widthOf(result)), Infinity)
-  const titles = distinctTitles(group, width)
-  const dates = distinctDates(group)
-  const cells = group.map((result, i) => cellsOf(result, dates[i] ?? ''))
-  const aligned = alignCells(cells)
-  const detailsWidth = displayWidth(aligned[0] ?? '')
-  const fitsOneLine = titles.every(title => displayWidth(title) + 2 + detailsWidth <= width)
-
-  return group.map((result, i) => {
-    const title = titles[i] ?? ''
-    const details = aligned[i] ?? ''
-    if (fitsOneLine) return [result, [pad(title, widthOf(result) - detailsWidth) + details]]
-
-    const facts = (cells[i] ?? []).filter(Boolean).map(cell => `${cell}  `)
-    const below = detailsWidth <= width - 2 ? [details] : wrap(facts, width - 2)
-    return [result, [...wrap(title.split(/(?<=\/)/), width), ...below.map(line => `  ${line}`)]]
-  })
+  return notes
 }
 
 /** Returns the results' paths. If one is too wide, the leading and trailing folders that all have in common are omitted. */
@@ -78,14 +67,6 @@ function distinctTitles(group: readonly ShownResult[], width: number): string[] 
 function commonPrefixLength([first = [], ...others]: readonly string[][]): number {
   const end = first.findIndex((segment, i) => others.some(other => other[i] !== segment))
   return end < 0 ? first.length : end
-}
-
-/** Returns the results' dates, with the time of day if that tells more of them apart. */
-function distinctDates(group: readonly ShownResult[]): string[] {
-  const days = group.map(({ modified }) => formatDate(modified))
-  const times = group.map(({ modified }) => formatDateTime(modified))
-
-  return new Set(times).size > new Set(days).size ? times : days
 }
 
 function suffixOf({ kind = 'file' }: ShownResult): string {

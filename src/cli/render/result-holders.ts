@@ -5,7 +5,6 @@ import { baseNameOf } from '../../base/hit-folders.ts'
 import type { FileResult, ResultRow } from '../../node/api/api.ts'
 import { peerName } from '../../typed/peer-name.ts'
 import { t } from '../language/language.ts'
-import { escapeForTerminal } from './safe-text.ts'
 import { formatCount } from './units.ts'
 
 export type Holder = FileResult['holders'][number]
@@ -25,35 +24,51 @@ export function shownPath(result: ShownResult): string {
   return baseNameOf(path) === result.name ? path : result.path
 }
 
+/** Returns a function that names each of `holders` by its nickname, with the end of its PeerId if that is ambiguous. */
+export function holderNames(holders: readonly Holder[]): (holder: Holder) => string {
+  const keyOf = (holder: Holder): string =>
+    (holder.isOwn ? t`this node` : holder.nickname).normalize().toLowerCase()
+  const ambiguous = new Set(['', t`this node`])
+  for (const [key, same] of Map.groupBy(holders, keyOf))
+    if (same.some(({ peerId }) => peerId !== same[0]?.peerId)) ambiguous.add(key)
+
+  return holder => (ambiguous.has(keyOf(holder)) ? holderName(holder) : holder.nickname)
+}
+
+/** Names the owner, or else the first holder, and counts the other holders of the whole content. */
+export function holdersText(result: ShownResult, nameOf: (holder: Holder) => string): string {
+  const [first = '', ...others] = new Set(mainHolders(result).map(nameOf))
+  return others.length > 0 ? `${first} +${others.length}` : first
+}
+
 /**
- * Names up to `max` holders, the owner first. Only holders of the whole content count towards `+N` and reachability.
+ * Returns what limits a result's holders: whether they are unreachable, partial, copies or restricted.
  *
  * @param offline - the peers that are known to be offline
  */
-export function holdersText(result: ShownResult, max: number, offline: ReadonlySet<string>): string {
+export function holderNotes(
+  result: ShownResult,
+  nameOf: (holder: Holder) => string,
+  offline: ReadonlySet<string>
+): string[] {
   const main = mainHolders(result)
-  const isReachable = main.some(holder => holder.isReachable)
+  const [first] = main
   const isOffline = ({ peerId }: Holder): boolean => offline.has(peerId)
-  const label = (holder: Holder): string => {
-    const name = escapeForTerminal(holderName(holder))
-    if (holder.isPartial) return `${name} (${t`partial`})`
-    return isReachable && isOffline(holder) ? `${name} (${t`offline`})` : name
-  }
-
-  const names = [...new Set(main.map(label))]
-  let text = names.slice(0, max).join(', ')
-  if (names.length > max) text += ` +${names.length - max}`
-  if (!isReachable) text += ` (${main.every(isOffline) ? t`offline` : t`unconfirmed`})`
-
   const partial = holdersOf(result).find(
     ({ peerId, isPartial, isOwn }) => isPartial && !isOwn && !main.some(each => each.peerId === peerId)
   )
-  return partial !== undefined && names.length < max ? `${text}, ${label(partial)}` : text
-}
 
-/** Returns the marks that follow a result's holders. */
-export function marksOf({ isCopy, restricted }: ShownResult): string[] {
-  return [isCopy ? t`copy` : '', restricted ? t`restricted` : ''].filter(Boolean)
+  const notes = [
+    result.isCopy ? t`copy` : '',
+    result.restricted ? t`restricted` : '',
+    first?.isPartial ? t`partial` : ''
+  ]
+  if (!main.some(({ isReachable }) => isReachable))
+    notes.push(main.every(isOffline) ? t`offline` : t`unconfirmed`)
+  else if (first !== undefined && isOffline(first)) notes.push(t`${nameOf(first)} is offline`)
+  if (partial !== undefined) notes.push(t`${nameOf(partial)} has part of it`)
+
+  return notes.filter(Boolean)
 }
 
 export function haveText({ have, holders }: FileResult): string {

@@ -30,6 +30,9 @@ export function jsonLine(value: unknown): string {
   )}\n`
 }
 
+/** Matches a clause that starts with a command of this program, however it is invoked. */
+const COMMAND = /^(?:run |ejecuta )?(?:npx |node |& )?(?:\S*|['"].*)p2pnode\S* [a-z-]/
+
 const WIDE =
   /^(?![\uff61-\uffdc])[\p{Script=Han}\p{Script=Hiragana}\p{Script=Katakana}\p{Script=Hangul}\p{Script=Bopomofo}\p{Script=Yi}\u3000-\u303f\uff01-\uff60\uffe0-\uffe6\p{Emoji_Presentation}]|\p{Emoji}\ufe0f/u
 const ZERO_WIDTH = /[\p{M}\u200c\u200d]/u
@@ -88,6 +91,23 @@ export function wrap(parts: readonly string[], columns: number): string[] {
     else lines.push(piece)
   }
 
+  return lines.map(line => line.trimEnd())
+}
+
+/** Wraps a sentence between words. A path that stands alone, or a command, is never split, so that it can be copied. */
+export function wrapProse(text: string, columns: number): string[] {
+  if (displayWidth(text) <= columns || /^(\/|[a-z]:\\)/i.test(text)) return [text]
+
+  const clauses = text.split(/(?<=[;:] |, (?=or |o ))/)
+  const pieces = clauses.flatMap(clause => (COMMAND.test(clause) ? clause : clause.split(/(?<= )/)))
+
+  const lines: string[] = []
+  for (const piece of pieces) {
+    const last = lines.at(-1)
+    if (last !== undefined && displayWidth((last + piece).trimEnd()) <= columns)
+      lines[lines.length - 1] = last + piece
+    else lines.push(piece)
+  }
   return lines.map(line => line.trimEnd())
 }
 

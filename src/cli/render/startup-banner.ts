@@ -21,6 +21,8 @@ const LABEL_COLUMNS = 'downloads  '.length
 /** The maximum number of shares listed; the `shares` command lists all. */
 const MAX_LISTED_SHARES = 5
 
+type Row = [name: string, parts: string[]]
+
 export interface StartupInfo {
   ready: RunningDaemon['ready']
   shares: readonly Share[]
@@ -29,6 +31,7 @@ export interface StartupInfo {
   log?: string | undefined
 }
 
+/** A terminal gets what the user needs next. A pipe or log also gets the details that `status` shows. */
 export function startupBanner(
   { ready, shares, group, log }: StartupInfo,
   options: DaemonOptions,
@@ -41,40 +44,68 @@ export function startupBanner(
     shares.length > MAX_LISTED_SHARES
       ? [`${shares.length - MAX_LISTED_SHARES} more, see: ${command('shares')}`]
       : []
-  const rows: [name: string, parts: string[]][] = [
+  const joining = group
+    ? [group.isFounder ? `by invitation: ${command('group invite LABEL')}` : 'by invitation from the founder']
+    : joinLines(addresses, proc)
+
+  const node: Row = [
+    'node',
     [
-      'node',
-      [
-        peerName({ peerId, nickname }),
-        ...(options.name === undefined ? ['the host name, visible to peers (--name)'] : [])
-      ]
-    ],
-    ['id', [peerId]],
-    ['network', [networkName(group)]],
-    ['LAN', options.lan ? lanAddresses(addresses) : ['discovery off (--no-lan)']],
-    ['page', [command('open'), 'opens the web interface']],
-    ['API', [api]],
-    ['data', [data]],
-    ...(log === undefined ? [] : [['log', [log]] as [string, string[]]]),
-    [
-      'shares',
-      shares.length > 0 ? [...paths, ...more] : ['nothing yet', `share a folder: ${command('share FOLDER')}`]
-    ],
+      peerName({ peerId, nickname }),
+      ...(options.name === undefined ? ['the host name, visible to peers (--name)'] : [])
+    ]
+  ]
+  const network: Row = ['network', [networkName(group)]]
+  const page: Row = ['page', [command('open'), 'opens the web interface']]
+  const logs: Row[] = log === undefined ? [] : [['log', [log]]]
+  const shared: Row = [
+    'shares',
+    shares.length > 0 ? [...paths, ...more] : ['nothing yet', `share a folder: ${command('share FOLDER')}`]
+  ]
+  const storage: Row[] = [
     [
       'downloads',
       [options.downloads, options.reshare ? 'reshared (disable with --no-reshare)' : 'not reshared']
     ],
-    ...(options.pledge === undefined ? [] : [pledgeRow(options.pledge, group)]),
-    ...(group
-      ? [
-          group.isFounder
-            ? `by invitation: ${command('group invite LABEL')}`
-            : 'by invitation from the founder'
-        ]
-      : joinLines(addresses, proc)
-    ).map((line, i): [string, string[]] => [i === 0 ? 'join it' : '', [line]]),
-    ['stop it', [log === undefined && proc.stdout.isTTY === true ? 'Ctrl-C' : command('stop')]]
+    ...(options.pledge === undefined ? [] : [pledgeRow(options.pledge, group)])
   ]
+  const join = joining.map((line, i): Row => [i === 0 ? 'join it' : '', [line]])
+  const stop: Row = [
+    'stop it',
+    [log === undefined && proc.stdout.isTTY === true ? 'Ctrl-C' : command('stop')]
+  ]
+
+  if (proc.stdout.isTTY === true)
+    return formatRows([
+      node,
+      ...(group ? [network] : []),
+      ...join,
+      shared,
+      page,
+      ...storage,
+      ...logs,
+      ['details', [command('status')]],
+      stop
+    ])
+
+  const lan: Row = ['LAN', options.lan ? lanAddresses(addresses) : ['discovery off (--no-lan)']]
+  return formatRows([
+    node,
+    ['id', [peerId]],
+    network,
+    lan,
+    page,
+    ['API', [api]],
+    ['data', [data]],
+    ...logs,
+    shared,
+    ...storage,
+    ...join,
+    stop
+  ])
+}
+
+function formatRows(rows: readonly Row[]): string {
   return formatPairs(
     rows.flatMap(([name, parts]) => wrapParts(parts).map((line, i) => [i === 0 ? name : '', line] as const))
   )
@@ -83,7 +114,7 @@ export function startupBanner(
 function pledgeRow(
   { size, forAll, peers }: NonNullable<DaemonOptions['pledge']>,
   group: StartupInfo['group']
-): [string, string[]] {
+): Row {
   const audience = group
     ? 'members of the group'
     : forAll

@@ -3,7 +3,7 @@
  */
 import { t } from '../language/language.ts'
 import type { OutputStream } from '../process-context.ts'
-import { displayWidth, escapeForTerminal, shorten, shortenMiddle } from './safe-text.ts'
+import { displayWidth, escapeForTerminal, shorten, shortenMiddle, wrapProse } from './safe-text.ts'
 
 export interface Column<Row> {
   title: string
@@ -14,6 +14,8 @@ export interface Column<Row> {
   spare?: boolean
   /** Where cells may be truncated to fit the terminal: at the end for names, in the middle for paths. */
   cut?: 'end' | 'middle'
+  /** Whether the other columns are truncated first. */
+  isCutLast?: boolean
 }
 
 /** The minimum width of a truncated column, in terminal columns. */
@@ -31,14 +33,14 @@ export function table<Row>(
     const cells = [t(column.title), ...rows.map(row => escapeForTerminal(column.cellText(row)))]
     return { ...column, cells, columns: cells.reduce((most, cell) => Math.max(most, displayWidth(cell)), 0) }
   })
-  const shown = fitColumns(all, (screen.isTTY === true && screen.columns) || Number.POSITIVE_INFINITY)
+  const shown = fitColumns(all, terminalWidth(screen))
   return ['', ...rows]
     .map((_, line) => shown.map(column => pad(cellOf(column, line), column.columns, column.right)).join('  '))
     .map(line => `${line.trimEnd()}\n`)
     .join('')
 }
 
-interface SizedColumn extends Pick<Column<never>, 'right' | 'spare' | 'cut'> {
+interface SizedColumn extends Pick<Column<never>, 'right' | 'spare' | 'cut' | 'isCutLast'> {
   cells: string[]
   columns: number
 }
@@ -54,12 +56,9 @@ function fitColumns(all: readonly SizedColumn[], maxWidth: number): readonly Siz
     shown = shown.filter(({ cells }) => cells.some((cell, line) => line > 0 && cell !== ''))
   if (isTooWide(shown)) shown = shown.filter(({ spare }) => spare !== true)
   while (isTooWide(shown)) {
-    const longest = shown
+    const [longest] = shown
       .filter(({ cut, columns }) => cut !== undefined && columns > MIN_COLUMNS)
-      .reduce<SizedColumn | undefined>(
-        (a, b) => (a === undefined || b.columns > a.columns ? b : a),
-        undefined
-      )
+      .sort((a, b) => Number(a.isCutLast ?? false) - Number(b.isCutLast ?? false) || b.columns - a.columns)
     if (longest === undefined) break
     longest.columns--
   }
@@ -72,24 +71,31 @@ function cellOf({ cells, columns, cut }: SizedColumn, line: number): string {
   return cut === 'middle' ? shortenMiddle(cell, columns) : shorten(cell, columns)
 }
 
-/** Renders aligned name and value pairs, one per line. */
-export function formatPairs(rows: readonly (readonly [name: string, value: string])[]): string {
+/**
+ * Renders aligned name and value pairs, one per line.
+ *
+ * @param screen - if it is a terminal, long values are wrapped
+ */
+export function formatPairs(
+  rows: readonly (readonly [name: string, value: string])[],
+  screen: Partial<OutputStream> = {}
+): string {
   const widest = Math.max(0, ...rows.map(([name]) => displayWidth(escapeForTerminal(name))))
+  const width = terminalWidth(screen) - widest - GAP
+
   return rows
-    .map(([name, value]) => `${pad(escapeForTerminal(name), widest)}  ${escapeForTerminal(value)}`.trimEnd())
+    .flatMap(([name, value]) =>
+      wrapProse(escapeForTerminal(value), width).map((line, i) =>
+        `${pad(i === 0 ? escapeForTerminal(name) : '', widest)}  ${line}`.trimEnd()
+      )
+    )
     .join('\n')
     .concat('\n')
 }
 
-/** Joins rows of sanitised cells into lines of equal width, and omits empty columns. */
-export function alignCells(rows: readonly string[][], rightAlignedColumn?: number): string[] {
-  const widths = (rows[0] ?? []).map((_, i) =>
-    rows.reduce((most, row) => Math.max(most, displayWidth(row[i] ?? '')), 0)
-  )
-
-  return rows.map(row =>
-    row.flatMap((cell, i) => (widths[i] ? pad(cell, widths[i], i === rightAlignedColumn) : [])).join('  ')
-  )
+/** Returns the width of a terminal, or infinity for a pipe. */
+export function terminalWidth({ isTTY, columns }: Partial<OutputStream>): number {
+  return (isTTY === true && columns) || Number.POSITIVE_INFINITY
 }
 
 export function pad(cell: string, columns: number, right = false): string {

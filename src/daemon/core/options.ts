@@ -111,6 +111,8 @@ export interface DaemonOptions extends ProgrammaticOptions, PassThroughSettings,
   logTo?: { write(line: string): void }
   /** The implementation of the routes that turn start at login on and off. */
   login?: LoginApi
+  /** The command that opens the web interface, which its login page shows. */
+  openCommand?: string
 }
 
 export interface RunningDaemon {

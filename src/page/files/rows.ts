@@ -38,6 +38,8 @@ export interface FileListRow extends ListingItem {
   origin?: (Pick<FileListRow, 'place' | 'path'> & Pick<RowHolder, 'role'>) | undefined
   /** Whether the whole item exists only as a download. */
   isCopy?: boolean | undefined
+  /** Whether only another form of the query's words matches. */
+  isSimilar?: boolean | undefined
   /** The parent folders to show beside the name, outermost first. */
   parentNames?: readonly string[] | undefined
   datePrecision?: DatePrecision | undefined

@@ -2,6 +2,7 @@
  * Shows which providers a search covered and missed, with a button to extend or retry it.
  */
 
+import { peersLeftOut } from '../../base/peers-left-out.ts'
 import type { Gap } from '../../node/api/api.ts'
 import { peerDisplayName } from '../api/live.ts'
 import { withoutOfflineMembers } from '../search/gaps.ts'
@@ -13,8 +14,12 @@ const NAMED_PEERS = 3
 
 export function SearchCoverage() {
   const w = uiStrings.value
-  const done = search.doneEvent.value
-  if (done === undefined || search.searchPhase.value !== 'over') return null
+  const [exact, last] = [search.exactEvent.value, search.doneEvent.value]
+  if (exact === undefined || last === undefined || search.searchPhase.value !== 'over') return null
+
+  // Without an exact hit, the search for similar words reaches as far as the first one.
+  const done = search.rows.value.some(({ isSimilar }) => !isSimilar) ? exact : last
+  const leftOut = done === last ? undefined : peersLeftOut(last.gaps, exact.gaps)
   const { coverage, gaps, next, offlineMembers: offline = [] } = done
   const namesOf = ({ peers, count }: Omit<Gap, 'reason'>): string => {
     const names = peers.slice(0, NAMED_PEERS).map(peerDisplayName)
@@ -43,6 +48,7 @@ export function SearchCoverage() {
       {withoutOfflineMembers(gaps, offline).map(gap => (
         <bdi key={gap.reason}>{textOf(gap)} </bdi>
       ))}
+      {leftOut && <bdi> {w.coverage.similarLeftOut(namesOf(leftOut))}</bdi>}
       {others.length > 0 && <bdi> {w.offlineMembers(namesOf({ peers: others, count: others.length }))}</bdi>}
       {described.map(member => (
         <bdi key={member.peerId}> {memberCatalogStatusText(member, w)}</bdi>

@@ -41,9 +41,9 @@ export function Results({ order, onOrder }: { order: SortOrder; onOrder(next: So
     return isOver && isFilterActive(search.filter.value) ? <p class="empty">{w.noMatch}</p> : null
   return (
     <section class="results" aria-label={w.results} onPointerMove={freezeOrder} onFocusIn={freezeOrder}>
-      {search.fallbackQuery.value !== '' && (
+      {search.rows.value[0]?.isSimilar && (
         <p class="similar">
-          <bdi>{w.similar(search.queryText.value, search.fallbackQuery.value)}</bdi>
+          <bdi>{w.similar(search.queryText.value)}</bdi>
         </p>
       )}
       {hasMore && order.sort !== undefined && <p class="similar">{w.list.sortsLoaded}</p>}

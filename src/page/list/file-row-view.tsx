@@ -118,10 +118,11 @@ export function FileRowView({
   )
 }
 
-function RowMarks({ row: { isCopy, offlineFiles, have } }: { row: FileListRow }) {
+function RowMarks({ row: { isCopy, isSimilar, offlineFiles, have } }: { row: FileListRow }) {
   const { list } = uiStrings.value
   return (
     <span class="row-marks">
+      {isSimilar && <span class="row-mark">{list.similarWord}</span>}
       {isCopy && (
         <span class="row-mark" title={list.copyHelp}>
           {list.roles.copy}

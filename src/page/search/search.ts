@@ -3,7 +3,6 @@
  */
 
 import { batch, computed, signal } from '@preact/signals'
-import { asPrefixQuery } from '../../base/prefix-query.ts'
 import type { Hit, ResultRow, SearchEvent, SearchQuery } from '../../node/api/api.ts'
 import { ApiError, callApi, streamEvents } from '../api/client.ts'
 import { download } from '../api/live.ts'
@@ -17,6 +16,8 @@ const PAGE_SIZE = 200
 /** Hits that arrive within this interval are rendered together, in ms. */
 const RENDER_BATCH_MS = 100
 
+type SearchDone = Extract<SearchEvent, { type: 'done' }>
+
 export type SearchPhase = 'none' | 'asking' | 'over' | 'fetching'
 
 export const queryText = signal('')
@@ -29,14 +30,14 @@ export const rows = signal<readonly ResultRow[]>([])
 export const startedAt = signal(0)
 export const filter = signal(NO_FILTER)
 export const searchError = signal<ErrorText>('')
-/** The prefix query whose hits are shown because the original query found nothing. */
-export const fallbackQuery = signal('')
+/** The `done` event of the last page of exact results. */
+export const exactEvent = signal<SearchDone | undefined>(undefined)
 /** Similar queries that have a match, if the original query found nothing. */
 export const suggestions = signal<readonly string[]>([])
 /** Whether the user stopped the search, in which case an empty list does not mean that nothing matches. */
 export const isStopped = signal(false)
 /** The `done` event of the last result page. */
-export const doneEvent = signal<Extract<SearchEvent, { type: 'done' }> | undefined>(undefined)
+export const doneEvent = signal<SearchDone | undefined>(undefined)
 /** Whether any result page omitted folders with matching files. */
 export const areHoldersCut = signal(false)
 
@@ -64,7 +65,7 @@ export function clear(): void {
 function reset(words: string): void {
   stop()
   isStopped.value = false
-  fallbackQuery.value = ''
+  exactEvent.value = undefined
   suggestions.value = []
   doneEvent.value = undefined
   areHoldersCut.value = false
@@ -86,21 +87,7 @@ export async function search(
   filter.value = narrowed
   lastOptions = options
   startedAt.value = Date.now()
-  await finish(signal, async () => {
-    await collect(words, options, signal)
-    suggestions.value = doneEvent.value?.suggestions ?? []
-    const prefixes = asPrefixQuery(words)
-    // If the search text was withheld from the network, a prefix query would leak parts of it.
-    if (
-      hits.value.length > 0 ||
-      prefixes === undefined ||
-      doneEvent.value?.gaps.some(({ reason }) => reason === 'withheld')
-    )
-      return
-    signal.throwIfAborted()
-    fallbackQuery.value = prefixes
-    await collect(prefixes, options, signal)
-  })
+  await finish(signal, () => collectWithSimilar(options, signal))
 }
 
 /** Searches again with another filter. */
@@ -115,9 +102,7 @@ export async function loadMore(): Promise<void> {
   const { signal } = begin('asking')
   searchError.value = ''
   isStopped.value = false
-  await finish(signal, () =>
-    collect(fallbackQuery.value || queryText.value, { after, limit: PAGE_SIZE }, signal)
-  )
+  await finish(signal, () => collectWithSimilar({ after, limit: PAGE_SIZE }, signal))
 }
 
 async function finish(signal: AbortSignal, work: () => Promise<void>): Promise<void> {
@@ -129,10 +114,19 @@ async function finish(signal: AbortSignal, work: () => Promise<void>): Promise<v
   if (!signal.aborted) searchPhase.value = 'over'
 }
 
+/** Shows one result page and, after the last exact result, the first page for similar words. */
+async function collectWithSimilar(options: SearchQuery, signal: AbortSignal): Promise<void> {
+  await collect(options, signal)
+  const similar = doneEvent.value?.similar
+  if (similar !== undefined) await collect({ similar }, signal)
+}
+
 /** Shows the hits of one result page as they arrive. @throws when the search fails or ends early */
-async function collect(words: string, options: SearchQuery, signal: AbortSignal): Promise<void> {
+async function collect(options: SearchQuery, signal: AbortSignal): Promise<void> {
+  const words = queryText.value
+  const isFirst = options.after === undefined && options.similar === undefined
   // A result page that was stopped is requested again, and may number its hits differently.
-  const earlier = hits.value.filter(({ row }) => options.after !== undefined && row <= lastRow)
+  const earlier = hits.value.filter(({ row }) => !isFirst && row <= lastRow)
   const byRow = new Map(earlier.map(hit => [hit.row, hit]))
   let timer: ReturnType<typeof setTimeout> | undefined
   const publishHits = (): void => {
@@ -141,9 +135,8 @@ async function collect(words: string, options: SearchQuery, signal: AbortSignal)
     if (!signal.aborted) hits.value = [...byRow.values()]
   }
   const query = {
-    ...filteredQuery(words, filter.value),
+    ...(isFirst && { ...filteredQuery(words, filter.value), ttl: MAX_TTL }),
     rows: true,
-    ttl: MAX_TTL,
     offline: true,
     trace: wasMapOpened.value || undefined,
     ...options
@@ -155,11 +148,13 @@ async function collect(words: string, options: SearchQuery, signal: AbortSignal)
         completedRows = rows.value
         batch(() => {
           doneEvent.value = data
+          if (data.similarText === undefined) exactEvent.value = data
+          if (isFirst) suggestions.value = data.suggestions ?? []
           if (data.areHoldersCut) areHoldersCut.value = true
           publishHits()
         })
         lastRow = [...byRow.keys()].reduce((last, row) => Math.max(last, row), 0)
-        if (options.after === undefined) recordFlood({ text: words, ttl: MAX_TTL }, byRow.values(), data)
+        if (isFirst) recordFlood({ text: words, ttl: MAX_TTL }, byRow.values(), data)
         return
       }
       byRow.set(data.row, data)

@@ -101,7 +101,15 @@ function matchRow(file: FileResult, folder: ResultRow, listedAt: number): FileLi
   return { ...row, ...location, copies: [], key: `${folder.target} ${row.key}` }
 }
 
-function common({ cid, holders, have, ownFolder, modified = 0, isCopy }: FileResult): Partial<FileListRow> {
+function common({
+  cid,
+  holders,
+  have,
+  ownFolder,
+  modified = 0,
+  isCopy,
+  isSimilar
+}: FileResult): Partial<FileListRow> {
   const whole = holders.filter(({ isPartial, denied }) => !isPartial && !denied)
   const owner = whole.find(holder => holder.isCopy === false)
   const origin = owner ?? whole.find(holder => holder.isCopy === undefined) ?? whole[0]
@@ -122,6 +130,7 @@ function common({ cid, holders, have, ownFolder, modified = 0, isCopy }: FileRes
     ownFolder,
     modified,
     isCopy,
+    isSimilar,
     origin: origin && { place: placeOf(origin), path: origin.path, role: roleOf(origin, owner) },
     holders: peers.filter(({ peerId }, i) => peers.findIndex(each => each.peerId === peerId) === i),
     copies: whole

@@ -150,7 +150,7 @@ function UploadRow({
         )}
         <p>
           {w.sentNow(w.f.bytes(bytes))}, {state === 'sending' ? `${w.f.bytes(rate)}/s` : w.f.time(sentAt)}.{' '}
-          {state === 'partial' && w.uploads.partial} {kind === 'send' && w.uploads.send}
+          {kind === 'send' && w.uploads.send}
         </p>
       </div>
     </li>

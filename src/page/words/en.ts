@@ -33,7 +33,7 @@ export const en = {
   stopped: 'The node has stopped.',
   goneHelp: 'Start it again, and this page will reconnect.',
   closed: 'Log in to use this node',
-  closedHelp: 'Open p2pnode from this computer’s applications menu, or run this command:',
+  closedHelp: 'To open it, run this command in a terminal on this computer:',
   account: 'I have an account on this node',
   closedElsewhere: 'Log in to this node',
   noAccount: 'Ask the administrator for an account.',
@@ -516,6 +516,7 @@ export const en = {
       withheld: (_: string) => 'This text may be part of a secret, so it was not sent to other nodes.'
     },
     cutOff: 'This node is not connected to the network, so results may be missing.',
+    similarLeftOut: (who: string) => `Similar words were not searched on ${who}.`,
     holdersCut: 'Some folders with these files are not shown. Add a word to narrow the search.',
     partlyOffline: 'Only part of a “partly offline” folder can be downloaded now; the rest will wait.',
     offlineTags: 'The music tags of offline members were not searched.',
@@ -588,8 +589,7 @@ export const en = {
   tooLarge: 'Too large to preview.',
   folderLoading: 'Loading the file list…',
   refusedHelp: 'You do not have permission to open this page. Ask the administrator for access.',
-  similar: (text: string, prefixes: string) =>
-    `No exact match for “${text}”. These are the matches for “${prefixes}”.`,
+  similar: (text: string) => `No exact match for “${text}”. These results match similar words.`,
   tags: {
     start: 'Share music tags',
     stop: 'Stop sharing music tags',
@@ -631,6 +631,7 @@ export const en = {
       `Your browser is saving ${files(n)}, one per source. Allow multiple downloads if it asks.`,
     selectAll: 'Select all',
     expand: (name: string) => `Contents of ${name}`,
+    similarWord: 'similar word',
     partlyOffline: 'partly offline',
     offlineFiles: (n: number) => `No online source has all ${files(n)}. The rest will wait.`,
     roles: { owner: 'owner', copy: 'copy', partial: 'some files' },
@@ -863,7 +864,6 @@ export const en = {
     full: 'The history is full, so older uploads are not listed.',
     browser: (address: string) => `Browser at ${address}`,
     total: (size: string) => `${size} in total`,
-    partial: 'Partly sent.',
     send: 'Private send.'
   },
   sentNow: (size: string) => `${size} sent`,

@@ -32,8 +32,7 @@ export const es: UiStrings = {
   stopped: 'El nodo se ha detenido.',
   goneHelp: 'Inícialo de nuevo y esta página se reanudará sola.',
   closed: 'Inicia sesión para usar este nodo',
-  closedHelp:
-    'Abre p2pnode desde el menú de aplicaciones de este equipo. Si no está en el menú, este comando lo abre:',
+  closedHelp: 'Para abrirla, ejecuta este comando en una terminal de este equipo:',
   account: 'Tengo una cuenta en este nodo',
   closedElsewhere: 'Entra en este nodo',
   noAccount: 'Pide una cuenta al administrador.',
@@ -513,6 +512,7 @@ export const es: UiStrings = {
       withheld: () => 'Este texto puede ser parte de un secreto, así que no se envió a otros nodos.'
     },
     cutOff: 'Este nodo no está conectado a la red, así que pueden faltar resultados.',
+    similarLeftOut: who => `No se buscaron palabras parecidas en ${who}.`,
     holdersCut:
       'No se muestran algunas carpetas con estos archivos. Añade una palabra para acotar la búsqueda.',
     partlyOffline:
@@ -593,8 +593,7 @@ export const es: UiStrings = {
   tooLarge: 'Demasiado grande para la vista previa.',
   folderLoading: 'Leyendo la lista de archivos…',
   refusedHelp: 'Tu cuenta no puede abrir esto. Quien administra este nodo puede darte más permisos.',
-  similar: (text, prefixes) =>
-    `No hay coincidencias exactas con «${text}». Estos son los resultados de «${prefixes}».`,
+  similar: text => `Nada coincide exactamente con «${text}». Estos resultados contienen palabras parecidas.`,
   tags: {
     start: 'Compartir etiquetas musicales',
     stop: 'Dejar de compartir etiquetas musicales',
@@ -636,6 +635,7 @@ export const es: UiStrings = {
       `Tu navegador está guardando ${files(n)}, uno por fuente. Permite varias descargas si te lo pide.`,
     selectAll: 'Seleccionar todo',
     expand: name => `Contenido de ${name}`,
+    similarWord: 'palabra parecida',
     partlyOffline: 'parcial',
     offlineFiles: n => `Ninguna fuente conectada tiene los ${files(n)}. El resto quedará en espera.`,
     roles: { owner: 'propietario', copy: 'copia', partial: 'algunos archivos' },
@@ -895,7 +895,6 @@ export const es: UiStrings = {
     full: 'El historial está lleno, así que no se muestran las subidas más antiguas.',
     browser: address => `Navegador en ${address}`,
     total: size => `${size} en total`,
-    partial: 'Enviado en parte.',
     send: 'Envío privado.'
   },
   sentNow: size => `${size} enviados`,

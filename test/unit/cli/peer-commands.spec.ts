@@ -17,7 +17,7 @@ describe('commands for peers and the node', () => {
     const lines = out.trimEnd().split('\n')
     assert.equal(lines.length, 2)
     for (const line of lines) assert.ok(displayWidth(line) <= 80, line)
-    assert.match(lines[1] as string, /^ana~zBHj +neighbour +lan .* to \/ip4\/192\.168\.1\.5\/tcp\/4801$/)
+    assert.match(lines[1] as string, /^ana~zBHj +neighbour +lan .* to 192\.168\.1\.5:4801$/)
   })
 
   it('`want` without a subcommand lists the saved searches', async () => {

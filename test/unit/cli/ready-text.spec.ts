@@ -32,6 +32,7 @@ function row(
   const shares = paths.map(path => ({ path }) as Share)
   const lines = startupBanner({ ready, shares, log }, daemonOptions({}, DATA, context), context).split('\n')
   const first = lines.findIndex(line => line.startsWith(`${name} `))
+  if (first < 0) return []
   const after = lines.slice(first + 1).findIndex(line => !line.startsWith(' '))
   return lines.slice(first, first + 1 + after).map(line => line.slice('downloads  '.length))
 }
@@ -43,6 +44,11 @@ describe('the output of `start`', () => {
     ])
     const long = ['a', 'b'].map(letter => `/home/ana/${letter.repeat(30)}`)
     assert.deepEqual(row('shares', { paths: long }), long)
+  })
+
+  it('leaves the details to `status` in a terminal, but keeps them in a pipe', () => {
+    assert.deepEqual(row('details'), ['bin/p2pnode status'])
+    assert.deepEqual([row('id'), row('id', { isTTY: false })], [[], [PEER]])
   })
 
   it('lists at most five shares, and the command that shows the rest', () => {

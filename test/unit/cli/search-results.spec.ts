@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict'
+import fc from 'fast-check'
 import { searchCoverageLine } from '../../../src/cli/render/coverage.ts'
+import { terminalLines } from '../../../src/cli/render/result-table.ts'
 import { displayWidth } from '../../../src/cli/render/safe-text.ts'
-import { terminalLines } from '../../../src/cli/render/search-results.ts'
 import type { Hit, ResultRow } from '../../../src/node/api/api.ts'
 import { aHit } from '../../support/api-samples.ts'
 import { startCliNode } from '../../support/cli-node.ts'
@@ -31,12 +32,13 @@ function folderAt(row: number, path: string, matches: ResultRow[]): ResultRow {
   return fileAt(row, path, { kind: 'folder', files: 12, size: 50 * 2 ** 20, matches, showsMatches: true })
 }
 
+/** Returns the lines below the header. */
 const linesOf = (rows: ResultRow[], view = {}) =>
-  terminalLines(rows, { columns: 80, offline: new Set(), ...view })
+  terminalLines(rows, { columns: 80, offline: new Set(), ...view }).slice(1)
 const squeezed = (lines: string[]) => lines.map(line => line.trim().replace(/ +/g, ' '))
 
 describe('Search results on a terminal', () => {
-  it('are grouped by folder, and show reachability only for unconfirmed or offline providers', () => {
+  it('form one table, and show reachability only for unconfirmed or offline providers', () => {
     const tags = { title: 'Dawn', artist: 'Larks; J. Wren', album: 'meadow' }
     const matches = [
       fileAt(3, 'Music/Larks/Meadow/01 Dawn.mp3', { tags }),
@@ -47,16 +49,15 @@ describe('Search results on a terminal', () => {
       { ...folderAt(2, 'Music/Larks/Meadow', matches), format: 'MP3', bitrate: 160_000 }
     ]
     assert.deepEqual(squeezed(linesOf(rows)), [
-      'Music/Owls/Barn/ ana~aaaa',
-      '1 02 Dawn.mp3 4:07 320 kbit/s 12 B',
-      '2 Music/Larks/Meadow/ MP3 160 12 files, 50 MiB ana~aaaa',
-      '3 01 Dawn.mp3 12 B',
+      '1 02 Dawn.mp3 (4:07 320 kbit/s) Music/Owls/Barn ana 12 B',
+      '2 Meadow/ (12 files) Music/Larks ana 50 MiB',
+      '3 01 Dawn.mp3 Music/Larks/Meadow ana 12 B',
       'J. Wren',
-      '4 07 Dawn II.mp3 12 B'
+      '4 07 Dawn II.mp3 Music/Larks/Meadow ana 12 B'
     ])
     const unreachable = [fileAt(1, 'Music/a.mp3', {}, false)]
-    assert.match(linesOf(unreachable)[0] ?? '', /ana~aaaa \(unconfirmed\)$/)
-    assert.match(linesOf(unreachable, { offline: new Set([ANA.peerId]) })[0] ?? '', /ana~aaaa \(offline\)$/)
+    assert.match(linesOf(unreachable)[0] ?? '', /a\.mp3 \(unconfirmed\)/)
+    assert.match(linesOf(unreachable, { offline: new Set([ANA.peerId]) })[0] ?? '', /a\.mp3 \(offline\)/)
   })
 
   it('mention the more complete offline copy that a 0.6.0 node reports', () => {
@@ -65,14 +66,50 @@ describe('Search results on a terminal', () => {
   })
 
   it('label a non-public file as "restricted"', () => {
-    assert.match(linesOf([fileAt(1, 'Notes/a.txt', { restricted: true })])[0] ?? '', /ana~aaaa +restricted$/)
+    assert.match(linesOf([fileAt(1, 'Notes/a.txt', { restricted: true })])[0] ?? '', /a\.txt \(restricted\)/)
   })
 
   it('fit the screen width, keeping the ends of long and wide names', () => {
     const folder = `Music/${'東京'.repeat(40)}/\x1b[2JAlbum`
     const lines = linesOf([folderAt(1, folder, [fileAt(2, `${folder}/${'long '.repeat(30)}end.mp3`)])])
     for (const line of lines) assert.ok(displayWidth(line) < 80 && !line.includes('\x1b'), line)
-    assert.match(lines.join('\n'), /Album\/ +12 files, 50 MiB +ana~aaaa\n.*end\.mp3 +12 B$/)
+    assert.match(lines.join('\n'), /Album\/ \(12 files\) .* ana +50 MiB\n.*end\.mp3 .* 12 B$/)
+  })
+
+  it('have one line for each row number, and no line that wraps', () => {
+    const text = fc.string({ unit: fc.constantFrom(...'ab 東é-'), minLength: 1, maxLength: 90 })
+    const results = fc.array(
+      fc.record({ name: text, folder: text, nickname: text, isFolder: fc.boolean() }),
+      { maxLength: 6 }
+    )
+    fc.assert(
+      fc.property(results, fc.integer({ min: 50, max: 130 }), (given, columns) => {
+        const rows = given.map(({ name, folder, nickname, isFolder }, i) => {
+          const path = `${folder}/${name}`
+          const holders = [{ peerId: `peer-${i}`, nickname, path, isOwn: false, isReachable: false }]
+          return fileAt(i + 1, path, {
+            holders,
+            kind: isFolder ? 'folder' : 'file',
+            modified: 1e12,
+            have: 'some'
+          })
+        })
+        const lines = linesOf(rows, { columns })
+        assert.deepEqual(
+          lines.flatMap(line => /^ (\d) /.exec(line)?.[1] ?? []),
+          rows.map(({ row }) => String(row))
+        )
+        for (const line of lines) assert.ok(displayWidth(line) < columns, line)
+      })
+    )
+  })
+
+  it('add the end of the PeerId to a nickname that two holders share', () => {
+    const holders = [{ peerId: 'peer-bbbb', nickname: 'Ana', path: 'b', isOwn: false, isReachable: true }]
+    assert.deepEqual(squeezed(linesOf([fileAt(1, 'a'), fileAt(2, 'b', { holders })])), [
+      '1 a ana~aaaa 12 B',
+      '2 b Ana~bbbb 12 B'
+    ])
   })
 
   it('show how many matches of a folder are omitted', () => {
@@ -162,12 +199,12 @@ describe('The facts that tell search rows apart', () => {
         const rows = [folder(1, path(2026), { kind, files }), folder(2, path(2027), { kind, files, ...copy })]
         const lines = linesOf(rows, { columns })
 
-        const totals = kind === 'file' ? ' 50 MiB' : '/ 12 files, 50 MiB'
-        assert.equal(
-          squeezed(lines).join(' '),
-          `1 …/2026/…/CS101/Week 3${totals} 2026-05-12 09:00 ana~aaaa ` +
-            `2 …/2027/…/CS101/Week 3${totals} 2026-05-12 14:00 ana~aaaa copy you have some`
-        )
+        const [first = '', second = ''] = squeezed(lines)
+          .join(' ')
+          .split(/ (?=2 Week)/)
+        assert.match(first, /\/2026\/.* 09:00/)
+        for (const fact of ['/2027/', '14:00', 'copy', 'you have some'])
+          assert.ok(second.includes(fact), second)
         for (const line of lines) assert.ok(displayWidth(line) < columns, line)
       })
 
@@ -192,19 +229,20 @@ describe('The facts that tell search rows apart', () => {
       })
       return folder(2 * i + 1, name, { matches: [match] })
     })
-    assert.equal(squeezed(linesOf(rows))[3], '4 ben/main.py 12 B 2026-05-12 ben~0000')
+    assert.equal(squeezed(linesOf(rows))[3], '4 main.py ben ben 12 B 2026-05-12')
   })
 
   it('leave an album on one line, and give other folders a date if it is valid', () => {
     const album = folder(1, 'Music/Larks/Meadow', { hasAudio: true, format: 'MP3', bitrate: 320_000 })
-    assert.deepEqual(squeezed(linesOf([album])), ['1 Music/Larks/Meadow/ MP3 320 12 files, 50 MiB ana~aaaa'])
-    assert.match(linesOf([album], { columns: 120 }).join(), /2026-05-12/)
+    assert.deepEqual(squeezed(linesOf([album])), [
+      '1 Meadow/ (12 files, MP3 320) Music/Larks ana 50 MiB 2026-05-12'
+    ])
 
     const rows = [at(9), undefined, -1e15, 8e15, 1e300, NaN].map((modified, i) =>
       folder(i + 1, `Lab ${i}`, { modified })
     )
     assert.deepEqual(
-      linesOf(rows).map(line => /MiB(.*)ana/.exec(line)?.[1]?.trim()),
+      linesOf(rows).map(line => /MiB(.*)/.exec(line)?.[1]?.trim()),
       ['2026-05-12', '', '', '', '', '']
     )
   })
@@ -215,7 +253,7 @@ describe('The facts that tell search rows apart', () => {
       holder('ana', 'CS101/Exam', { isCopy: false, isReachable: false })
     ]
     const lines = linesOf([folder(1, 'Exam', { holders })], { offline: new Set(['ana-0000']) })
-    assert.match(lines.join(), /CS101\/Exam\/ .* ana~0000 \(offline\) \+1$/)
+    assert.match(lines.join(), /Exam\/ \(12 files, ana is offline\) +CS101 +ana \+1 /)
   })
 
   it('do not present a partial holder as a source of the whole folder', () => {
@@ -228,8 +266,7 @@ describe('The facts that tell search rows apart', () => {
 
     assert.match(
       linesOf(rows, { offline }).join('\n'),
-      /ana~0000 \(offline\)\n +only partial copies are online/
+      /offline, ben has part of it\) +ana .*\n +only partial copies are online/
     )
-    assert.match(linesOf(rows, { offline, columns: 120 })[0] ?? '', /\(offline\), ben~0000 \(partial\)$/)
   })
 })

@@ -18,6 +18,16 @@ describe('the HTTP API', () => {
 
   afterEach(() => api.close())
 
+  it('names the command that opens the page only to a browser on this machine', async () => {
+    await using local = buildApi({ node, token: TOKEN, host: '192.0.2.1', openCommand: '/opt/p2pnode open' })
+    const commandFor = async (options: InjectOptions) =>
+      (await local.inject({ url: '/open-command', ...options })).json().command
+
+    assert.equal(await commandFor({}), '/opt/p2pnode open')
+    assert.equal(await commandFor({ remoteAddress: '192.0.2.7' }), 'p2pnode open')
+    assert.equal(await commandFor({ headers: { 'x-forwarded-for': '192.0.2.7' } }), 'p2pnode open')
+  })
+
   const request = async (method: InjectOptions['method'], url: string, given: InjectOptions = {}) => {
     const headers = { authorization: `Bearer ${TOKEN}`, ...given.headers }
     const response = await api.inject({ ...given, method, url, headers })

@@ -1,0 +1,41 @@
+/**
+ * Tells a terminal whether a node that has just started has joined the network through its bootstrap addresses.
+ */
+import { setTimeout as delay } from 'node:timers/promises'
+import type { Status } from '../node/api/api.ts'
+import type { Context } from './context.ts'
+import { withHostPorts } from './render/host-port.ts'
+import { escapeForTerminal } from './render/safe-text.ts'
+import { formatCount } from './render/units.ts'
+
+const POLL_MS = 100
+/** The number of polls after which the node is reported as not joined. */
+const MAX_POLLS = 40
+
+/** Prints one line within a few seconds. Prints nothing without bootstrap addresses, in a pipe, or after `signal` aborts. */
+export async function reportJoin(
+  { out, proc }: Pick<Context, 'out' | 'proc'>,
+  bootstrap: readonly string[],
+  statusOf: () => Status | Promise<Status>,
+  signal: AbortSignal
+): Promise<void> {
+  if (bootstrap.length === 0 || proc.stdout.isTTY !== true || out.json || out.quiet) return
+
+  for (let polls = 1; !signal.aborted; polls++) {
+    const { neighbours, reach } = await statusOf()
+    const unreached = reach.unreachedBootstrap ?? []
+    const isReached = unreached.length < bootstrap.length
+    if (isReached && neighbours > 0)
+      return out.wrappedNote(`joined the network: ${formatCount(neighbours, 'neighbour')}`)
+
+    if (polls === MAX_POLLS) {
+      const cause = isReached
+        ? 'the bootstrap node has not accepted this node as a neighbour'
+        : `no connection to ${escapeForTerminal(withHostPorts(unreached.join(', ')))}`
+      const state =
+        neighbours > 0 ? `connected to ${formatCount(neighbours, 'other neighbour')}` : 'not joined yet'
+      return out.wrappedNote(`${state}: ${cause}; the node keeps retrying; see: p2pnode doctor`)
+    }
+    await delay(POLL_MS)
+  }
+}
