@@ -145,6 +145,19 @@ describe("Ben's copy of Ana's course", () => {
     assert.equal((await ben.get({ target: link, inPlace: true })).path, net.path('ben/downloads/Week 2'))
   })
 
+  for (const sameFolder of [false, true])
+    it(`is recognised after a rename and a new download to its old path${sameFolder ? ', with sameFolder' : ''}`, async () => {
+      const output = net.path('ben/downloads/Renamed')
+      await rename((await get('Course')).path, output)
+      await correct()
+      await get('Course', { update: true })
+
+      const { path, updated } = await get('Course', { update: true, sameFolder, output })
+      assert.deepEqual([path, updated?.conflicts], [output, []])
+      assert.deepEqual(await saved('ben/downloads/Renamed'), await saved('Course'))
+      assert.deepEqual(await saved(), await saved('Course'))
+    })
+
   it('is recognised on another disk only with sameFolder, and stays unshared there', async () => {
     const { path } = await get('Course')
     await ben.unshare(join(path, 'Week 1'))

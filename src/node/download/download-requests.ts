@@ -4,6 +4,7 @@
 
 import { dirname, resolve } from 'node:path'
 import { notAFileError } from '../api/errors.ts'
+import { DirectoryFacts } from '../placement/directory-facts.ts'
 import { KeyedTaskQueue } from '../timing/keyed-task-queue.ts'
 import { chooseDestination, continuingPlacement } from './choose-destination.ts'
 import { destinationOf, fileToSkip, parentFolderNamesOf } from './destination.ts'
@@ -268,12 +269,16 @@ export class DownloadRequests {
     if (request.copy !== undefined) return undefined
 
     const { placements, placed } = this.#options
+    // The local copy of a missing folder is not continued, because it may describe files that the user has moved.
+    await new DirectoryFacts(placements, this.#options).exists(resolve(target))
+    const hasLeft = (record: DownloadRecord): boolean =>
+      record.isFolder === true && placements.get(localCopyIdOf(record))?.isGone === true
     const known = placements
       .of(sourceOfRequest(request).origin)
       .flatMap(({ path, copy }) => (path === resolve(target) ? copy : []))
     const records = this.#list
       .itemsByDestination(target)
-      .flatMap(({ record }) => (record.finish === 'decrypt' ? [] : record))
+      .flatMap(({ record }) => (record.finish === 'decrypt' || hasLeft(record) ? [] : record))
     const listed = request.sameFolder
       ? []
       : await earlierVersions(request, records, new Set(known), this.#options)

@@ -91,7 +91,10 @@ async function isPresent(part: SavedPart, { moves }: SavedTarget, ports: SavedPa
   if (moves === 'declared' || (from === to && placement !== undefined && !placement.isGone)) return true
 
   const mayHaveMoved =
-    from === to || moves === 'copied' || !(await ports.files.lstat(from).catch(ports.onError))
+    from === to ||
+    moves === 'copied' ||
+    placement?.isGone ||
+    !(await ports.files.lstat(from).catch(ports.onError))
   return mayHaveMoved && (await hasMoved(part, 'some', ports))
 }
 
