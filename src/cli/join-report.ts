@@ -34,7 +34,7 @@ export async function reportJoin(
         : `no connection to ${escapeForTerminal(withHostPorts(unreached.join(', ')))}`
       const state =
         neighbours > 0 ? `connected to ${formatCount(neighbours, 'other neighbour')}` : 'not joined yet'
-      return out.wrappedNote(`${state}: ${cause}; the node keeps retrying; see: p2pnode doctor`)
+      return out.wrappedNote(`${state}: ${cause}; still retrying; for details, run: p2pnode doctor`)
     }
     await delay(POLL_MS)
   }

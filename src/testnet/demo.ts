@@ -107,7 +107,7 @@ async function showGossip(net: Testnet, report: Reporter, signal: AbortSignal): 
   const spreadMs = Math.max(...times) - Math.min(...times)
   report.say(
     '',
-    '2. Gossip: each node forwards a new announcement to its neighbours, with no TTL',
+    '2. Gossip: each node forwards a new announcement once, so all nodes get it',
     ...gossipLines(
       author.index,
       others.map(({ index }) => index),
@@ -117,6 +117,7 @@ async function showGossip(net: Testnet, report: Reporter, signal: AbortSignal): 
   )
 
   await Promise.all(others.map(shareNote))
+  report.say('   Then each of the other nodes shares a note of its own.')
 }
 
 /** Returns the time at which a file of `author` entered the catalog of `node`. */

@@ -69,7 +69,8 @@ describe('A search in a terminal', () => {
   })
 
   it('exits with 3 if only other forms match', async () => {
-    const { code, out } = await search('exámenes')
+    const { code, out, err } = await search('exámenes')
+    assert.match(err, /^no exact match/)
     assert.deepEqual([code, rowsOf(out)], [3, ['1 Examen final.pdf']])
   })
 

@@ -138,14 +138,10 @@ async function events({ client, out, proc }: Context) {
 async function doctor({ client, out, proc }: Context) {
   const { checks } = await (await client()).request('GET /doctor')
   const shown = proc.stdout.isTTY ? withHostPorts : String
-  out.result({ checks }, () =>
-    checks
-      .map(
-        ({ name, ok, detail }) =>
-          `${ok ? 'ok  ' : 'BAD '}  ${escapeForTerminal(name)}: ${escapeForTerminal(shown(detail))}\n`
-      )
-      .join('')
+  const rows = checks.map(
+    ({ name, ok, detail }) => [ok ? 'ok  ' : 'BAD ', `${name}: ${shown(detail)}`] as const
   )
+  out.result({ checks }, () => formatPairs(rows, proc.stdout))
   return checks.every(check => check.ok) ? EXIT_CODES.done : EXIT_CODES.unexpected
 }
 

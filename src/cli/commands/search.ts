@@ -180,14 +180,17 @@ async function explainEnd(
   const hasSimilar = similar !== undefined && hasResults(similar)
   const last = hasSimilar && !isFound ? similar : done
 
-  if (last === similar) out.wrappedNote(t`download one with: p2pnode get ROW`)
+  if (last === similar && done.similar !== undefined)
+    out.wrappedNote(t`no exact match; download a similar result with: p2pnode get ROW`)
+  else if (last === similar) out.wrappedNote(t`download one with: p2pnode get ROW`)
   else if (isEmpty && (await (await client()).request('GET /status')).neighbours === 0)
     out.wrappedNote(t`nothing found locally, and this node has no neighbours to query; see: p2pnode status`)
   else if (!isFound) out.wrappedNote(t`nothing found in ${formatDuration(elapsedMs)}`)
-  else
-    out.wrappedNote(
-      t`${countText(done, proc.stdout)} in ${formatDuration(elapsedMs)}; download one with: p2pnode get ROW`
-    )
+  else {
+    const exact = countText(done, proc.stdout)
+    const count = hasSimilar ? t`${exact} (and similar results)` : exact
+    out.wrappedNote(t`${count} in ${formatDuration(elapsedMs)}; download one with: p2pnode get ROW`)
+  }
   if (hasSimilar && done.similar !== undefined && similar.next !== undefined)
     out.wrappedNote(t`more results for similar words: p2pnode search --more`)
   if (last.areHoldersCut)

@@ -336,6 +336,9 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'and {} more matches; add --all to list them': 'y {} resultados más; --all los muestra',
   '{} so far; still searching (Ctrl-C shows them now)':
     '{} hasta ahora; sigue buscando (Ctrl-C los muestra ya)',
+  '{} (and similar results)': '{} (y resultados parecidos)',
+  'no exact match; download a similar result with: p2pnode get ROW':
+    'sin coincidencias exactas; descarga un resultado parecido con: bajar FILA',
   'download one with: p2pnode get ROW': 'descarga uno con: bajar FILA',
   'nothing matches {}; showing results for {}:': 'nada coincide con {}; estos coinciden con {}:',
   'the other downloads also continue in the background':
