@@ -42,6 +42,7 @@ import { type Api, addOperationRoutes } from './operations.ts'
 import { fileHandlers } from './page/file-routes.ts'
 import { OpenRequests } from './page/open-requests.ts'
 import { addWebUiRoutes, WEB_UI_PATHS } from './page/page-files.ts'
+import { revealHandlers } from './page/reveal-route.ts'
 import { type RequestAuth, sessionHandlers } from './page/session-routes.ts'
 import { type SavedSession, Sessions } from './page/sessions.ts'
 import { StreamedResponses } from './responses.ts'
@@ -267,6 +268,7 @@ export function buildApi(options: ApiOptions): Api {
           ...nodeHandlers(responses, callers),
           ...fileHandlers(node, responses, callers, err => app.log.debug({ err }, 'an upload was paused')),
           ...sessionHandlers(callers),
+          ...revealHandlers(node, responses, callers),
           ...userHandlers(accounts, { sharedBy: account => node.drops.sharedBy(account) }, name =>
             sessions.endAllForAccount(name)
           ),

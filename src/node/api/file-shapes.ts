@@ -74,3 +74,18 @@ export const folderSchema = z
   })
   .meta({ id: 'Folder' })
 export type Folder = z.infer<typeof folderSchema>
+
+export const revealBodySchema = z.strictObject({
+  id: z
+    .string()
+    .min(1)
+    .max(MAX_PARAM_LENGTH)
+    .meta({ description: 'the id of a download, share or follow', examples: ['5f2c9a01'] }),
+  path: z
+    .string()
+    .max(MAX_PARAM_LENGTH)
+    .optional()
+    .meta({ description: 'a relative path inside it', examples: ['Week 1/slides.pdf'] })
+})
+/** `isShown` is false if the node's computer has no file manager. */
+export const revealedSchema = z.object({ path: z.string(), isShown: z.boolean() })

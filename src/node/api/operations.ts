@@ -577,6 +577,11 @@ export const OPERATIONS = {
   },
 
   // Uploads from a browser or script
+  'POST /reveal': {
+    summary: "select a download or share in the file manager; only for the owner, on the node's machine",
+    body: files.revealBodySchema,
+    output: files.revealedSchema
+  },
   'GET /folders': {
     summary: 'list a local folder',
     query: files.folderQuerySchema,

@@ -38,6 +38,7 @@ const MIN_ROLE: Record<string, (typeof ROLES)[number] | 'all'> = {
   'GET /api/v1/entries': 'viewer',
   'GET /api/v1/link': 'user',
   'GET /api/v1/folders': 'admin',
+  'POST /api/v1/reveal': 'admin',
   'PUT /api/v1/files': 'user',
   'POST /api/v1/drops': 'user',
   'PUT /api/v1/drops/:id/files': 'user',
