@@ -9,6 +9,7 @@ export const REASONS = [
   'incomplete-code',
   'code-used',
   'code-expired',
+  'invitation-code',
   'code-busy',
   'unknown-code',
   'sender-stopped',

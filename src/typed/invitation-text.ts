@@ -22,3 +22,8 @@ export function invitationIn(text: string): string | undefined {
 export function withoutInvitations(text: string): string {
   return text.replace(IN_OUTPUT, '$1[hidden]')
 }
+
+/** The name under which an invitation is sent with a code. A node never saves such a file as a download. */
+export const INVITATION_FILE_NAME = 'p2pnode-invitation.txt'
+/** The most that is read of a file that should hold an invitation. */
+export const MAX_INVITATION_BYTES = 16_384

@@ -9,6 +9,8 @@ import type { Log } from '../../daemon/core/options.ts'
 import type { Group, GroupMember, Share } from '../../node/api/api.ts'
 import { parseYesNo } from '../../node/api/typed-values.ts'
 import { shortId } from '../../node/group/named-member.ts'
+import { MAX_INVITATION_BYTES } from '../../typed/invitation-text.ts'
+import { parseQueryOrTarget } from '../../typed/parse-target.ts'
 import { peerName } from '../../typed/peer-name.ts'
 import type { ActionRunner, Context } from '../context.ts'
 import { parsePathInput } from '../input/paths.ts'
@@ -70,7 +72,7 @@ export function addGroupCommands(program: Command, run: ActionRunner): void {
     .action(run(invite))
   group
     .command('join <link...>')
-    .description('join a group; use - to read the link from standard input')
+    .description('join a group with its link or short code; use - to read the link from standard input')
     .option('--force', FORCE)
     .action(run(join))
   addGroupFolderCommands(group, run)
@@ -197,10 +199,31 @@ async function invite({ client, out, proc }: Context, label: string): Promise<vo
     )
 }
 
+/** Reads the invitation that a founder's page sends with a short code. */
+async function receiveInvitation({ client }: Context, code: string): Promise<string> {
+  const chunks: Uint8Array[] = []
+  let size = 0
+  for await (const bytes of (await client()).bytes(
+    { params: { cid: parseQueryOrTarget(code).text } },
+    0,
+    () => {}
+  )) {
+    size += bytes.length
+    if (size > MAX_INVITATION_BYTES)
+      throw new CliError(
+        'bad-input',
+        'this code carries a file, not an invitation; use it with: p2pnode get CODE'
+      )
+    chunks.push(bytes)
+  }
+  return Buffer.concat(chunks).toString()
+}
+
 async function join(context: Context, words: string[], { force }: SwitchFlags): Promise<void> {
   const { out } = context
   const node = await context.client()
-  const link = words.join(' ') === '-' ? await readLink(context) : words.join(' ')
+  const typed = words.join(' ') === '-' ? await readLink(context) : words.join(' ')
+  const link = parseQueryOrTarget(typed).kind === 'code' ? await receiveInvitation(context, typed) : typed
   const { shares, values, rendezvous } = await node.request('POST /group/preview', { body: { link } })
   if (rendezvous !== undefined)
     out.note(

@@ -4,6 +4,8 @@
 
 import { join } from 'node:path'
 import type { Clock, PeerKey } from '../../base/ports.ts'
+import { reasonOf } from '../../base/reasons.ts'
+import { INVITATION_FILE_NAME } from '../../typed/invitation-text.ts'
 import type { OfferProposal } from '../../wire/offer-message.ts'
 import type { SentItem } from '../../wire/send-message.ts'
 import type { Content, GetEvent, GetRequest } from '../api/api.ts'
@@ -15,7 +17,7 @@ import type { Downloads } from '../download/downloads.ts'
 import { isInside } from '../paths.ts'
 import type { DataFolderGuard } from '../placement/guard.ts'
 import { timeLimit } from '../timing/time-limit.ts'
-import { senderStoppedError } from './errors.ts'
+import { invitationCodeError, senderStoppedError } from './errors.ts'
 import { Receipts, receiptOf } from './receipts.ts'
 import type { SenderLink } from './sender-link.ts'
 import { type LinkLease, SenderLinks, type SenderLinksPorts } from './sender-links.ts'
@@ -129,6 +131,7 @@ export class CodeReceiver {
       )
     } catch (error) {
       signal.throwIfAborted()
+      if (reasonOf(error) === 'invitation-code') throw error
       lease.link.reportFailure(error)
       await waitForAcknowledgement(this.#ports.clock, lease.link, FAILURE_CAUSE_TIMEOUT_MS, signal)
       throw error
@@ -195,11 +198,10 @@ export class CodeReceiver {
     const { downloads, clock } = this.#ports
     const { link, code } = lease
     const { timeoutMs = DEFAULT_TIMEOUT_MS } = request
-    const wanted = {
-      ...request,
-      ...fromSender(item ?? (await link.waitForOffer(timeoutMs, signal)), link),
-      code
-    }
+    const offered = item ?? (await link.waitForOffer(timeoutMs, signal))
+    if (item === undefined && offered.name === INVITATION_FILE_NAME) throw invitationCodeError()
+
+    const wanted = { ...request, ...fromSender(offered, link), code }
     link.joinRoom()
 
     let bytesDone = -1

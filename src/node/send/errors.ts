@@ -19,3 +19,8 @@ export function senderStoppedError(): NodeError {
   const message = 'the sender has stopped, so nobody is sending with this code; ask for a new code'
   return new NodeError({ code: 'no-source', reason: 'sender-stopped', message })
 }
+
+export function invitationCodeError(): NodeError {
+  const message = 'this code carries an invitation to a group; use it with: p2pnode group join CODE'
+  return new NodeError({ code: 'conflict', reason: 'invitation-code', message })
+}

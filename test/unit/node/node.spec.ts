@@ -138,6 +138,7 @@ describe('The node API', () => {
       host: { contacts: () => [{ peer: 'bob' }] },
       links: { nickname: () => 'bob' },
       searches: {
+        kindOf: () => ({}),
         async *search({ text }: { text: string }) {
           if (text === 'refused') throw new Error('refused')
           if (text !== 'nothing') yield { type: 'hit', row: 1, ...entry(text), providers: [] }
