@@ -34,7 +34,7 @@ async function shareMusic(node: ProcessNode, owner: string, canvas: Page): Promi
   await run(node, 'share', '--wait', '--tags', await writeMusic(join(node.folder, 'Music'), owner, canvas))
 }
 
-/** Captures a new node, and then a flood that travels two hops. */
+/** Captures a flood that travels two hops. */
 async function captureOpenNetwork(browser: Browser, canvas: Page): Promise<void> {
   await using net = await Testnet.start({ nodes: 0, isolation: 'process' })
   const links = { ben: [], ana: [0], farid: [0], greta: [0], cleo: [2], dev: [3], hana: [1, 2] }
@@ -42,12 +42,11 @@ async function captureOpenNetwork(browser: Browser, canvas: Page): Promise<void>
   await net.linked()
   const nodes = net.nodes as ProcessNode[]
   await using page = await openPage(browser, nodes[0]!, faults, VIEW)
-  await capture(page, 'first')
 
   await shareMusic(nodes[1]!, 'ana', canvas)
   await shareMusic(nodes[4]!, 'cleo', canvas)
   await page.emulateMedia({ colorScheme: 'dark' })
-  await page.getByRole('link', { name: 'Network', exact: true }).click()
+  await page.getByRole('link', { name: 'Map', exact: true }).click()
   await page.getByLabel('Search words').fill('harbour lights')
   await page.keyboard.press('Enter')
   await page.getByText('all responses received').waitFor()

@@ -7,6 +7,7 @@ import { useEffect, useState } from 'preact/hooks'
 import type { Role, User } from '../node/api/account-shapes.ts'
 import { callApi } from './api/client.ts'
 import { latestResponseSetter } from './api/latest-response.ts'
+import { ifAgreed } from './ui/ask.tsx'
 import { useErrorCapture } from './ui/attempt.ts'
 import { uiStrings } from './words/ui-strings.ts'
 
@@ -36,12 +37,12 @@ export function Accounts() {
     await refresh()
   }
   const remove = (user: string): void => {
-    if (confirm(w.sure(w.accounts.remove(user))))
-      attempt(callApi('DELETE /users/:name', { params: { name: user } }).then(refresh))
+    const drop = () => callApi('DELETE /users/:name', { params: { name: user } }).then(refresh)
+    attempt(ifAgreed(w.sure(w.accounts.remove(user)), w.removeShort, drop))
   }
   return (
-    <details class="accounts">
-      <summary>{w.accounts.title}</summary>
+    <section class="accounts">
+      <h2>{w.accounts.title}</h2>
       <p>{w.accounts.help}</p>
       <ul>
         {users.map(user => (
@@ -96,6 +97,6 @@ export function Accounts() {
           </p>
         )}
       </form>
-    </details>
+    </section>
   )
 }

@@ -6,12 +6,11 @@ import { useEffect, useRef, useState } from 'preact/hooks'
 import type { Problem } from '../base/reasons.ts'
 import type { Group } from '../node/api/group-shapes.ts'
 import { isAdmin, isViewer, sessionState } from './api/client.ts'
-import { arrivals, groupSubfolders, pendingDecisionCount } from './api/folders.ts'
+import { arrivals, folderDecisionCount, followDecisionCount, groupSubfolders } from './api/folders.ts'
 import {
   activeTransferCount,
   connectionState,
   peerDisplayName,
-  peers,
   savedSearchMatches,
   shares,
   status,
@@ -21,20 +20,22 @@ import { FindView } from './find/find.tsx'
 import { SearchField, SearchLink } from './find/search-field.tsx'
 import { DhtConsentPrompt } from './group/consent.tsx'
 import { IncomingOfferPrompts } from './group/offers.tsx'
-import { DownloadConfirmation } from './list/actions.tsx'
 import { UpdateConfirmation } from './list/updates.tsx'
 import { playlistState } from './player/playback.ts'
 import { clear as clearSearch, areResultsShown as showsResults } from './search/search.ts'
-import { Settings } from './settings.tsx'
 import { BrowserUploadProgress, DropZone } from './shares/drop-zone.tsx'
-import { pickerMode } from './shares/picking.ts'
+import { promptForAudience } from './shares/dropped.ts'
+import { FileButton } from './shares/file-button.tsx'
+import { openSendPicker, openSharePicker, pickerMode } from './shares/picking.ts'
 import { SignedOut } from './signed-out.tsx'
+import { CurrentQuestion } from './ui/ask.tsx'
 import { explainWarning } from './ui/attempt.ts'
+import { Icon } from './ui/icon.tsx'
 import { lazy } from './ui/lazy.tsx'
-import { PeerAvatar } from './ui/parts.tsx'
 import { currentRoute, NAVIGATION_ROUTES, pathTo } from './ui/routes.ts'
 import { CurrentToast, showToast } from './ui/toast.tsx'
 import { uiStrings } from './words/ui-strings.ts'
+import './ui/colours.ts'
 // The rate graphs need samples from before their views are opened.
 import './transfers/rates.ts'
 
@@ -60,8 +61,7 @@ const VIEWS = {
 export function App() {
   const w = uiStrings.value
   if (sessionState.value === 'closed') return <SignedOut />
-  const isRefused =
-    currentRoute.value === 'settings' ? !isAdmin.value : currentRoute.value === 'browse' && isViewer.value
+  const isRefused = currentRoute.value === 'browse' && isViewer.value
   const View = isRefused ? Refused : VIEWS[currentRoute.value]
   return (
     <>
@@ -79,10 +79,10 @@ export function App() {
         <View />
       </main>
       {playlistState.value !== 'none' && <Player />}
-      <DownloadConfirmation />
       <UpdateConfirmation />
       <DropZone />
       {pickerMode.value !== undefined && <FolderPicker key={pickerMode.value} />}
+      <CurrentQuestion />
     </>
   )
 }
@@ -97,7 +97,7 @@ function Refused() {
   )
 }
 
-/** Announces new files in followed folders. The home view lists them itself. */
+/** Announces new files in followed folders. */
 function ArrivalNotice() {
   const all = arrivals.value
   const seenAt = useRef<number>(undefined)
@@ -106,7 +106,7 @@ function ArrivalNotice() {
     const [latest] = all
     const isNew = latest !== undefined && seenAt.current !== undefined && latest.at > seenAt.current
     seenAt.current = Math.max(seenAt.current ?? 0, latest?.at ?? 0)
-    if (isNew && latest.author !== undefined && currentRoute.peek() !== 'find')
+    if (isNew && latest.author !== undefined)
       showToast(`${uiStrings.value.home.from(latest.files, peerDisplayName(latest.author))}.`)
   }, [all])
   return null
@@ -119,8 +119,12 @@ function leaveResults({ ctrlKey, metaKey }: MouseEvent): void {
 
 function Header() {
   const w = uiStrings.value
-  const [isOpen, setOpen] = useState(false)
-  const count = peers.value.filter(({ neighbour }) => neighbour).length
+  const counts = {
+    find: folderDecisionCount.value,
+    transfers: followDecisionCount.value + activeTransferCount.value,
+    myShares: 0,
+    network: 0
+  }
   return (
     <header class="top">
       <a class="logo" href={pathTo('find')} onClick={leaveResults}>
@@ -138,34 +142,49 @@ function Header() {
             onClick={name === 'find' ? leaveResults : undefined}
           >
             {name === 'find' ? w.home.title : w[name]}
-            {name === 'find' && pendingDecisionCount.value > 0 && (
-              <span class="count" title={w.home.decisions}>
-                {pendingDecisionCount.value}
+            {counts[name] > 0 && (
+              <span
+                class="count"
+                title={name === 'find' || followDecisionCount.value > 0 ? w.home.decisions : undefined}
+              >
+                {counts[name]}
               </span>
-            )}
-            {name === 'transfers' && activeTransferCount.value > 0 && (
-              <span class="count">{activeTransferCount.value}</span>
             )}
           </a>
         ))}
       </nav>
-      {!isViewer.value && (currentRoute.value !== 'find' || showsResults.value) && <SearchField />}
+      {!isViewer.value && <SearchField />}
+      <HeaderActions />
       {status.value !== undefined && <NetworkLink group={status.value.group ?? undefined} />}
       {status.value !== undefined && (
-        <button type="button" class="node" onClick={() => setOpen(true)} aria-haspopup="dialog">
-          <PeerAvatar seed={status.value.peerId} size={30} />
-          <span>
-            <b>
-              <bdi>{status.value.nickname}</bdi>
-            </b>
-            <span>
-              <i class={count > 0 ? 'dot full' : 'dot'} /> {w.neighbours(count)}
-            </span>
-          </span>
-        </button>
+        <a
+          class="node"
+          href={pathTo('settings')}
+          title={w.manage.title}
+          aria-label={w.manage.title}
+          aria-current={currentRoute.value === 'settings' ? 'page' : undefined}
+        >
+          <Icon name="settings" />
+        </a>
       )}
-      {isOpen && <Settings onClose={() => setOpen(false)} />}
     </header>
+  )
+}
+
+function HeaderActions() {
+  const w = uiStrings.value
+  if (isViewer.value) return null
+  if (!isAdmin.value) return <FileButton label={w.ask.share} class="main" onFiles={promptForAudience} />
+
+  return (
+    <div class="acts">
+      <button type="button" class="main" aria-haspopup="dialog" onClick={openSharePicker}>
+        {w.ask.share}
+      </button>
+      <button type="button" aria-haspopup="dialog" data-sends onClick={openSendPicker}>
+        {w.offers.send}
+      </button>
+    </div>
   )
 }
 

@@ -13,7 +13,15 @@ import { pipeline } from 'node:stream'
 import type { Browser, Page } from 'playwright-core'
 import { eventually, line, type ProcessNode, Testnet } from '../../src/testnet/index.ts'
 import { cameraJpeg, jpeg, landscape, type Paint } from '../support/camera-jpeg.ts'
-import { findChromium, launchChromium, openPage, post, searchFor } from '../support/chromium.ts'
+import {
+  findChromium,
+  launchChromium,
+  openPage,
+  post,
+  pressInHeader,
+  saveToDevice,
+  searchFor
+} from '../support/chromium.ts'
 import { writeFiles } from '../support/page-samples.ts'
 import { upload } from '../support/uploads.ts'
 
@@ -148,7 +156,7 @@ describe(`the web UI for albums${chromium === undefined ? ' [skipped: no chromiu
     await page.getByText('There are no files yet').waitFor()
 
     const days = Array.from({ length: 12 }, (_, i) => 21 - i)
-    await page.getByRole('button', { name: 'Add photos' }).press('Enter')
+    await page.getByRole('button', { name: 'From a phone' }).press('Enter')
     await upload(await page.locator('.receive .code').innerText(), '21.jpg', photo(21))
     await page.locator('.tiles img').waitFor()
     await audit(page, 'add')
@@ -178,7 +186,7 @@ describe(`the web UI for albums${chromium === undefined ? ' [skipped: no chromiu
 
     for (const name of ['20.jpg', '21.jpg']) await page.getByLabel(`Select ${name}`).check()
     const saving = page.waitForEvent('download')
-    await page.getByRole('button', { name: 'Save as ZIP' }).click()
+    await saveToDevice(page)
     const zip = await readFile(await (await saving).path())
     assert.deepEqual(
       [19, 20, 21].map(day => zip.includes(photo(day))),
@@ -196,7 +204,7 @@ describe(`the web UI for albums${chromium === undefined ? ' [skipped: no chromiu
     await page.getByRole('button', { name: '20.jpg' }).waitFor()
 
     await page.goto(`${ana.api}/#/`)
-    await page.getByText('Online: node1.').waitFor()
+    await page.getByText('1 online').waitFor()
     await searchFor(page, 'Holiday')
     await eventually(
       async () => assert.equal(await page.locator('.hit a.name[href*=group-folder]').count(), 1),
@@ -205,7 +213,7 @@ describe(`the web UI for albums${chromium === undefined ? ' [skipped: no chromiu
     assert.deepEqual(
       await page
         .locator('.hit')
-        .filter({ has: page.getByRole('button', { name: /^Get/ }) })
+        .filter({ has: page.getByRole('button', { name: /^Download/ }) })
         .allInnerTexts(),
       []
     )
@@ -229,7 +237,8 @@ describe(`the web UI for albums${chromium === undefined ? ' [skipped: no chromiu
     await post(pupil, '/group/join', { link })
     await post(teacher, '/group/folders', { name: 'Essays', inbox: true })
     await using page = await openPage(browser, pupil, faults)
-    await page.getByRole('button', { name: 'Show the QR code' }).press('Enter')
+    await pressInHeader(page, 'Send')
+    await page.getByRole('button', { name: 'Receive from a phone' }).press('Enter')
     await upload(await page.locator('.receive .code').innerText(), 'sheet.txt', 'sheet')
     await closeAfterUpload(page)
     const { own } = await eventually(
@@ -267,7 +276,7 @@ describe(`the web UI for albums${chromium === undefined ? ' [skipped: no chromiu
     it("names the receiving group on the phone's upload page, and warns that an iPhone may convert the files", async () => {
       await using page = await openPage(browser, eva, faults)
       await openAlbum(page, 'Wedding')
-      await page.getByRole('button', { name: 'Add photos' }).press('Enter')
+      await page.getByRole('button', { name: 'From a phone' }).press('Enter')
       const url = await page.locator('.receive .code').innerText()
       for (const [locale, expected] of Object.entries({
         en: /Add to Wedding\s+Everyone in Garcias .*iPhone/s,
@@ -367,7 +376,6 @@ describe(`the web UI for albums${chromium === undefined ? ' [skipped: no chromiu
       await writeFiles(await openAlbum(page, 'Videos'), { 'film.mp4': await readFile(film) })
       await page.getByRole('button', { name: 'film.mp4' }).click()
       const viewer = page.getByRole('dialog')
-      await viewer.getByRole('button', { name: /play/i }).press('Enter')
       await eventually(() => page.evaluate('document.querySelector("video")?.readyState > 0'))
       const width = await page.evaluate('document.querySelector("video").videoWidth')
       if (width === 0) await viewer.getByRole('alert').waitFor()

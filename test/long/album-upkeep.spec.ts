@@ -5,7 +5,7 @@ import assert from 'node:assert/strict'
 import { readdir, rename, rm, utimes } from 'node:fs/promises'
 import { join } from 'node:path'
 import { eventually } from '../../src/testnet/index.ts'
-import { findChromium } from '../support/chromium.ts'
+import { agree, findChromium } from '../support/chromium.ts'
 import { button, SOON } from '../support/group-pages.ts'
 import {
   DELETE,
@@ -45,7 +45,7 @@ describe(`the web UI for managing folders${chromium === undefined ? ' [skipped: 
     }
     for (const day of [1, 2, 3]) await save(day)
     const page = await net.open(ana)
-    await visit(page, `${w.open}: Holiday`)
+    await visit(page, 'Holiday')
     await shows(page, '1.png', '2.png', '3.png')
     for (const name of ['1.png', '3.png']) await page.getByLabel(w.browse.select(name)).check()
     const tile = page.locator('.tile', { hasText: '3.png' })
@@ -172,11 +172,11 @@ describe(`the web UI for managing folders${chromium === undefined ? ' [skipped: 
     await rename(join(net.root, 'Letters'), join(net.root, 'Post'))
     await scan()
     const page = await net.open(ana)
-    page.on('dialog', dialog => void dialog.accept())
     await visit(page, w.myShares)
     await press(page, `${w.moved.locate}: Letters`)
     await pick(page, 'Post')
     await press(page, w.moved.here('Post'))
+    await agree(page)
     await button(page, `${w.copyLink}: Post`).waitFor()
     assert.deepEqual(
       (await scan()).map(({ id }) => id),

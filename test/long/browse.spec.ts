@@ -7,7 +7,16 @@ import { readdir, readFile, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Browser, Page } from 'playwright-core'
 import { eventually, line, type ProcessNode, Testnet } from '../../src/testnet/index.ts'
-import { findChromium, launchChromium, openPage, PHONE, post, searchFor } from '../support/chromium.ts'
+import {
+  findChromium,
+  launchChromium,
+  openPage,
+  PHONE,
+  post,
+  pressInHeader,
+  saveToDevice,
+  searchFor
+} from '../support/chromium.ts'
 import { picture, sound, writeFiles } from '../support/page-samples.ts'
 
 const within = { within: 30_000 }
@@ -66,21 +75,6 @@ describe(`the web UI for browsing${chromium === undefined ? ' [skipped: no chrom
   const saved = (path: string): Promise<string[]> =>
     readdir(join(own.folder, 'downloads', path)).catch(() => [])
 
-  it('fits the main buttons of the home page on a laptop screen without scrolling, if no new folders are listed', async () => {
-    await using page = await openPage(browser, musician, faults)
-    for (const name of [
-      'Find',
-      'Connect by',
-      'Choose a folder',
-      'Choose a file',
-      'Send text',
-      'Show the QR'
-    ]) {
-      const box = await page.getByRole('button', { name }).boundingBox()
-      assert.ok(box !== null && box.y + box.height <= 657, name)
-    }
-  })
-
   it("navigates a peer's folders, shows its pictures, and downloads a selection", async () => {
     await browse('node0', 'Pictures', HOSTILE)
     await page.locator('.tiles img').waitFor()
@@ -108,14 +102,14 @@ describe(`the web UI for browsing${chromium === undefined ? ' [skipped: no chrom
 
     for (const name of ['IMG_1.png', 'IMG_10.png']) await page.getByLabel(`Select ${name}`).check()
     const saving = page.waitForEvent('download')
-    await page.getByRole('button', { name: 'Save as ZIP' }).click()
-    await page.getByText('The peer must stay online').waitFor()
+    await saveToDevice(page)
+    await page.getByText('Its owner must stay online').waitFor()
     const zip = await readFile(await (await saving).path())
     assert.deepEqual(
       [1, 2, 10].map(n => zip.includes(picture(n))),
       [true, false, true]
     )
-    await page.getByRole('button', { name: 'Get selected' }).dblclick({ delay: 100 })
+    await page.getByRole('button', { name: 'Download selected' }).dblclick({ delay: 100 })
     await eventually(async () => (await saved('Lisbon')).join() === 'IMG_1.png,IMG_10.png', within)
 
     for (const name of ['IMG_2.png', 'notes.txt']) {
@@ -127,13 +121,15 @@ describe(`the web UI for browsing${chromium === undefined ? ' [skipped: no chrom
     }
 
     await page.getByRole('link', { name: /^Transfers/ }).click()
-    await expectTexts('.download .what > b', ['notes.txt', 'IMG_2.png', 'Lisbon'])
+    await expectTexts('.download .what > b', ['Lisbon'])
+    for (const name of ['IMG_2.png', 'notes.txt'])
+      await own.get({ target: `${photographer.peerId}/Pictures/Lisbon/${name}` })
     const opening = page.context().waitForEvent('page')
     await page.getByRole('button', { name: 'Open: IMG_2.png' }).click()
     const opened = await opening
     await opened.locator('img').waitFor()
     await opened.close()
-    await rm(join(own.folder, 'downloads/Lisbon/notes.txt'))
+    await rm(join(own.folder, 'downloads/notes.txt'))
     await page.getByRole('button', { name: 'Open: notes.txt' }).click()
     await page.getByText('notes.txt was moved, changed or deleted').waitFor()
   })
@@ -159,7 +155,7 @@ describe(`the web UI for browsing${chromium === undefined ? ' [skipped: no chrom
     const json = { path: `/api/v1/content/zip:${'0'.repeat(32)}` }
     await page.route('**/archives', route => route.fulfill({ json }), { times: 1 })
     const saving = page.waitForEvent('download')
-    await page.getByRole('button', { name: 'Save as ZIP' }).click()
+    await saveToDevice(page)
     assert.notEqual(await (await saving).failure(), null)
     assert.equal((await saving).suggestedFilename(), 'Lisbon.zip')
   })
@@ -182,9 +178,9 @@ describe(`the web UI for browsing${chromium === undefined ? ' [skipped: no chrom
     await page.reload()
     await page.getByText('Folders', { exact: true }).click()
     await expectTexts('.hit a', ['Night Ferry', 'Band', 'node2'])
-    await page.getByRole('button', { name: 'Get folder Night Ferry' }).click()
+    await page.getByRole('button', { name: 'Download folder Night Ferry' }).click()
     await page.getByRole('link', { name: /^Transfers/ }).click()
-    await page.getByRole('link', { name: 'Open: Night Ferry' }).click()
+    await page.getByRole('link', { name: 'Night Ferry' }).click()
     await expectTexts('.items .name', TRACKS)
     assert.deepEqual(await saved('Band/Night Ferry'), TRACKS.toSorted())
 
@@ -210,7 +206,7 @@ describe(`the web UI for browsing${chromium === undefined ? ' [skipped: no chrom
     await page.getByRole('button', { name: 'Retry' }).click()
     await expectTexts('.hit .name', ['Night Ferry', ...TRACKS])
     await page.goBack()
-    await page.getByRole('heading', { name: 'Drop files here' }).waitFor()
+    await page.locator('.company').waitFor()
   })
 
   it('accepts uploads from a phone, through the file input and through the receive page', async () => {
@@ -220,15 +216,16 @@ describe(`the web UI for browsing${chromium === undefined ? ' [skipped: no chrom
       await phone.getByRole('button', { name: button }).tap()
       await (await choosing).setFiles({ name, mimeType: 'text/plain', buffer: Buffer.from(name) })
     }
-    await phone.getByRole('button', { name: 'Choose a folder' }).tap()
+    await pressInHeader(phone, 'Share')
     await choose('Upload files', 'postcard.txt')
     await phone.getByRole('radio', { name: 'Everyone' }).check()
-    await phone.getByRole('button', { name: 'Share', exact: true }).tap()
+    await phone.getByRole('dialog').getByRole('button', { name: 'Share', exact: true }).tap()
     await phone.getByText('1 file copied and shared.').waitFor()
     assert.ok((await own.shares()).some(({ name }) => name === 'postcard.txt'))
 
     await phone.setViewportSize({ width: 390, height: 500 })
     await phone.getByRole('link', { name: 'p2pnode' }).tap()
+    await pressInHeader(phone, 'Send')
     await phone.getByRole('button', { name: 'Send text' }).tap()
     await phone.getByRole('dialog').getByRole('textbox').fill('hello')
     await phone.getByRole('button', { name: 'Get a code' }).tap()
@@ -237,7 +234,8 @@ describe(`the web UI for browsing${chromium === undefined ? ' [skipped: no chrom
       return box !== null && box.y >= 0 && box.y + box.height <= 500
     }, within)
 
-    await page.getByRole('button', { name: 'Show the QR code' }).click()
+    await pressInHeader(page, 'Send')
+    await page.getByRole('button', { name: 'Receive from a phone' }).click()
     await page.getByText('The upload is not encrypted').waitFor()
     await phone.goto(await page.locator('.receive .code').innerText())
     await choose('Choose files', 'receipt.txt')
@@ -247,15 +245,15 @@ describe(`the web UI for browsing${chromium === undefined ? ' [skipped: no chrom
   })
 
   it('changes settings, and keeps them after a restart', async () => {
-    await page.getByRole('button', { name: /^node1/ }).click()
-    await page.getByRole('button', { name: 'Settings and checks' }).click()
+    await page.getByRole('link', { name: 'Settings' }).click()
     await page.getByText('Set with --name at startup.').waitFor()
-    assert.ok(await page.getByLabel('Node name').isDisabled())
+    assert.ok(await page.getByLabel('Your name').isDisabled())
     const limit = page.getByRole('textbox', { name: 'Download limit' })
     await limit.fill('fast')
     await limit.press('Enter')
     await page.getByText('Enter a limit such as 10MB.').waitFor()
-    const space = page.getByRole('textbox', { name: 'Space for copies' })
+    await page.getByText('Advanced settings').click()
+    const space = page.getByLabel('Space for backups', { exact: true })
     await space.fill('2,5GB')
     await space.press('Enter')
     await page.getByRole('button', { name: 'Restart now' }).click()

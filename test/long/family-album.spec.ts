@@ -12,7 +12,7 @@ import { en, type UiStrings } from '../../src/page/words/en.ts'
 import { es } from '../../src/page/words/es.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { ifDht, useDht } from '../network/internet-nodes.ts'
-import { findChromium, launchChromium, PHONE } from '../support/chromium.ts'
+import { agree, findChromium, launchChromium, PHONE } from '../support/chromium.ts'
 import { button, enter, GroupPages, inspect, SOON } from '../support/group-pages.ts'
 import { picture, writeFiles } from '../support/page-samples.ts'
 import { startDaemon } from '../support/running-daemon.ts'
@@ -84,12 +84,12 @@ describe(`the web UI for group folders${chromium === undefined ? ' [skipped: no 
       await page.getByLabel(w.welcome.name).waitFor()
       if (person !== cy) await checkView(person, 'name')
       await page.keyboard.type(`${name}\n`)
-      await see(page, w.welcome.hello(name))
-      if (person !== cy) await checkView(person, 'offers')
+      await see(page, w.group.start)
+      if (person !== cy) await checkView(person, 'alone')
     }
 
     // The group, and its backup
-    await ana.page.getByRole('button', { name: en.welcome.group[0] }).press('Enter')
+    await visit(ana.page, en.group.start)
     await ana.page.getByLabel(en.internet.option).check()
     await enter(ana.page.getByLabel(en.group.name), GROUP)
     await press(ana.page, en.group.createNow)
@@ -100,7 +100,7 @@ describe(`the web UI for group folders${chromium === undefined ? ' [skipped: no 
 
     // Invitations. Ben's first link gets lost.
     const takeLink = async (): Promise<string> => {
-      const link = await ana.page.getByRole('dialog').getByLabel(en.group.link).inputValue()
+      const link = await ana.page.getByRole('dialog').getByRole('textbox').inputValue()
       await ana.page.keyboard.press('Escape')
       return link
     }
@@ -118,9 +118,10 @@ describe(`the web UI for group folders${chromium === undefined ? ' [skipped: no 
         .getByText(w.group.joined(GROUP))
         .or(page.getByText(w.group.notReached(GROUP)))
         .waitFor()
-      await page.locator('.members li', { hasText: w.group.founder }).getByText('Ana').waitFor()
+      await page.locator('.islands').getByText('Ana').waitFor()
     }
     await checkView(ana, 'group')
+    await visit(ben.page, es.group.named(GROUP))
     await checkView(ben, 'group')
 
     // The album. Cy's subfolder already has a file.
@@ -157,27 +158,20 @@ describe(`the web UI for group folders${chromium === undefined ? ' [skipped: no 
       mimeType: 'image/png',
       buffer: Buffer.from(picture(i + 1, 64, 48))
     }))
-    await press(ben.page, `${es.folders.addPhotos}: ${ALBUM}`)
+    await press(ben.page, `${es.folders.fromPhone}: ${ALBUM}`)
     const phone = await browser.newPage({ ...PHONE, locale: 'es-ES' })
     const url = await ben.page.locator('dialog .code').innerText()
     assert.equal(new URL(url).hostname, '127.0.0.1')
     await phone.goto(url)
     await phone.locator('input[type=file]').first().setInputFiles(photos.slice(0, 3))
     await see(ben.page, es.receive.received(3))
-    const [tab] = await Promise.all([
-      ben.page.context().waitForEvent('page'),
-      visit(ben.page, es.receive.fromHere)
-    ])
-    await tab.waitForLoadState()
-    await tab.locator('input[type=file]').first().setInputFiles(photos.slice(3))
-    await see(ben.page, es.receive.received(4))
-    await tab.close()
     await checkView(ben, 'add')
     await press(ben.page, es.receive.stop)
-    await ben.page.locator('.arrivals').getByText(es.home.uploaded(4)).waitFor()
+    const choosing = ben.page.waitForEvent('filechooser')
+    await press(ben.page, `${es.folders.addFiles}: ${ALBUM}`)
+    await (await choosing).setFiles(photos.slice(3))
     for (const person of people)
       for (const { name, buffer } of photos) await waitForFile(person, `Ben/${name}`, buffer)
-    for (const { page } of [ana, cy]) await page.locator('.arrivals').getByText('from Ben').first().waitFor()
 
     // Ana and Ben edit Cy's list while Cy changes it, and save files outside their own subfolders.
     for (const person of [ana, ben]) {
@@ -218,7 +212,7 @@ describe(`the web UI for group folders${chromium === undefined ? ' [skipped: no 
     await cy.page.getByRole('link', { name: en.remedies.group }).waitFor()
     await checkView(cy, 'removed')
 
-    await visit(ben.page, `${es.open}: ${ALBUM}`)
+    await visit(ben.page, ALBUM)
     for (const { name } of photos) await ben.page.getByRole('button', { name }).first().waitFor()
     assert.deepEqual(faults, [])
   })
@@ -254,7 +248,7 @@ describe(`the web UI for group folders${chromium === undefined ? ' [skipped: no 
       route => route.continue({ postData: { ...route.request().postDataJSON(), expiresInMs: 1 } }),
       { times: 1 }
     )
-    await press(ben, `${en.folders.addFiles}: Essays`)
+    await press(ben, `${en.folders.fromPhone}: Essays`)
     await see(ben, en.receive.expired)
     await press(ben, en.newLink)
     await see(ben, en.receive.scan)
@@ -272,16 +266,14 @@ describe(`the web UI for group folders${chromium === undefined ? ' [skipped: no 
     await writeFiles(pages.path(1, 'Notes'), { 'a.txt': 'a' })
     await pupil.share(pages.path(1, 'Notes'))
     await visit(ben, en.myShares)
-    assert.equal(
-      await ben.getByLabel(`${en.seenBy}: Notes`).locator(':checked').innerText(),
-      'Everyone in 3B'
-    )
+    assert.equal(await ben.getByLabel(`${en.seenBy}: Notes`).innerText(), 'Everyone in 3B')
 
     await ben.goto(ben.url().replace(/shares$/, 'settings'))
     await ben.setViewportSize({ width: 390, height: 500 })
     await see(ben, en.manage.checkAgain)
-    ben.once('dialog', dialog => void dialog.accept())
+    await ben.getByText(en.manage.control).click()
     await button(ben, en.manage.stop).click()
+    await agree(ben)
     assert.ok(((await ben.getByText(en.stopped).boundingBox())?.y ?? -1) >= 0, 'the notice is in view')
     pages.assertClean()
   })

@@ -68,10 +68,10 @@ describe(`The page in Firefox${FIREFOX ? '' : ' [skipped: no firefox in PATH]'}`
     await page.until(
       `Object.assign(document.querySelector('[type=search]'), { value: 'sheet' }).dispatchEvent(new Event('input'))`
     )
-    await page.click('form button', 'Find')
+    await page.click('form button', 'Search')
     await page.click('.lines button', 'sheet.md')
     await page.shows('.reader h3', 'Tasks')
-    await page.click('button', 'Get this document')
+    await page.click('dialog button', 'Download')
     await eventually(async () => (await ben.downloads())[0]?.state === 'done')
 
     await page.click('dialog a', 'Course')

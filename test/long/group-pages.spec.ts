@@ -10,7 +10,7 @@ import { openClient } from '../../src/client/client.ts'
 import { en } from '../../src/page/words/en.ts'
 import { es } from '../../src/page/words/es.ts'
 import { eventually } from '../../src/testnet/index.ts'
-import { findChromium } from '../support/chromium.ts'
+import { agree, findChromium } from '../support/chromium.ts'
 import { button, enter, GroupPages, inspect, SOON } from '../support/group-pages.ts'
 import { writeFiles } from '../support/page-samples.ts'
 
@@ -116,7 +116,7 @@ describe(`the web UI for groups and followed folders${chromium === undefined ? '
       await enter(ana.getByLabel(w.group.name), GROUP)
       await press(ana, w.group.createNow)
       await enter(ana.getByLabel(w.group.label), LABEL)
-      const link = await ana.getByRole('dialog').getByLabel(w.group.link).inputValue()
+      const link = await ana.getByRole('dialog').getByRole('textbox').inputValue()
       await checkView(ana, 'invitation')
       await ana.keyboard.press('Escape')
 
@@ -137,9 +137,8 @@ describe(`the web UI for groups and followed folders${chromium === undefined ? '
       await eventually(async () => (await member.search('lake')).hits.length > 0, SOON)
       await visit(ben, w.home.title)
       await enter(ben.getByRole('searchbox'), (await founder.link(pages.path(0, 'Notes'))).link)
-      const question = ben.waitForEvent('dialog').then(dialog => dialog.accept().then(() => dialog.message()))
       await press(ben, `${w.follow.follow}: Notes`)
-      assert.equal(await question, w.follow.existingSure('Notes'))
+      assert.equal(await agree(ben), w.follow.existingSure('Notes'))
       await button(ben, `${w.follow.stop}: Notes`).waitFor()
       await visit(ben, w.home.title)
       await enter(ben.getByRole('searchbox'), 'photos')

@@ -8,14 +8,14 @@ import { en } from '../../src/page/words/en.ts'
 import { es } from '../../src/page/words/es.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { ifDht, useDht } from '../network/internet-nodes.ts'
-import { findChromium } from '../support/chromium.ts'
+import { findChromium, pressInHeader } from '../support/chromium.ts'
 import { button, enter, GroupPages, inspect, SOON } from '../support/group-pages.ts'
 import { writeFiles } from '../support/page-samples.ts'
 
 const chromium = await findChromium()
 const visit = (page: Page, name: string) => page.getByRole('link', { name }).first().click()
 const see = (page: Page, text: string) => page.getByText(text).first().waitFor()
-const link = (page: Page) => page.getByRole('dialog').getByLabel(en.group.link).inputValue()
+const link = (page: Page) => page.getByRole('dialog').getByRole('textbox').inputValue()
 
 describe(`the web UI for Internet features${chromium === undefined ? ' [skipped: no chromium in PATH]' : ifDht}`, () => {
   const dht = useDht()
@@ -40,7 +40,7 @@ describe(`the web UI for Internet features${chromium === undefined ? ' [skipped:
       await visit(ben, es.home.title)
       await enter(ben.getByRole('searchbox'), command)
       await see(ben, es.internet.codeSearch)
-      await button(ana, en.sendAnother).click()
+      await button(ana.locator('.send'), en.close).click()
       assert.equal(await readFile(pages.path(1, 'downloads', name), 'utf8'), content)
     }
 
@@ -55,10 +55,6 @@ describe(`the web UI for Internet features${chromium === undefined ? ' [skipped:
     const invitation = await link(ana)
     await ana.keyboard.press('Escape')
 
-    await visit(ana, en.home.title)
-    await ana.getByLabel(en.internet.recipient).selectOption('internet')
-    await see(ana, en.internet.sendNotice())
-    await inspect(ana, 'recipient')
     await writeFiles(pages.path(0, 'outbox'), { 'first.txt': 'in first.txt' })
     // The picker would start in the home folder.
     await ana.route(/\/folders\??$/, route =>
@@ -66,14 +62,17 @@ describe(`the web UI for Internet features${chromium === undefined ? ' [skipped:
         url: new URL(`?${new URLSearchParams({ path: pages.path(0, 'outbox') })}`, route.request().url()).href
       })
     )
-    await button(ana, en.chooseFile).click()
+    await pressInHeader(ana, 'Send')
+    await ana.getByLabel(en.internet.recipient).selectOption('internet')
+    await see(ana, en.internet.sendNotice())
+    await inspect(ana, 'recipient')
     await ana.getByRole('button', { name: 'first.txt' }).click()
     await see(ana, en.internet.codeWorks)
     await inspect(ana, 'code-anywhere')
     await receive('first.txt', 'in first.txt')
 
     // The recipient selection has been reset. The uploaded file survives two replacements of its code.
-    await button(ana, en.chooseFile).click()
+    await pressInHeader(ana, 'Send')
     await ana
       .locator('dialog input[type=file]')
       .setInputFiles({ name: 'second.txt', mimeType: 'text/plain', buffer: Buffer.from('in second.txt') })
@@ -89,9 +88,11 @@ describe(`the web UI for Internet features${chromium === undefined ? ' [skipped:
     await see(ben, es.internet.notice(rendezvous))
     await button(ben, es.group.joinNow).click()
     await see(ben, es.group.joined('family'))
+    await visit(ben, 'family')
     await ben.locator('.members').getByRole('link', { name: 'ana' }).waitFor()
     await inspect(ben, 'member')
     await ben.goto(ben.url().replace(/group$/, 'settings'))
+    await ben.getByText(es.manage.advanced).click()
     await ben.getByLabel('DHT privada', { exact: true }).waitFor()
     pages.assertClean()
   })

@@ -61,7 +61,7 @@ describe(`a node restored from a backup on a new laptop${chromium === undefined 
     await see(old, '.key')
     await inspectIfRequested(old, '1-backup')
     await visit(old, w.home.title)
-    await visit(old, `${w.open}: Holiday`)
+    await visit(old, 'Holiday')
     for (const number of [1, 2]) await dropPhoto(old, number)
     await benHas('1.png', '2.png')
     await inspectIfRequested(old, '2-added')
@@ -100,9 +100,9 @@ describe(`a node restored from a backup on a new laptop${chromium === undefined 
     await inspectIfRequested(page, '6-restored')
 
     await press(page, `${w.moved.getBack}: Holiday`)
-    await button(page, `${w.folders.addPhotos}: Holiday`).waitFor()
+    await button(page, `${w.folders.addFiles}: Holiday`).waitFor()
     await inspectIfRequested(page, '7-fetching')
-    await visit(page, `${w.open}: Holiday`)
+    await visit(page, 'Holiday')
     await shows(page, '1.png', '2.png', 'ben.png')
     assert.deepEqual(await readFile(join(root, 'new/downloads/Holiday/Ana/2.png')), picture(2))
     // Ben applies deletions only after he has seen one version of the restored folder.

@@ -6,7 +6,7 @@ import { rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Browser, Page } from 'playwright-core'
 import { eventually, line, type ProcessNode, Testnet } from '../../src/testnet/index.ts'
-import { findChromium, launchChromium, openPage, searchFor } from '../support/chromium.ts'
+import { findChromium, launchChromium, openPage, pressInHeader, searchFor } from '../support/chromium.ts'
 import { writeFiles } from '../support/page-samples.ts'
 
 const chromium = await findChromium()
@@ -51,6 +51,7 @@ describe(`the Spanish web UI${chromium === undefined ? ' [skipped: no chromium i
     await searchFor(page, '4821-apricot-fox-qqqqq')
     await shows(/not a valid code word/, /^Una palabra del código/)
     const sender = await openPage(browser, peer, faults)
+    await pressInHeader(sender, 'Send')
     await sender.getByRole('button', { name: 'Send text' }).click()
     await sender.getByRole('textbox').fill('hola')
     await sender.getByRole('button', { name: 'Get a code' }).click()
@@ -73,6 +74,7 @@ describe(`the Spanish web UI${chromium === undefined ? ' [skipped: no chromium i
 
   it('explains invalid settings and the results of diagnostic checks', async () => {
     await page.goto(`${own.api}/#/settings`)
+    await page.getByText(/comprobaciones correctas/).click()
     await shows(/data: .*GB free/, /^carpeta de datos (Se puede escribir|Queda poco espacio)/)
     await shows(/^\/ip4\//, /^escucha El nodo acepta/)
     await page.getByPlaceholder('Sin límite').first().fill('1')
@@ -92,7 +94,7 @@ describe(`the Spanish web UI${chromium === undefined ? ' [skipped: no chromium i
     const downloads = join(own.folder, 'downloads')
     await rm(downloads, { recursive: true, force: true })
     await writeFile(downloads, '')
-    await page.getByRole('button', { name: 'Obtener note.txt' }).click()
+    await page.getByRole('button', { name: 'Descargar note.txt' }).click()
     await page.getByRole('link', { name: 'Error', exact: true }).click()
     await page.getByRole('button', { name: 'Cancelar: note.txt' }).waitFor()
     await shows(/not a folder/, /La ruta no es una carpeta/)

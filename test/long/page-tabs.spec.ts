@@ -8,8 +8,18 @@ import { createServer, request } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import type { Browser, Page } from 'playwright-core'
+import { es } from '../../src/page/words/es.ts'
 import { eventually, line, type ProcessNode, Testnet } from '../../src/testnet/index.ts'
-import { findChromium, launchChromium, openPage, PHONE, post, searchFor } from '../support/chromium.ts'
+import {
+  findChromium,
+  launchChromium,
+  openPage,
+  PHONE,
+  post,
+  pressInHeader,
+  saveToDevice,
+  searchFor
+} from '../support/chromium.ts'
 import { picture, writeFiles } from '../support/page-samples.ts'
 
 const TABS = 10
@@ -50,6 +60,7 @@ describe(`the web UI in a browser${chromium === undefined ? ' [skipped: no chrom
   const share = async (name: string): Promise<unknown> =>
     await own.share(await writeFiles(join(own.folder, name), { 'a.txt': name }))
   const sendText = async (tab: Page, text: string): Promise<void> => {
+    await pressInHeader(tab, 'Send')
     await tab.getByRole('button', { name: 'Send text' }).click()
     await tab.getByRole('textbox').fill(text)
     await tab.getByRole('button', { name: 'Get a code' }).click()
@@ -69,7 +80,7 @@ describe(`the web UI in a browser${chromium === undefined ? ' [skipped: no chrom
     const tabs: Page[] = []
     for (let i = 0; i < TABS; i++) tabs.push(await tabAt(first, '#/shares'))
     await searchFor(first, 'lake')
-    await first.getByRole('button', { name: 'Get lake.png' }).waitFor()
+    await first.getByRole('button', { name: 'Download lake.png' }).waitFor()
     await share('Before')
     for (const tab of tabs) await tab.getByRole('link', { name: 'Before' }).waitFor()
     await first.close()
@@ -117,13 +128,13 @@ describe(`the web UI in a browser${chromium === undefined ? ' [skipped: no chrom
       await (tab === third ? tab.getByText('Too many sends are open') : tab.locator('.spoken')).waitFor()
     }
     await searchFor(third, 'lake')
-    await third.getByRole('button', { name: 'Get lake.png' }).waitFor()
+    await third.getByRole('button', { name: 'Download lake.png' }).waitFor()
     const { path } = await peer.get({ target: await first.locator('.spoken').innerText() })
     assert.equal(await readFile(path, 'utf8'), 'hola <b>ñ</b>')
     await first.getByText('received everything').waitFor()
     await third.goBack()
     const choosing = third.waitForEvent('filechooser')
-    await third.getByRole('button', { name: 'Choose a file' }).click()
+    await pressInHeader(third, 'Send')
     await third.getByRole('button', { name: 'Upload and send' }).click()
     await (await choosing).setFiles({ name: 'a.txt', mimeType: 'text/plain', buffer: Buffer.from('a') })
     await third.locator('.spoken').waitFor()
@@ -158,7 +169,7 @@ describe(`the web UI in a browser${chromium === undefined ? ' [skipped: no chrom
     await page.getByRole('img', { name: 'lake.png' }).waitFor()
     await page.keyboard.press('Escape')
     const saving = page.waitForEvent('download')
-    await page.getByRole('button', { name: 'Save as ZIP' }).click()
+    await saveToDevice(page)
     assert.ok((await readFile(await (await saving).path())).includes(picture(1)))
     await page.goto(base)
     await sendText(page, 'uploaded')
@@ -200,18 +211,19 @@ describe(`the web UI in a browser${chromium === undefined ? ' [skipped: no chrom
     ]
 
     const user = await logIn('user')
-    assert.deepEqual(await user.locator('.shore button').allTextContents(), ['Upload files'])
+    assert.deepEqual(await user.locator('.top > button').allTextContents(), ['Share'])
     await user
       .locator('input[type=file]')
       .setInputFiles({ name: 'b.txt', mimeType: 'text/plain', buffer: Buffer.from('b') })
     await user.getByRole('radio', { name: 'Everyone' }).check()
-    await user.getByRole('button', { name: 'Share', exact: true }).tap()
+    await user.getByRole('dialog').getByRole('button', { name: 'Share', exact: true }).tap()
     await user.getByText('1 file copied and shared.').waitFor()
     await user.getByText('1 file copied and shared.').waitFor({ state: 'detached' })
     await user.locator('.islands').getByRole('link', { name: 'node1' }).tap()
     await user.getByRole('link', { name: 'Lakes' }).waitFor()
     await user.goto(`${own.api}/#/settings`)
-    await user.getByRole('heading', { name: 'Permission denied' }).waitFor()
+    await user.getByLabel('Language').waitFor()
+    assert.equal(await user.locator('main form').count(), 0)
     assert.deepEqual(new Set(await statusOf(user, forAdmins)), new Set([403]))
 
     const viewer = await logIn('viewer')
@@ -253,7 +265,8 @@ describe(`the web UI in a browser${chromium === undefined ? ' [skipped: no chrom
     await eventually(async () => (await own.search('bin')).hits.length === 2, within)
     const page = await openPage(browser, own, faults)
     await searchFor(page, 'bin')
-    for (const name of ['a.bin', 'b.bin']) await page.getByRole('button', { name: `Get ${name}` }).click()
+    for (const name of ['a.bin', 'b.bin'])
+      await page.getByRole('button', { name: `Download ${name}` }).click()
     await page.getByRole('link', { name: /^Transfers/ }).click()
     await page.getByRole('button', { name: 'Pause: b.bin' }).waitFor()
     await page.getByRole('button', { name: 'Pause all' }).click()
@@ -293,10 +306,10 @@ describe(`the web UI in a browser${chromium === undefined ? ' [skipped: no chrom
 
     await page.route('**/logout', route => route.abort(), { times: 1 })
     await page.locator('.node').click()
-    const logOut = page.locator('dialog .acts .link')
+    const logOut = page.getByRole('button', { name: es.leave })
     await logOut.click()
     await page.getByText('Tu sesión sigue abierta.').waitFor()
     await logOut.click()
-    await page.getByText('p2pnode open').waitFor()
+    await page.getByText(/p2pnode .*open/).waitFor()
   })
 })

@@ -113,9 +113,9 @@ describe(`the web UI with media files${chromium === undefined ? ' [skipped: no c
   it('serves a real PDF as application/pdf, and serves other content named .pdf as application/octet-stream', async () => {
     const headers = async (url: string) => (await page.request.get(url)).headers()
     await searchFor(page, 'notes')
+    const opening = page.context().waitForEvent('request', request => request.url().endsWith('&pdf=true'))
     await button(page, 'notes.pdf').click()
-    const link = page.getByRole('link', { name: 'Open PDF in a new tab' })
-    assert.partialDeepStrictEqual(await headers((await link.getAttribute('href'))!), {
+    assert.partialDeepStrictEqual(await headers((await opening).url()), {
       'content-type': 'application/pdf',
       'x-content-type-options': 'nosniff',
       'content-security-policy': "default-src 'none'; style-src 'unsafe-inline'"

@@ -127,7 +127,7 @@ describe('music tags', () => {
     const other = await openPage(browser, peer, faults)
     await searchFor(other, 'artist:cher')
     await other.getByRole('button', { name: 'Notify me' }).click()
-    await other.getByRole('button', { name: 'Keep asking other nodes' }).click()
+    await other.getByRole('button', { name: 'Keep searching other computers' }).click()
     await eventually(async () => (await peer.wants())[0]?.network === true, WITHIN)
     assert.deepEqual(faults, [])
   })

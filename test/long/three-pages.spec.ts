@@ -6,7 +6,7 @@ import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Browser, Page } from 'playwright-core'
 import { eventually, line, type ProcessNode, Testnet } from '../../src/testnet/index.ts'
-import { findChromium, launchChromium } from '../support/chromium.ts'
+import { agree, findChromium, launchChromium } from '../support/chromium.ts'
 import { makeFilm } from '../support/film.ts'
 
 const WITHIN_MS = 30_000
@@ -43,7 +43,6 @@ describe(`the web UIs of three nodes${chromium === undefined ? ' [skipped: no ch
     opened.on('pageerror', error => faults.push(error.message))
     opened.on('console', message => message.type() === 'error' && faults.push(message.text()))
     opened.on('request', request => loaded.push(new URL(request.url()).pathname))
-    opened.on('dialog', dialog => void dialog.accept())
     opened.setDefaultTimeout(WITHIN_MS)
     await opened.goto(String((await node.cli('open', '--print')).objects[0]?.url))
     await opened.getByRole('searchbox').waitFor()
@@ -64,7 +63,7 @@ describe(`the web UIs of three nodes${chromium === undefined ? ' [skipped: no ch
     await eventually(async () => (await requester.search('iceland')).hits.length > 0, { within: WITHIN_MS })
     assert.ok(!loaded.some(path => path.startsWith('/parts/map-')), 'the map is loaded before it is opened')
 
-    await page.getByRole('link', { name: 'Network', exact: true }).click()
+    await page.getByRole('link', { name: 'Map', exact: true }).click()
     await page.getByText('Search for something and watch the query spread').waitFor()
     await page.getByRole('img', { name: 'Map: you and 2 computers around you.' }).waitFor()
     await page.getByLabel('Search words').fill('iceland')
@@ -95,7 +94,7 @@ describe(`the web UIs of three nodes${chromium === undefined ? ' [skipped: no ch
     const numbers = page.getByRole('img', { name: 'Map of the values on 3 computers.' })
     await numbers.waitFor()
     assert.deepEqual(await numbers.locator('.value').allTextContents(), ['40node2: 40', '2'])
-    await page.getByText('Map', { exact: true }).click()
+    await page.locator('.tabs').getByText('Map', { exact: true }).click()
 
     await page.emulateMedia({ reducedMotion: 'reduce' })
     await page.getByLabel('Search words').press('Enter')
@@ -120,7 +119,7 @@ describe(`the web UIs of three nodes${chromium === undefined ? ' [skipped: no ch
     await other.getByText('The dropped items contain no files.').waitFor()
     await drop(folder)
     await other.getByRole('radio', { name: 'Everyone' }).check()
-    await other.getByRole('button', { name: 'Share', exact: true }).click()
+    await other.getByRole('dialog').getByRole('button', { name: 'Share', exact: true }).click()
     await other.getByText('3 files copied and shared.').waitFor()
 
     await find('diary')
@@ -129,13 +128,12 @@ describe(`the web UIs of three nodes${chromium === undefined ? ' [skipped: no ch
     await page.keyboard.press('Escape')
     await page.getByRole('dialog').waitFor({ state: 'detached' })
     await find('budget')
-    await page.getByRole('button', { name: 'Get budget.txt' }).click()
+    await page.getByRole('button', { name: 'Download budget.txt' }).click()
     await page.getByText('You have it').first().waitFor()
     assert.equal(await readFile(join(requester.folder, 'downloads/notes/budget.txt'), 'utf8'), 'all gone')
 
     await find('geyser')
     await page.getByRole('button', { name: 'geyser.webm', exact: true }).click()
-    await page.getByRole('button', { name: 'Play now' }).click()
     await eventually(() => page.evaluate("document.querySelector('video')?.currentTime > 0.5"), {
       within: WITHIN_MS
     })
@@ -145,7 +143,10 @@ describe(`the web UIs of three nodes${chromium === undefined ? ' [skipped: no ch
       ['Downloads']
     )
 
-    await page.getByRole('button', { name: 'Get this video' }).click()
+    await page
+      .getByRole('dialog')
+      .getByRole('button', { name: /^Download/ })
+      .click()
     await page.keyboard.press('Escape')
     await page.getByRole('dialog').waitFor({ state: 'detached' })
     await page.getByRole('link', { name: 'Transfers' }).click()
@@ -162,28 +163,30 @@ describe(`the web UIs of three nodes${chromium === undefined ? ' [skipped: no ch
     await writeFile(path, 'three years')
     await requester.share(path)
     await page.getByRole('link', { name: 'My shares' }).click()
-    await page.getByRole('button', { name: 'Keep copies elsewhere: thesis.pdf' }).click()
-    await page.getByText('1 of 3 copies.').waitFor()
-    await page.getByText(/^node1 has had a copy since/).waitFor()
-    const question = page.waitForEvent('dialog')
-    await page.getByLabel('Visible to: thesis.pdf').selectOption('lan')
-    assert.match((await question).message(), /Copies kept by other nodes stay public/)
+    await page.getByRole('button', { name: 'Back up: thesis.pdf' }).click()
+    await agree(page)
+    await page.getByText('1 of 3 backups.').waitFor()
+    await page.getByText(/^node1 has had a backup since/).waitFor()
+    await page.getByLabel('Visible to: thesis.pdf').click()
+    await page.getByText('Backups on other computers stay public').waitFor()
+    await page.keyboard.press('Escape')
     await other.getByRole('link', { name: 'My shares' }).click()
     await other.getByText('11 B, for node0.').waitFor()
-    await other.getByRole('button', { name: 'Delete this copy: thesis.pdf' }).click()
+    await other.getByRole('button', { name: 'Delete this backup: thesis.pdf' }).click()
+    await agree(other)
     await other.getByText('0 B used, 1 MB free.').waitFor()
   })
 
   it('add a view-only account, log in with it from another browser, and remove it', async () => {
-    await page.getByRole('button', { name: /^node0/ }).click()
-    await page.getByText('Accounts', { exact: true }).click()
-    await page.getByLabel('Name').fill('ana')
+    await page.getByRole('link', { name: 'Settings' }).click()
+    await page.getByText('Networks, blocks and accounts').click()
+    await page.getByLabel('Name', { exact: true }).fill('ana')
     await page.getByLabel('Password').fill('blue danube')
     await page.getByLabel('Role').selectOption('viewer')
     await page.getByRole('button', { name: 'Add account' }).click()
     const remove = page.getByRole('button', { name: 'Remove the account ana' })
     await remove.waitFor()
-    await page.getByLabel('Name').fill('ana')
+    await page.getByLabel('Name', { exact: true }).fill('ana')
     await page.getByLabel('Password').fill('blue danube')
     await page.getByRole('button', { name: 'Change password' }).click()
     await page.getByText('The password for ana was changed.').waitFor()
@@ -196,8 +199,9 @@ describe(`the web UIs of three nodes${chromium === undefined ? ' [skipped: no ch
     await guest.keyboard.press('Enter')
     await guest.getByRole('heading', { name: 'View-only access' }).waitFor()
     await remove.click()
+    await agree(page)
     await remove.waitFor({ state: 'detached' })
     await guest.reload()
-    await guest.getByText('p2pnode open').waitFor()
+    await guest.getByText(/p2pnode .*open/).waitFor()
   })
 })

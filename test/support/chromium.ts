@@ -3,7 +3,7 @@
  */
 import { access, constants, readFile } from 'node:fs/promises'
 import { delimiter, join } from 'node:path'
-import { type Browser, type BrowserContextOptions, chromium, type Page } from 'playwright-core'
+import { type Browser, type BrowserContextOptions, chromium, type Locator, type Page } from 'playwright-core'
 import type { ProcessNode } from '../../src/testnet/index.ts'
 
 const NAMES = ['chromium', 'chromium-browser', 'google-chrome']
@@ -89,4 +89,24 @@ export async function post<Answer>(node: ProcessNode, path: string, body: object
 export async function searchFor(page: Page, text: string): Promise<void> {
   await page.getByRole('searchbox').first().fill(text)
   await page.keyboard.press('Enter')
+}
+
+/** Presses *Share* or *Send* in the header. */
+export async function pressInHeader(page: Page, name: string): Promise<void> {
+  await page.getByRole('banner').getByRole('button', { name, exact: true }).click()
+}
+
+/** Agrees to the page's question. @returns its text */
+export async function agree(page: Page): Promise<string> {
+  const dialog = page.locator('dialog:has(.asked)')
+  const question = await dialog.locator('.asked').innerText()
+  await dialog.locator('button.main').click()
+  await dialog.waitFor({ state: 'detached' })
+  return question
+}
+
+/** Presses the button that saves through the browser. On the node's computer, it is in a menu. */
+export async function saveToDevice(scope: Page | Locator): Promise<void> {
+  await scope.locator('details.menu summary').last().click()
+  await scope.locator('details.menu[open] button').click()
 }

@@ -51,7 +51,7 @@ describe(`the web interface in a class${chromium === undefined ? ' [skipped: no 
     eventually(async () => assert.deepEqual((await locator.allTextContents()).sort(), texts), SOON)
   const search = async (text: string): Promise<void> => {
     await page.getByRole('link', { name: 'p2pnode' }).click()
-    await page.locator('.hero').waitFor()
+    await page.locator('.company').waitFor()
     await searchFor(page, text)
     await page.getByText(/files? found\./).waitFor()
   }
@@ -111,7 +111,7 @@ describe(`the web interface in a class${chromium === undefined ? ' [skipped: no 
     await shows(page.locator('.line.folder:not(.heading) .name'), ['Lab 1', 'Lab 2', 'Lab 3'])
 
     await page.getByLabel('Select all').click()
-    await button(page, 'Get selected').click()
+    await button(page, 'Download selected').click()
     await expectSaved('sheet.md', ['sheet 1', 'sheet 2', 'sheet 3'])
     await expectSaved('starter.py', ['starter', 'starter', 'starter'])
   })
@@ -134,10 +134,10 @@ describe(`the web interface in a class${chromium === undefined ? ' [skipped: no 
     }
     await inspect(page, 'class-midterm')
 
-    await button(first, 'Get folder Midterm').click()
+    await button(first, 'Download folder Midterm').click()
     await expectSaved('exam.md', ['Friday'])
     await first.getByText('You have it').waitFor()
-    await button(second, 'Get folder Midterm').waitFor()
+    await button(second, 'Download folder Midterm').waitFor()
 
     await page.getByLabel('Sort').selectOption('modified asc')
     await first.getByText('copy').waitFor()
@@ -152,10 +152,10 @@ describe(`the web interface in a class${chromium === undefined ? ' [skipped: no 
   it("offers the other students' games, although all have the same sound", async () => {
     await search('game')
     await shows(rows('game').locator('.col-holders'), ['ana', 'ben', 'on this computer'])
-    await shows(rows('game').locator('.col-get'), ['Get', 'Get', 'You have it'])
+    await shows(rows('game').locator('.col-get'), ['Download', 'Download', 'You have it'])
     await inspect(page, 'class-games')
 
-    await button(rows('game').filter({ hasText: 'ben' }), 'Get folder game').click()
+    await button(rows('game').filter({ hasText: 'ben' }), 'Download folder game').click()
     await expectSaved('main.py', ['main by ben'])
   })
 

@@ -7,7 +7,16 @@ import { readdir, readFile, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Browser, Page } from 'playwright-core'
 import { eventually, type ProcessNode, Testnet } from '../../src/testnet/index.ts'
-import { findChromium, launchChromium, openPage, PHONE, post, searchFor } from '../support/chromium.ts'
+import {
+  agree,
+  findChromium,
+  launchChromium,
+  openPage,
+  PHONE,
+  post,
+  saveToDevice,
+  searchFor
+} from '../support/chromium.ts'
 import { button, inspect, SOON } from '../support/group-pages.ts'
 import { picture, writeFiles } from '../support/page-samples.ts'
 import { taggedMp3 } from '../support/tagged-mp3.ts'
@@ -129,9 +138,9 @@ describe(`the web interface of a node among music-sharing peers${chromium === un
     await page.locator('.player').getByText(`Meadowlark · ${MARKUP}`).waitFor()
     await eventually(() => page.evaluate("document.querySelector('.player img')?.naturalWidth === 320"), SOON)
     await page.getByLabel('Playback position').fill('100')
-    for (const name of ['Transfers', 'My shares', 'Network']) {
+    for (const name of ['Transfers', 'My shares', 'Map']) {
       await page.getByRole('link', { name: RegExp(`^${name}`) }).click()
-      await page.getByLabel('A word or a code').waitFor()
+      await page.getByLabel('Search, or enter a code').waitFor()
       await plays(page, 'Dawn')
     }
     assert.ok((await time(page)) > 100)
@@ -153,7 +162,7 @@ describe(`the web interface of a node among music-sharing peers${chromium === un
     await row(page, 'Harbour Lights 1').getByLabel('You have some of these files').waitFor()
     await button(page, 'Contents of Harbour Lights 1').click()
     await row(page, '7 Song.mp3').getByText('You have it').waitFor()
-    await button(page, 'Get 8 Song.mp3').click()
+    await button(page, 'Download 8 Song.mp3').click()
     await row(page, '8 Song.mp3').getByText('You have it').waitFor()
     await check('expanded')
     await searchFor(page, 'greatest')
@@ -179,7 +188,7 @@ describe(`the web interface of a node among music-sharing peers${chromium === un
     await check('folder')
     await page.keyboard.press('Control+a')
     await page.getByText(/^301 selected/).waitFor()
-    await button(page, 'Get selected').click()
+    await button(page, 'Download selected').click()
     await page.getByRole('dialog').getByText('3,004 files').waitFor()
     await button(page, 'Cancel').click()
     await button(page, 'Clear').click()
@@ -208,7 +217,7 @@ describe(`the web interface of a node among music-sharing peers${chromium === un
       .locator('.lines input')
       .last()
       .click({ modifiers: ['Shift'] })
-    await button(page, 'Get selected').click()
+    await button(page, 'Download selected').click()
     await page.getByRole('link', { name: /^Transfers/ }).click()
     await button(page, 'Clear finished').click()
     await button(page, 'Start next: Greatest Hits Live').click()
@@ -266,12 +275,12 @@ describe(`the web interface of a node among music-sharing peers${chromium === un
     await searchFor(phone, 'dusk')
     await button(phone, '1 Dusk.mp3').tap()
     const saving = phone.waitForEvent('download')
-    await button(phone, 'Save to this device').tap()
+    await saveToDevice(phone)
     assert.equal((await saving).suggestedFilename(), '1 Dusk.mp3')
     assert.deepEqual(await readFile(await (await saving).path()), Object.values(NEW_ALBUM).at(-1))
     await button(phone, 'Close').tap()
     await phone.getByRole('link', { name: 'p2pnode' }).tap()
-    await button(phone, 'Get folder Björk Covers').tap()
+    await button(phone, 'Download folder Björk Covers').tap()
     await phone.locator('.covers li', { hasText: 'Björk Covers' }).getByText('You have it').waitFor()
     assert.deepEqual(await saved('Meadowlark', 'Björk Covers'), ['CD1', 'CD2', 'cover.png'])
     await phone.getByRole('link', { name: /^Transfers/ }).tap()
@@ -289,11 +298,11 @@ describe(`the web interface of a node among music-sharing peers${chromium === un
 
     await searchFor(fresh, 'meadowlark covers')
     await fresh.getByRole('link', { name: 'Björk Covers', exact: true }).first().click()
-    fresh.once('dialog', dialog => dialog.accept())
-    await button(fresh, 'Follow: Björk Covers').click()
-    await button(fresh, 'Get folder').waitFor({ state: 'detached' })
-    await fresh.getByRole('link', { name: 'Following: Björk Covers' }).click()
-    await fresh.getByText('Up to date').waitFor()
+    await button(fresh, 'Keep up to date: Björk Covers').click()
+    await agree(fresh)
+    await button(fresh, 'Download folder').waitFor({ state: 'detached' })
+    await fresh.getByRole('link', { name: 'Kept up to date: Björk Covers' }).click()
+    await fresh.getByText('Up to date as of').waitFor()
     assert.ok(!(await saved()).includes('Björk Covers'))
 
     await ben.cli('downloads', 'clear')
@@ -314,7 +323,7 @@ describe(`the web interface of a node among music-sharing peers${chromium === un
     await row(fresh, 'Harbour Lights 51').waitFor()
     await rm(path, { recursive: true })
     await browse('Band 50')
-    await button(fresh, `Get folder ${album}`).waitFor()
+    await button(fresh, `Download folder ${album}`).waitFor()
   })
 
   it('fits 12 results on the screen without overflow in Spanish @long', async () => {
@@ -322,7 +331,7 @@ describe(`the web interface of a node among music-sharing peers${chromium === un
     await button(page, 'Find more').waitFor()
     await page.locator('.node').click()
     await page.getByLabel('Language').selectOption('es')
-    await page.keyboard.press('Escape')
+    await page.goBack()
     await page.getByLabel('Ordenar por').waitFor()
     assert.ok((await visibleRows(page)) >= 12)
     await page.locator('.lines input').first().click()

@@ -66,9 +66,9 @@ describe(`an offline member's library in the web interface${chromium === undefin
 
   it('lists its folders, and queues a folder download until the member returns @long', async () => {
     await row('Harbour').getByRole('link', { name: 'Harbour' }).click()
-    await button(page, 'Get later: CD2').waitFor()
+    await button(page, 'Download later: CD2').waitFor()
     await inspect(page, 'offline-folder')
-    await button(page, 'Get later').click()
+    await button(page, 'Download later').click()
     await eventually(async () => (await pages.net.node(0).downloads()).length === 1, SOON)
     await (await pages.net.restart(1)).connect(pages.net.node(0).address)
     await eventually(async () => {

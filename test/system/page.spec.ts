@@ -8,7 +8,7 @@ import { dirname, join, sep } from 'node:path'
 import type { Browser, Locator, Page } from 'playwright-core'
 import { createNode } from '../../src/index.ts'
 import { eventually, line, type ProcessNode, ProgramRun, runCli, Testnet } from '../../src/testnet/index.ts'
-import { findChromium, launchChromium, searchFor } from '../support/chromium.ts'
+import { agree, findChromium, launchChromium, pressInHeader, searchFor } from '../support/chromium.ts'
 import { freePort } from '../support/free-port.ts'
 import { perTest } from '../support/per-test.ts'
 
@@ -99,14 +99,17 @@ describe('the web interface', () => {
   }
 
   const shareWith = async (page: Page, audience: string): Promise<void> => {
-    await page.getByRole('radio', { name: audience }).check()
-    await page.getByRole('button', { name: 'Share', exact: true }).click()
+    await page.getByRole('dialog').getByLabel(audience).check()
+    await shareButton(page).click()
   }
+
+  const shareButton = (page: Page): Locator =>
+    page.getByRole('dialog').getByRole('button', { name: 'Share', exact: true })
 
   const audienceOf = async (name: string): Promise<unknown> =>
     (await sharer.shares()).find(each => each.name === name)?.to
 
-  it('shows how many files were searched, loads more results on request, and omits a query that resembles a secret from the URL', async () => {
+  it('shows how many computers were searched, loads more results on request, and omits a query that resembles a secret from the URL', async () => {
     const net = test.use(await Testnet.start({ nodes: 2, isolation: 'process', node: { cachedEntries: 1 } }))
     const [owner, searcher] = net.nodes as [ProcessNode, ProcessNode]
     const names = ['banana-waffle.txt', ...Array.from({ length: 70 }, (_, i) => `${i}/waltz.txt`)]
@@ -120,7 +123,7 @@ describe('the web interface', () => {
     await page.getByText('50 files found.').waitFor()
     await page.getByRole('button', { name: 'Find more' }).click()
     await page.getByText('70 files found.').waitFor()
-    await page.getByText('Searched all 71 files on 1 node.').waitFor()
+    await page.getByText('Searched file names on 1 computer.').waitFor()
     await searchFor(page, 'banana-waffle')
     await page.getByRole('button', { name: 'Send it anyway' }).click()
     await page.getByText('1 file found.').waitFor()
@@ -151,7 +154,7 @@ describe('the web interface', () => {
   it('requires a login code, previews a file without saving or sharing it, and downloads another', async () => {
     await share(sharer, 'Lakes', { 'lake.txt': 'cold and <b>clear</b>', 'shore.txt': 'warm' })
     const { page, faults } = await open(downloader)
-    await page.getByText(/^node0 shares \d+ items? with you\.$/).waitFor()
+    await page.getByText('1 online').waitFor()
     assert.ok(!page.url().includes('#'), page.url())
 
     await page.getByRole('searchbox').fill('lake')
@@ -163,7 +166,7 @@ describe('the web interface', () => {
 
     await page.getByRole('searchbox').fill('shore')
     await page.keyboard.press('Enter')
-    await page.getByRole('button', { name: 'Get shore.txt' }).click()
+    await page.getByRole('button', { name: 'Download shore.txt' }).click()
     await page.getByText('You have it').first().waitFor()
     assert.equal(await readFile(join(downloader.folder, 'downloads/shore.txt'), 'utf8'), 'warm')
     assert.deepEqual(await readdir(join(downloader.folder, 'downloads')), ['shore.txt'])
@@ -175,7 +178,7 @@ describe('the web interface', () => {
 
     const plain = test.use(await browser.newPage())
     await plain.goto(page.url())
-    await plain.getByText('p2pnode open').waitFor()
+    await plain.getByText(/p2pnode .*open/).waitFor()
   }).timeout(120_000)
 
   it('renders hostile names and files from peers as inert text', async () => {
@@ -218,7 +221,7 @@ describe('the web interface', () => {
     await writeFile(join(path, 'letter.txt'), 'dear friend')
     await writeFile(join(path, '.env'), 'TOKEN=1')
     const { page: sending } = await open(sharer)
-    const choose = sending.getByRole('button', { name: 'Choose a file' })
+    const choose = sending.getByRole('button', { name: 'Send', exact: true })
     const picker = sending.getByRole('dialog')
     await choose.click()
     await picker.getByRole('button', { name: '↑ Up' }).click()
@@ -268,20 +271,17 @@ describe('the web interface', () => {
 
   it('asks who may see files uploaded by drag and drop, and does not change the sharing of earlier uploads', async () => {
     const { page } = await open(sharer)
-    const questions: string[] = []
-    page.removeAllListeners('dialog').on('dialog', dialog => {
-      questions.push(dialog.message())
-      void dialog.accept()
-    })
     await page.getByRole('link', { name: 'My shares' }).click()
     await drop(page.locator('.mine-here'), 'postcard.txt', 'payslip.txt')
     await page.getByText('Who may see postcard.txt and 1 more?').waitFor()
-    assert.ok(await page.getByRole('button', { name: 'Share', exact: true }).isDisabled())
+    assert.ok(await shareButton(page).isDisabled())
     assert.equal(await audienceOf('postcard.txt'), undefined)
     await shareWith(page, 'Everyone')
     await page.getByText('2 files copied and shared.').waitFor()
-    await page.getByLabel('Visible to: postcard.txt').selectOption('lan')
+    await page.getByLabel('Visible to: postcard.txt').click()
+    await shareWith(page, 'Local network')
     await page.getByRole('button', { name: 'Stop sharing: payslip.txt' }).click()
+    assert.match(await agree(page), /The copy made for sharing stays in .*dropped.payslip\.txt/)
     await page.getByText('payslip.txt').waitFor({ state: 'detached' })
 
     await drop(page.locator('.mine-here'), 'fish.txt')
@@ -291,8 +291,7 @@ describe('the web interface', () => {
     await page.getByText('Who may see fish.txt and 1 more?').waitFor()
     await eventually(async () => (await downloader.search('fish')).hits.length === 1, { within: WITHIN_MS })
     assert.deepEqual([await audienceOf('postcard.txt'), await audienceOf('payslip.txt')], ['lan', undefined])
-    assert.match(questions.join(), /The copy made for sharing stays in .*dropped.payslip\.txt/)
-    await shareWith(page, 'This network')
+    await shareWith(page, 'Local network')
     await page.getByText('fish.txt: This file is already shared with everyone.').waitFor()
     await page.getByText('id_rsa was left out because it looks like a private key.').waitFor()
 
@@ -303,8 +302,7 @@ describe('the web interface', () => {
 
   it('sends a drag-and-dropped file with a transfer code without making it searchable, then deletes the temporary upload', async () => {
     const { page } = await open(sharer, 'es-ES')
-    await page.getByRole('button', { name: /^node0/ }).waitFor()
-    await drop(page.getByRole('button', { name: 'Elegir un archivo' }), 'passport.txt')
+    await drop(page.locator('[data-sends]'), 'passport.txt')
     const target = (await page.locator('.spoken').textContent()) ?? ''
     await page.getByText('Solo para quien tenga su código.').waitFor()
     const [listed] = (await sharer.cli('shares')).objects
@@ -320,12 +318,12 @@ describe('the web interface', () => {
     const path = join(sharer.folder, 'Taxes')
     await mkdir(path)
     const { page } = await open(sharer)
-    await page.getByRole('button', { name: 'Choose a folder' }).click()
+    await pressInHeader(page, 'Share')
     await navigate(page, 'Share', path)
     await page.getByRole('button', { name: 'Share Taxes' }).click()
     await page.getByText('Who may see Taxes?').waitFor()
     assert.equal(await audienceOf('Taxes'), undefined)
-    await shareWith(page, 'Only node1')
+    await shareWith(page, 'node1')
     await page.getByLabel('Visible to: Taxes').waitFor()
     assert.deepEqual(await audienceOf('Taxes'), [downloader.peerId])
   }).timeout(120_000)
@@ -347,7 +345,7 @@ describe('the web interface', () => {
     page.setDefaultTimeout(WITHIN_MS)
     await page.goto((objects[0] as unknown as { url: string }).url)
     await page.getByText('Todavía no hay nadie más.').waitFor()
-    await drop(page.getByRole('button', { name: 'Elegir un archivo' }), 'carta.txt')
+    await drop(page.locator('[data-sends]'), 'carta.txt')
     await page.locator('.spoken').waitFor()
     await first.end('SIGTERM')
     await page.getByText('El envío terminó porque el nodo se detuvo.').waitFor()

@@ -165,7 +165,6 @@ describe(`The reader and the video player${chromium === undefined ? ' [skipped: 
     }
     for (const [name, notice] of Object.entries(notices)) {
       await using dialog = await open(`Films/${name}`)
-      await dialog.getByRole('button', { name: 'Play now' }).click()
       if (notice === '') {
         await page.waitForFunction('document.querySelector("video")?.ended')
         assert.equal(await dialog.getByRole('alert').count(), 0)
@@ -186,7 +185,10 @@ describe(`The reader and the video player${chromium === undefined ? ' [skipped: 
     }
 
     await open('Films/song.m4a')
-    await page.locator('.toast', { hasText: 'Apple Lossless' }).getByRole('button', { name: 'Get' }).click()
+    await page
+      .locator('.toast', { hasText: 'Apple Lossless' })
+      .getByRole('button', { name: 'Download' })
+      .click()
     await eventually(async () => (await ben.downloads())[0]?.state === 'done')
   })
 

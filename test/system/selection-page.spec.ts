@@ -47,10 +47,12 @@ describe(`a file selection in the web interface${chromium === undefined ? ' [ski
     await page.goto(`${ben.api}/#/browse?at=${ana.peerId}&path=Files`)
     await button(page, 'Contents of Films').click()
     for (const name of ['1.bin', '3.bin']) await page.getByLabel(`Select ${name}`).check()
-    await button(page, 'Get selected').click()
+    await button(page, 'Download selected').click()
     const othersAreUnmarked = async () => {
       for (const name of ['2.bin', 'Films'])
-        await row(page, name).getByRole('button', { name: /^Get/ }).waitFor()
+        await row(page, name)
+          .getByRole('button', { name: /^Download/ })
+          .waitFor()
     }
     for (const name of ['1.bin', '3.bin']) await row(page, name).locator('a[href*=transfers]').waitFor()
     await othersAreUnmarked()
@@ -71,7 +73,7 @@ describe(`a file selection in the web interface${chromium === undefined ? ' [ski
     await page.keyboard.press('Control+a')
     await page.getByLabel('Select Films').uncheck()
     await page.getByText(/^60 selected/).waitFor()
-    await button(page, 'Get selected').click()
+    await button(page, 'Download selected').click()
     await eventually(async () => (await ben.downloads()).some(({ name }) => name === 'Files'), SOON)
     await page.close()
     await eventually(

@@ -139,7 +139,7 @@ describe(`folders that are saved or followed${chromium === undefined ? ' [skippe
     assert.equal(place?.path, 'Term/notes')
 
     await browse('Work/Term/notes')
-    await page.getByRole('link', { name: 'Following: notes' }).waitFor()
+    await page.getByRole('link', { name: 'Kept up to date: notes' }).waitFor()
     assert.equal(await page.locator('.doing .main').count(), 0)
   })
 })

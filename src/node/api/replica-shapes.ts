@@ -64,7 +64,9 @@ export const replicasSchema = z
   .object({
     replicas: z.array(replicaSchema),
     /** The space pledged to other nodes, in bytes; null if this node pledges none. */
-    pledge: z.object({ size: z.number(), used: z.number(), forAll: z.boolean() }).nullable()
+    pledge: z.object({ size: z.number(), used: z.number(), forAll: z.boolean() }).nullable(),
+    /** Set if a connected peer offers space for replicas. */
+    isSpaceOffered: z.literal(true).optional()
   })
   .meta({ id: 'Replicas' })
 export type Replicas = z.infer<typeof replicasSchema>

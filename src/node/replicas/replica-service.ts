@@ -223,7 +223,8 @@ export class ReplicaService implements ReplicaServer {
     for (const file of this.files.activeFiles())
       if (cid === undefined || file.order.cid === cid) replicas.push(await this.view(file))
     const capacity = pledge && { size: pledge.size, used: this.#held.usedBytes, forAll: pledge.forAll }
-    return { replicas, pledge: capacity ?? null }
+    const isSpaceOffered = (await this.#ports.links.holderCandidates()).length > 0
+    return { replicas, pledge: capacity ?? null, ...(isSpaceOffered && { isSpaceOffered }) }
   }
 
   /**

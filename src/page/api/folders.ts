@@ -21,8 +21,8 @@ export const isGroupMember = computed(() => status.value?.group?.isRemoved === f
 export const standaloneFollows = computed(() =>
   follows.value.filter(({ groupFolder }) => groupFolder === undefined)
 )
-export const showsFolderList = computed(
-  () => isAdmin.value && (isGroupMember.value || follows.value.length + groupFolders.value.length > 0)
+export const showsGroupFolders = computed(
+  () => isAdmin.value && (isGroupMember.value || groupFolders.value.length > 0)
 )
 
 /**
@@ -45,10 +45,12 @@ export function needsUserDecision({ conflicts, state }: Follow): boolean {
   return conflicts.length > 0 || state === 'needs-confirmation'
 }
 
-/** The number of folders that need a decision from the user. */
-export const pendingDecisionCount = computed(
+/** The numbers of followed folders and of group folders that need a decision from the user. */
+export const followDecisionCount = computed(() => standaloneFollows.value.filter(needsUserDecision).length)
+export const folderDecisionCount = computed(
   () =>
-    follows.value.filter(needsUserDecision).length +
+    follows.value.filter(needsUserDecision).length -
+    followDecisionCount.value +
     groupFolders.value.filter(({ strays, problem }) => strays.length > 0 || problem !== undefined).length
 )
 

@@ -6,7 +6,6 @@
 import { useEffect, useState } from 'preact/hooks'
 import { latestDownloadOf, status } from '../api/live.ts'
 import { type LocatedItem, locateItems } from '../files/pager.ts'
-import { isPeerLocation } from '../files/rows.ts'
 import { ErrorMessage, useAsyncValue } from '../ui/async-value.tsx'
 import { TranslatedError } from '../ui/attempt.ts'
 import { useCloseOnBack } from '../ui/close-on-back.ts'
@@ -17,10 +16,10 @@ import { FolderItems } from './folder-items.tsx'
 import { FolderNotices } from './folder-notices.tsx'
 import { FolderTools } from './folder-tools.tsx'
 import { type FolderLocation, useFolderView } from './folder-view.ts'
-import { AddToFolder, useGroupFolder } from './group-folder.tsx'
+import { GroupFolderActions, useGroupFolder } from './group-folder.tsx'
 import { useFolderSelection } from './tracking.ts'
 import { DeletionResult, useTrash } from './trash.tsx'
-import { Viewer } from './viewer.tsx'
+import { FolderViewer } from './viewer.tsx'
 
 /**
  * A location prefix that only the web interface understands. It resolves to the latest finished download of a followed folder.
@@ -75,7 +74,7 @@ function Folder({ at, place, path, open }: FolderLocation & { at: string; open: 
   return (
     <>
       <Heading title={groupFolder?.name ?? titleOf(place)} at={at} place={place} path={path} folder={folder}>
-        {isGroupRoot && groupFolder !== undefined && <AddToFolder folder={groupFolder} />}
+        {isGroupRoot && groupFolder !== undefined && <GroupFolderActions folder={groupFolder} />}
       </Heading>
       <FolderTools view={view} selection={selection} trash={trash} />
       {viewed === undefined && <DeletionResult trash={trash} />}
@@ -83,13 +82,12 @@ function Folder({ at, place, path, open }: FolderLocation & { at: string; open: 
       <FolderNotices at={at} view={view} />
       <FolderItems view={view} selection={selection} onView={setViewed} />
       {listing !== undefined && viewed !== undefined && (
-        <Viewer
+        <FolderViewer
           query={query}
           start={viewed}
           revision={pager.revision.value}
           listing={listing}
           trash={trash}
-          isRemote={isPeerLocation(place)}
           onClose={closeViewer}
         />
       )}

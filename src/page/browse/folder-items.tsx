@@ -1,11 +1,10 @@
 import type { LocatedItem } from '../files/pager.ts'
-import { type FileListRow, isTrack, type VisibleRow, visibleRowsOf } from '../files/rows.ts'
+import { type FileListRow, type VisibleRow, visibleRowsOf } from '../files/rows.ts'
 import { FileList } from '../list/file-list.tsx'
+import { openOutsideViewer } from '../list/open-file.ts'
 import type { RowSelection } from '../list/selection.ts'
 import { VirtualList } from '../list/virtual-list.tsx'
-import { play } from '../player/playback.ts'
 import { pathTo, routeParameters } from '../ui/routes.ts'
-import { isWideViewport } from '../ui/wide.ts'
 import { uiStrings } from '../words/ui-strings.ts'
 import { setViewOptions } from './folder-tools.tsx'
 import type { FolderView } from './folder-view.ts'
@@ -23,9 +22,8 @@ export function FolderItems({ view, selection, onView }: Props) {
   const rows = pager.rows.value
   const hrefOf = (row: FileListRow): string => pathTo('browse', { ...routeParameters.value, path: row.path })
   const open = ({ row, index, depth }: Pick<VisibleRow, 'row' | 'index' | 'depth'>): boolean => {
-    if (row !== undefined && isTrack(row) && isWideViewport.value) play([row])
-    else if (row !== undefined && depth === 0) onView({ index, item: row })
-    else return false
+    if (row === undefined || depth > 0) return false
+    onView({ index, item: row })
     return true
   }
 
@@ -44,7 +42,7 @@ export function FolderItems({ view, selection, onView }: Props) {
               isRange
             )
           }
-          onOpen={() => open({ row, index, depth: 0 })}
+          onOpen={() => openOutsideViewer(row) || open({ row, index, depth: 0 })}
         />
       )
     )

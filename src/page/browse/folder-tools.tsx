@@ -8,6 +8,7 @@ import type { RowSelection } from '../list/selection.ts'
 import { SelectionBar } from '../list/selection-bar.tsx'
 import { SortMenu, type SortOrder } from '../list/sort-menu.tsx'
 import { play } from '../player/playback.ts'
+import { SaveToDevice } from '../ui/local-actions.tsx'
 import { navigate, routeParameters } from '../ui/routes.ts'
 import { showErrorToast } from '../ui/toast.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
@@ -48,6 +49,7 @@ export function FolderTools({
       )}
       <ViewControls
         order={view.order}
+        items={folder.items}
         filter={view.filter}
         onFilter={view.setFilter}
         isGrid={isGrid}
@@ -94,6 +96,7 @@ function FolderActions({
   const row = folderRow(place, path, 0, folder)
   const follow = followOf(row.target ?? '', row.followed)
   const isFullyFollowed = follow !== undefined && follow.only === undefined
+  const hasAll = folder.items.length >= folder.total && folder.items.every(({ have }) => have)
   const getLabel = offlineOwner ? w.getLater : w.getFolder
 
   return (
@@ -108,22 +111,27 @@ function FolderActions({
           {row.target !== null && (
             <>
               {!isFullyFollowed && (
-                <button type="button" class="main" onClick={() => void queueDownloads([row])}>
+                <button
+                  type="button"
+                  class={hasAll && !row.update ? '' : 'main'}
+                  onClick={() => void queueDownloads([row])}
+                >
                   {row.update ? w.update.action : getLabel}
                 </button>
               )}
               <FollowButton target={row.target} name={row.name} followed={row.followed} />
             </>
           )}
-          {!offlineOwner && (
-            <button type="button" onClick={() => void saveZip({ place, path }).catch(showErrorToast)}>
-              {w.browse.zip}
-            </button>
-          )}
           {canPlay && (!offlineOwner || folder.items.some(({ have }) => have)) && (
             <button type="button" onClick={() => play([row])}>
               {w.browse.playAll}
             </button>
+          )}
+          {!offlineOwner && (
+            <SaveToDevice
+              label={w.browse.zip}
+              save={() => void saveZip({ place, path }).catch(showErrorToast)}
+            />
           )}
         </div>
       )}
@@ -137,6 +145,7 @@ export function setViewOptions(changed: SortOrder | { view: string }): void {
 
 interface ViewControlsProps {
   order: SortOrder
+  items: Listing['items']
   filter: string
   onFilter(text: string): void
   isGrid: boolean
@@ -144,7 +153,7 @@ interface ViewControlsProps {
   listLabel: string
 }
 
-function ViewControls({ order, filter, onFilter, isGrid, hasGrid, listLabel }: ViewControlsProps) {
+function ViewControls({ order, items, filter, onFilter, isGrid, hasGrid, listLabel }: ViewControlsProps) {
   const w = uiStrings.value
   return (
     <div class="filters">
@@ -173,7 +182,7 @@ function ViewControls({ order, filter, onFilter, isGrid, hasGrid, listLabel }: V
         autocapitalize="off"
         onInput={({ currentTarget }) => onFilter(currentTarget.value)}
       />
-      <SortMenu kind="folder" order={order} onOrder={setViewOptions} />
+      <SortMenu kind="folder" rows={items} order={order} onOrder={setViewOptions} />
     </div>
   )
 }

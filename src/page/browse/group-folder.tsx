@@ -1,13 +1,13 @@
 /**
  * Group folder support for the Browse view: a listing that refreshes as files arrive, and controls for adding files.
  */
-import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
+import { useEffect, useLayoutEffect, useRef } from 'preact/hooks'
 import type { GroupFolder } from '../../node/api/group-folder-shapes.ts'
-import { groupFolders, isGroupMember } from '../api/folders.ts'
+import { groupFolders } from '../api/folders.ts'
 import { follows, peerDisplayName, shares, status } from '../api/live.ts'
 import type { Pager } from '../files/pager.ts'
+import { AddToFolder } from '../shares/add-to-folder.tsx'
 import { browserUploadTarget } from '../shares/dropped.ts'
-import { ReceiveDialog, UPLOAD_LINK_TTL_MS } from '../shares/receive.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
 
 export const GROUP_FOLDER_PREFIX = 'group-folder:'
@@ -57,25 +57,10 @@ function audienceOf({ isInbox, creator }: GroupFolder): string {
   return isInbox ? w.forCreator(peerDisplayName(creator)) : w.forGroup(status.value?.group?.name ?? '')
 }
 
-export function AddToFolder({ folder }: { folder: GroupFolder }) {
-  const { name, isInbox, own, problem } = folder
-  const w = uiStrings.value.folders
-  const [isOpen, setOpen] = useState(false)
-  if (own?.share == null || problem !== undefined || !isGroupMember.value) return null
-  const label = isInbox ? w.addFiles : w.addPhotos
+export function GroupFolderActions({ folder }: { folder: GroupFolder }) {
   return (
-    <>
-      <button type="button" class="main" onClick={() => setOpen(true)}>
-        {label}
-      </button>
-      {isOpen && (
-        <ReceiveDialog
-          title={`${label}: ${name}`}
-          audience={audienceOf(folder)}
-          request={{ folder: own.path, expiresInMs: UPLOAD_LINK_TTL_MS }}
-          onClose={() => setOpen(false)}
-        />
-      )}
-    </>
+    <div class="acts" title={audienceOf(folder)}>
+      <AddToFolder folder={folder} audience={audienceOf(folder)} />
+    </div>
   )
 }

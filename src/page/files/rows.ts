@@ -75,6 +75,11 @@ export interface VisibleRow {
   lack?: ExpandedFolder['lack']
 }
 
+/** Whether this node has a row's content, or can reach a peer that has it. */
+export function isReadable({ have, holders }: FileListRow): boolean {
+  return have === true || holders.length === 0 || holders.some(({ state }) => state === 'here')
+}
+
 export function isPeerLocation(place: string): boolean {
   return place !== 'shares' && !place.includes(':')
 }

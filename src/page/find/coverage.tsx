@@ -44,7 +44,7 @@ export function SearchCoverage() {
   )
   return (
     <p>
-      {gaps.length === 0 && w.coverage.all(coverage.files, coverage.providers)}
+      {gaps.length === 0 && w.coverage.all(coverage.providers)}
       {withoutOfflineMembers(gaps, offline).map(gap => (
         <bdi key={gap.reason}>{textOf(gap)} </bdi>
       ))}

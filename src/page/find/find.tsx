@@ -17,7 +17,6 @@ import { uiStrings } from '../words/ui-strings.ts'
 import { SearchCoverage } from './coverage.tsx'
 import { Filters } from './filters.tsx'
 import { SaveSearchPrompt } from './save-search-prompt.tsx'
-import { SearchField } from './search-field.tsx'
 import { StartPage } from './start-page.tsx'
 
 const Results = lazy(async () => (await import('./results.tsx')).Results)
@@ -46,13 +45,13 @@ export function FindView() {
     if (classifyInput(urlQuery).action !== 'search') search.clear()
     else void search.search(urlQuery)
   }, [urlQuery])
-  if (!search.areResultsShown.value) return <StartPage field={<SearchField isLarge />} />
+  if (!search.areResultsShown.value) return <StartPage />
   return (
     <div class="found">
-      <h1 class="unseen">{uiStrings.value.findTitle}</h1>
+      <h1 class="unseen">{uiStrings.value.results}</h1>
       {(search.hits.value.length > 0 || isFilterActive(search.filter.value)) && (
         <Filters>
-          <SortMenu kind="results" order={order.value} onOrder={setOrder} />
+          <SortMenu kind="results" rows={search.hits.value} order={order.value} onOrder={setOrder} />
         </Filters>
       )}
       <SearchStatus />

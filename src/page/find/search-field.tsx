@@ -1,5 +1,5 @@
 /**
- * The search field: large on Home, and in the header of every other view.
+ * The search field of the header, which also takes codes, links and invitations.
  */
 
 import { signal } from '@preact/signals'
@@ -15,7 +15,7 @@ import { navigate, pathTo } from '../ui/routes.ts'
 import { uiStrings } from '../words/ui-strings.ts'
 
 const isSearchWanted = signal(false)
-/** The code or link that is being looked up. The Home view shows it, even if it was typed in another view's header. */
+/** The code or link that is being looked up. */
 let pasted = ''
 
 addEventListener('keydown', event => {
@@ -27,62 +27,66 @@ addEventListener('keydown', event => {
   isSearchWanted.value = true
 })
 
-export function SearchField({ isLarge = false }: { isLarge?: boolean }) {
+export function SearchField() {
   const w = uiStrings.value
   const input = useRef<HTMLInputElement>(null)
   const submit = async (event: Event): Promise<void> => {
     event.preventDefault()
-    if (openIfInvitation(input.current?.value ?? '')) return
+    if (openIfInvitation(input.current?.value ?? '')) return void (event.target as HTMLFormElement).reset()
     const typed = classifyInput(input.current?.value ?? '', peers.value)
     pasted = typed.action === 'fetch' ? (input.current?.value ?? '') : ''
     // Codes and links are secrets, so they are kept out of the browser history.
     navigate('find', { q: typed.action === 'search' ? queryForUrl(typed.text) : '' })
     if (typed.action === 'search') await search.search(typed.text)
     else if (typed.action !== 'fetch') search.clear()
-    else if (await search.fetchTarget(typed)) navigate('transfers')
+    else await search.fetchTarget(typed)
   }
   const text = search.queryText.value
   useLayoutEffect(() => {
     if (input.current !== null)
-      input.current.value = text || (search.searchPhase.value === 'fetching' ? pasted : '')
-  }, [text])
+      input.current.value =
+        text || (search.searchPhase.value === 'fetching' || search.searchError.value !== '' ? pasted : '')
+  }, [text, search.searchPhase.value === 'fetching'])
   useLayoutEffect(() => {
     if (!isSearchWanted.value) return
     input.current?.focus()
     input.current?.select()
     isSearchWanted.value = false
   }, [isSearchWanted.value])
-  const isFetching = search.searchPhase.value === 'fetching'
+  return (
+    <search>
+      <form class="field" onSubmit={event => void submit(event)}>
+        <input
+          ref={input}
+          type="search"
+          name="text"
+          placeholder={w.findHint}
+          aria-keyshortcuts="/"
+          aria-label={w.findHint}
+          autocomplete="off"
+          autocapitalize="off"
+          spellcheck={false}
+          maxLength={8192}
+        />
+        <button type="submit">{w.find}</button>
+      </form>
+    </search>
+  )
+}
+
+/** Shows that a code or link is being looked up, or why that has failed. */
+export function LookupStatus() {
   return (
     <>
-      <search>
-        <form class={isLarge ? 'field large' : 'field'} onSubmit={event => void submit(event)}>
-          <input
-            ref={input}
-            type="search"
-            name="text"
-            placeholder={w.findHint}
-            aria-keyshortcuts="/"
-            aria-label={w.findHint}
-            autocomplete="off"
-            autocapitalize="off"
-            spellcheck={false}
-            maxLength={8192}
-          />
-          <button type="submit" class="main">
-            {w.find}
-          </button>
-        </form>
-      </search>
-      {isLarge && isFetching && (
+      {search.searchPhase.value === 'fetching' && (
         <p class="life" role="status">
           <ActivityIndicator /> {lookupText(pasted)}{' '}
           <button type="button" class="link" onClick={search.clear}>
-            {w.stop}
+            {uiStrings.value.stop}
           </button>
         </p>
       )}
-      {isLarge && search.searchError.value !== '' && (
+      {search.searchError.value !== '' && (
         <p class="trouble" role="alert">
           {search.searchError.value}
         </p>

@@ -4,6 +4,7 @@ import { remoteFolderPath } from '../../base/hit-folders.ts'
 import type { Follow } from '../../node/api/api.ts'
 import { isAdmin } from '../api/client.ts'
 import { allDownloads, followFolder, follows } from '../api/live.ts'
+import { ask } from '../ui/ask.tsx'
 import { pathTo } from '../ui/routes.ts'
 import { showErrorToast, showToast } from '../ui/toast.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
@@ -32,20 +33,20 @@ export function FollowButton({ target, name, followed, only, ...rest }: FollowBu
   if (!isAdmin.value) return null
   if (followOf(target, followed) !== undefined)
     return (
-      <a class="mine following" href={pathTo('find')} aria-label={`${w.following}: ${name}`}>
+      <a class="mine following" href={pathTo('transfers')} aria-label={`${w.following}: ${name}`}>
         {w.following}
       </a>
     )
-  const start = (): void => {
+  const start = async (): Promise<void> => {
     const earlier = allDownloads.value.findLast(
       ({ place, state, missing }) =>
         state === 'done' && !missing && place && remoteFolderPath(place.peerId, place.path) === target
     )
     const hasDownloads =
       earlier !== undefined || allDownloads.value.some(({ path }) => path.split(/[/\\]/).includes(name))
-    if (isBusy || (hasDownloads && !confirm(w.existingSure(name)))) return
+    if (isBusy || (hasDownloads && !(await ask(w.existingSure(name), w.follow)))) return
     setBusy(true)
-    followFolder(target, only, earlier?.path)
+    await followFolder(target, only, earlier?.path)
       .then(follow => {
         added.value = new Map(added.value).set(target, follow.id)
         showToast(w.started(follow.name))
@@ -59,7 +60,7 @@ export function FollowButton({ target, name, followed, only, ...rest }: FollowBu
       title={w.help}
       aria-label={`${w.follow}: ${name}`}
       aria-disabled={isBusy}
-      onClick={start}
+      onClick={() => void start()}
     >
       {w.follow}
     </button>

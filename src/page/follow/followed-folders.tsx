@@ -1,6 +1,7 @@
 /**
  * The folders that this node keeps up to date.
  */
+
 import { useState } from 'preact/hooks'
 import type { Follow } from '../../node/api/api.ts'
 import { callApi } from '../api/client.ts'
@@ -11,6 +12,7 @@ import { explainWarning, prefixErrorText, useErrorCapture } from '../ui/attempt.
 import { Confirm } from '../ui/confirm.tsx'
 import { openIfInvitation } from '../ui/invitation.ts'
 import { ExpandableList, MessageList } from '../ui/lines.tsx'
+import { ShowInFolder } from '../ui/local-actions.tsx'
 import { FileKindBadge } from '../ui/parts.tsx'
 import { pathToFolder } from '../ui/routes.ts'
 import { uiStrings } from '../words/ui-strings.ts'
@@ -70,7 +72,7 @@ export function followStateText({ state, asOf, pending }: Follow): string {
     .join(' ')
 }
 
-export function FollowRow({ follow }: { follow: Follow }) {
+function FollowRow({ follow }: { follow: Follow }) {
   const { follow: w, open } = uiStrings.value
   const { id, name, path, author, only, state, obstacle, pending } = follow
   const [isStopping, setStopping] = useState(false)
@@ -93,6 +95,7 @@ export function FollowRow({ follow }: { follow: Follow }) {
                 {open}
               </a>
             )}
+            <ShowInFolder id={id} name={name} />
             <button
               type="button"
               class="link"

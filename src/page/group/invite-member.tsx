@@ -8,6 +8,7 @@ import { Confirm } from '../ui/confirm.tsx'
 import { CopyButton } from '../ui/copy.tsx'
 import { ActivityIndicator, Dialog } from '../ui/parts.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
+import { InvitationCode } from './invitation-code.tsx'
 
 export function InviteMember() {
   const { group: w, internet, copyLink, close, newLink } = uiStrings.value
@@ -94,6 +95,7 @@ export function InviteMember() {
           <h2>
             <bdi>{w.invitationFor(invitation.label)}</bdi>
           </h2>
+          <InvitationCode link={invitation.link} />
           <p>
             <b>{w.secret}</b> {w.secretHelp}
           </p>

@@ -1,13 +1,18 @@
 import { useEffect, useState } from 'preact/hooks'
 import type { GroupPreview } from '../../node/api/group-shapes.ts'
+import { parseQueryOrTarget } from '../../typed/parse-target.ts'
 import { ApiError, callApi } from '../api/client.ts'
 import { status } from '../api/live.ts'
+import { firstRunStep } from '../home/first-run.ts'
 import { ErrorMessage } from '../ui/async-value.tsx'
 import { TranslatedError, useErrorCapture } from '../ui/attempt.ts'
-import { pastedInvitation } from '../ui/invitation.ts'
+import { pastedInvitation, receiveInvitation } from '../ui/invitation.ts'
+import { navigate } from '../ui/routes.ts'
 import { showErrorToast, showToast } from '../ui/toast.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
 import { ExposedContent, NetworkSwitchDialog } from './network-switch.tsx'
+
+const CODE_TIMEOUT_MS = 60_000
 
 /** The form for joining a group. Nothing changes, and no peer is dialled, until the user confirms the preview. */
 export function JoinGroupForm() {
@@ -21,7 +26,11 @@ export function JoinGroupForm() {
   const [isUnreached, setUnreached] = useState(false)
   const check = async (): Promise<void> => {
     setUnreached(false)
-    setPreview({ ...(await callApi('POST /group/preview', { body: { link: typed } })), link: typed })
+    const { kind, text } = parseQueryOrTarget(typed)
+    // A code works once, so the field keeps the invitation for another attempt.
+    const link = kind === 'code' ? await receiveInvitation(text, AbortSignal.timeout(CODE_TIMEOUT_MS)) : typed
+    setTyped(link)
+    setPreview({ ...(await callApi('POST /group/preview', { body: { link } })), link })
   }
   useEffect(() => {
     if (typed !== '') attempt(check())
@@ -38,6 +47,8 @@ export function JoinGroupForm() {
       throw error
     })
     pastedInvitation.value = ''
+    firstRunStep.value = 'over'
+    navigate('find')
     if (isReached) showToast(w.joined(name))
     else
       showErrorToast(
@@ -63,7 +74,6 @@ export function JoinGroupForm() {
             required
             value={typed}
             onInput={({ currentTarget }) => setTyped(currentTarget.value)}
-            placeholder="p2pnode-group:…"
             autocomplete="off"
             autocapitalize="off"
             spellcheck={false}

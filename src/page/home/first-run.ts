@@ -4,7 +4,7 @@
 import { signal } from '@preact/signals'
 import { callApi, isAdmin, sessionState } from '../api/client.ts'
 
-export const firstRunStep = signal<'unknown' | 'name' | 'offers' | 'over'>('unknown')
+export const firstRunStep = signal<'unknown' | 'name' | 'over'>('unknown')
 
 /** Sets `firstRunStep`. A node is new if it has not been named and has no group, share or download. */
 export async function checkFirstRun(): Promise<void> {

@@ -6,7 +6,7 @@ import { useEffect, useState } from 'preact/hooks'
 import type { Follow } from '../../node/api/api.ts'
 import type { GroupFolder } from '../../node/api/group-folder-shapes.ts'
 import { callApi } from '../api/client.ts'
-import { groupFolders, isGroupMember, needsUserDecision, refreshFolders } from '../api/folders.ts'
+import { arrivals, groupFolders, isGroupMember, needsUserDecision, refreshFolders } from '../api/folders.ts'
 import {
   connectionState,
   devices,
@@ -18,19 +18,19 @@ import {
   status
 } from '../api/live.ts'
 import { FollowProblems, followStateText } from '../follow/followed-folders.tsx'
+import { AddToFolder } from '../shares/add-to-folder.tsx'
 import { MissingGroupFolder, RecoverFilesPrompt } from '../shares/moved.tsx'
-import { ReceiveDialog, UPLOAD_LINK_TTL_MS } from '../shares/receive.tsx'
 import { InboxSubmissions } from '../transfers/inbox-submissions.tsx'
 import { ErrorMessage } from '../ui/async-value.tsx'
 import { explainWarning, useAction } from '../ui/attempt.ts'
 import { Confirm } from '../ui/confirm.tsx'
 import { MessageList } from '../ui/lines.tsx'
+import { ShowInFolder } from '../ui/local-actions.tsx'
 import { FileKindBadge, PeerAvatar } from '../ui/parts.tsx'
 import { pathTo, pathToFolder } from '../ui/routes.ts'
 import { showToast } from '../ui/toast.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
 import { CreateFolder, JoinFolder } from './folder-dialogs.tsx'
-import { cardIdOf } from './folder-shortcuts.tsx'
 
 /** The polling interval for stray files, in ms, because no event reports a file saved at the top level of a group folder. */
 const STRAYS_POLL_MS = 5_000
@@ -65,7 +65,7 @@ export function GroupFolders() {
         {isGroupMember.value && (
           <button
             type="button"
-            class={all.length === 0 ? 'main' : ''}
+            class={all.length === 0 ? 'main' : 'link'}
             aria-haspopup="dialog"
             onClick={() => setCreating(true)}
           >
@@ -85,9 +85,9 @@ export function GroupFolders() {
 }
 
 function FolderRow({ folder }: { folder: GroupFolder }) {
-  const { folders: w, open } = uiStrings.value
+  const { folders: w, home, f } = uiStrings.value
   const { id, name, isInbox, isJoined, creator, own, members, problem } = folder
-  const [openDialog, setOpenDialog] = useState<'join' | 'leave' | 'add'>()
+  const [openDialog, setOpenDialog] = useState<'join' | 'leave'>()
   const close = (): void => setOpenDialog(undefined)
   const audience = !isInbox
     ? w.forGroup(status.value?.group?.name ?? '')
@@ -109,17 +109,24 @@ function FolderRow({ folder }: { folder: GroupFolder }) {
       {label}
     </button>
   )
-  const addLabel = isInbox ? w.addFiles : w.addPhotos
+  const paths = [own, ...members].map(part => part?.path)
+  const latest = arrivals.value?.find(({ path, author }) => author !== undefined && paths.includes(path))
   const canAdd = own?.share != null && problem === undefined && isGroupMember.value
   const isMissing = problem?.reason === 'own-subfolder-unshared' && own?.share !== null
   const share = shares.value.find(share => share.id === own?.share)
   const leftOut = isMissing ? 0 : (share?.errors.length ?? 0)
   return (
-    <li class="row" id={cardIdOf(id)}>
+    <li class="row">
       <FileKindBadge kind="folder" label="" />
       <div class="what">
         <h3>
-          <bdi>{name}</bdi>
+          {isJoined ? (
+            <a href={pathToFolder(`group-folder:${id}`)}>
+              <bdi>{name}</bdi>
+            </a>
+          ) : (
+            <bdi>{name}</bdi>
+          )}
         </h3>
         <p>
           <bdi>
@@ -134,12 +141,8 @@ function FolderRow({ folder }: { folder: GroupFolder }) {
       <div class="body">
         <div class="acts">
           {!isJoined && isGroupMember.value && opener('join', w.join, 'main')}
-          {canAdd && opener('add', addLabel, 'main')}
-          {isJoined && (
-            <a class="button" href={pathToFolder(`group-folder:${id}`)} aria-label={`${open}: ${name}`}>
-              {open}
-            </a>
-          )}
+          <AddToFolder folder={folder} audience={audience} />
+          {isJoined && own?.share && <ShowInFolder id={own.share} name={name} />}
           {isJoined && opener('leave', w.leave, 'link')}
         </div>
         {isInbox &&
@@ -165,6 +168,11 @@ function FolderRow({ folder }: { folder: GroupFolder }) {
             <a href={pathTo('myShares')}>{uiStrings.value.remedies.myShares}</a>
           </p>
         )}
+        {latest?.author && (
+          <p>
+            <bdi>{home.from(latest.files, peerDisplayName(latest.author))}</bdi> · {f.time(latest.at)}
+          </p>
+        )}
         <InboxSubmissions folder={folder} />
         <Strays folder={folder} />
         {isJoined && isGroupMember.value && members.length === 0 && (!isInbox || creator.isSelf) && (
@@ -184,14 +192,6 @@ function FolderRow({ folder }: { folder: GroupFolder }) {
         )}
       </div>
       {openDialog === 'join' && <JoinFolder folder={folder} audience={audience} onClose={close} />}
-      {openDialog === 'add' && own !== null && (
-        <ReceiveDialog
-          title={`${addLabel}: ${name}`}
-          audience={audience}
-          request={{ folder: own.path, expiresInMs: UPLOAD_LINK_TTL_MS }}
-          onClose={close}
-        />
-      )}
       {openDialog === 'leave' && (
         <Confirm title={w.leaveNamed(name)} action={w.leaveNow} run={leave} onClose={close}>
           <p>

@@ -66,7 +66,7 @@ export function useNewFolders(): NewFolderRow[] {
       ({ copies: indexes, since, have, hasAudio, kind, update, followed }): NewFolderRow[] => {
         const copies = indexes.flatMap(index => folders[index] ?? [])
         const [first] = copies
-        if (first === undefined || groupFolderAt(first.peerId, first.path) !== undefined) return []
+        if (first === undefined || groupFolderAt(first.peerId, first.path, 'any') !== undefined) return []
         const holders = [...new Set(copies.map(copy => copy.peerId))].map(peerId => ({
           peerId,
           state: 'here' as const

@@ -1,81 +1,35 @@
 /**
- * The welcome screen, which prompts for a name and then suggests three first actions.
+ * The welcome screen, which asks for the user's name.
  */
 
-import type { ComponentChildren } from 'preact'
-import { useEffect, useLayoutEffect, useRef } from 'preact/hooks'
+import { useLayoutEffect, useRef } from 'preact/hooks'
 import { callApi } from '../api/client.ts'
 import { refreshState, status } from '../api/live.ts'
+import { LookupStatus } from '../find/search-field.tsx'
 import { RestoreBackupButton } from '../group/restore.tsx'
-import { openSendPicker, openSharePicker } from '../shares/picking.ts'
 import { ErrorMessage } from '../ui/async-value.tsx'
 import { useAction } from '../ui/attempt.ts'
 import { ActivityIndicator, PeerAvatar, WavyBorder } from '../ui/parts.tsx'
-import { navigate } from '../ui/routes.ts'
 import { LANGUAGES, language, setLanguage, uiStrings } from '../words/ui-strings.ts'
 import { firstRunStep } from './first-run.ts'
 
-export function Welcome({ field }: { field: ComponentChildren }) {
-  const w = uiStrings.value.welcome
-  const isNamed = firstRunStep.value === 'offers'
-  const heading = useRef<HTMLHeadingElement>(null)
-  useLayoutEffect(() => {
-    if (isNamed) heading.current?.focus()
-  }, [isNamed])
-  // The suggestions are shown only once.
-  useEffect(
-    () => () => {
-      if (firstRunStep.peek() === 'offers') firstRunStep.value = 'over'
-    },
-    []
-  )
-  const suggestions = [
-    [w.send, openSendPicker],
-    [w.share, openSharePicker],
-    [w.group, () => navigate('group')]
-  ] as const
+export function Welcome() {
+  const w = uiStrings.value
   return (
-    <div class="first welcome">
-      <section class="hero">
-        <div class="say">
-          <h1 ref={heading} tabIndex={-1}>
-            <bdi>{isNamed ? w.hello(status.value?.nickname ?? '') : w.title}</bdi>
-          </h1>
-          {isNamed ? (
-            <>
-              <ul class="offers">
-                {suggestions.map(([[title, help], start]) => (
-                  <li key={title}>
-                    <button type="button" onClick={start}>
-                      <b>{title}</b> <span>{help}</span>
-                    </button>
-                  </li>
-                ))}
-              </ul>
-              <p>{w.paste}</p>
-              {field}
-              <p>
-                <button type="button" class="link" onClick={() => (firstRunStep.value = 'over')}>
-                  {w.later}
-                </button>
-              </p>
-            </>
-          ) : (
-            <Name />
-          )}
+    <div class="home welcome">
+      <LookupStatus />
+      <section class="company">
+        <div>
+          <h1>{w.welcome.title}</h1>
+          <Name />
           <div>
-            {uiStrings.value.restore.title}{' '}
-            <RestoreBackupButton
-              class="link"
-              asksName={!isNamed}
-              onDone={() => (firstRunStep.value = 'over')}
-            />
+            {w.restore.title}{' '}
+            <RestoreBackupButton class="link" asksName onDone={() => (firstRunStep.value = 'over')} />
           </div>
         </div>
         <div class="islands">{status.value && <PeerAvatar seed={status.value.peerId} size={220} sea />}</div>
       </section>
-      <WavyBorder from={195} to={175} deep={260} />
-      <div class="shore" />
+      <WavyBorder />
     </div>
   )
 }
@@ -93,7 +47,7 @@ function Name() {
     })
     if (needsRestart) await callApi('POST /restart')
     await refreshState()
-    firstRunStep.value = 'offers'
+    firstRunStep.value = 'over'
   }
   return (
     <>

@@ -2,25 +2,21 @@
  * Actions that download the listed files and folders to the node, or save them to the device that runs the browser.
  */
 
-import { signal } from '@preact/signals'
 import { MAX_BATCH_ITEMS } from '../../base/batch-limit.ts'
 import { folderOf } from '../../base/hit-folders.ts'
 import type { Selection } from '../../node/api/listing-shapes.ts'
 import { ApiError, absoluteUrl, callApi, requestPreviewUrl } from '../api/client.ts'
 import { downloadAll } from '../api/live.ts'
 import { type FileListRow, isPeerLocation, needsDownloadConfirmation, totalsOf } from '../files/rows.ts'
+import { ask } from '../ui/ask.tsx'
 import { explainError, prefixErrorText, TranslatedError } from '../ui/attempt.ts'
-import { Confirm } from '../ui/confirm.tsx'
+import { mentionResharing } from '../ui/reshare-notice.tsx'
 import { showToast, showWarningToast } from '../ui/toast.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
 import { startUpdate } from './updates.tsx'
 
 /** The timeout for fetching a folder's file count and size if the search result lacks them, in ms. */
 const COUNT_TIMEOUT_MS = 3_000
-
-const confirmation = signal<{ rows: readonly FileListRow[]; answer(isYes: boolean): void } | undefined>(
-  undefined
-)
 
 /**
  * Queues downloads or updates of the rows' files and folders, and reports the outcome. One failure does not stop the others.
@@ -30,13 +26,7 @@ export async function queueDownloads(wanted: readonly FileListRow[]): Promise<bo
   const w = uiStrings.value
   const rows = await Promise.all(wanted.filter(({ target }) => target !== null).map(withTotals))
   const unsaved = rows.filter(({ update }) => update === undefined)
-  if (needsDownloadConfirmation(unsaved)) {
-    const { promise, resolve: answer } = Promise.withResolvers<boolean>()
-    confirmation.value = { rows: unsaved, answer }
-    const isYes = await promise
-    confirmation.value = undefined
-    if (!isYes) return false
-  }
+  if (needsDownloadConfirmation(unsaved) && !(await confirmLargeDownload(unsaved))) return false
 
   if (rows.length > 1) showToast(w.list.queuing(namesOf(rows)))
   const failed = unsaved.length > 0 ? await queue(unsaved) : []
@@ -46,6 +36,7 @@ export async function queueDownloads(wanted: readonly FileListRow[]): Promise<bo
 
   if (failed[0] === undefined) showToast(w.browse.queued(namesOf(rows)))
   else showWarningToast(prefixErrorText(w.list.notQueued(namesOf(failed)), explainError(failed[0].error)))
+  if (failed.length === 0) void mentionResharing(`${w.browse.queued(namesOf(rows))}.`)
   return failed.length === 0
 }
 
@@ -74,20 +65,12 @@ async function queue(rows: readonly FileListRow[]): Promise<Array<{ name: string
   }
 }
 
-export function DownloadConfirmation() {
+function confirmLargeDownload(rows: readonly FileListRow[]): Promise<boolean> {
   const w = uiStrings.value
-  if (confirmation.value === undefined) return null
-  const { rows, answer } = confirmation.value
   const { files, size, isUncounted } = totalsOf(rows)
-  return (
-    <Confirm
-      title={w.sure(w.getNamed(namesOf(rows)))}
-      action={w.get}
-      run={async () => answer(true)}
-      onClose={() => answer(false)}
-    >
-      <p>{isUncounted ? w.list.unknownSize : w.list.large(files, w.f.bytes(size))}</p>
-    </Confirm>
+  return ask(
+    `${w.sure(w.getNamed(namesOf(rows)))} ${isUncounted ? w.list.unknownSize : w.list.large(files, w.f.bytes(size))}`,
+    w.get
   )
 }
 

@@ -1,17 +1,19 @@
 /**
- * The list of files and folders, with its column headings, keyboard handling and row preview.
+ * The list of files and folders, with its column headings, keyboard handling and viewer.
  */
 import { useCallback, useState } from 'preact/hooks'
 import { type FileListRow, isPlayable, type VisibleRow } from '../files/rows.ts'
 import { explainError } from '../ui/attempt.ts'
+import { useCloseOnBack } from '../ui/close-on-back.ts'
 import { ActivityIndicator } from '../ui/parts.tsx'
 import { pathToFolder } from '../ui/routes.ts'
 import { uiStrings } from '../words/ui-strings.ts'
 import { useExpandedFolders } from './expanded-folders.ts'
 import { FileRowView } from './file-row-view.tsx'
-import { Preview } from './preview.tsx'
+import { openOutsideViewer } from './open-file.ts'
 import type { RowSelection } from './selection.ts'
 import type { SortOrder } from './sort-menu.tsx'
+import { Viewer } from './viewer.tsx'
 import { VirtualList } from './virtual-list.tsx'
 
 interface Props {
@@ -26,7 +28,7 @@ interface Props {
   /** The words to highlight in names. */
   marked?: string
   hrefOf?(folder: FileListRow): string
-  /** Called when a file is opened. Returns false to show the file in the preview instead. */
+  /** Called when a file is opened. Returns false to leave it to this list's viewer. */
   onOpen?(line: VisibleRow): boolean
   onRendered?(from: number, to: number): void
 }
@@ -36,8 +38,11 @@ export function FileList(props: Props) {
   const { hrefOf = ({ place, path }) => pathToFolder(place, path) } = props
   const [lines, toggle] = useExpandedFolders(rows)
   const [chosen, choose] = useState<VisibleRow>()
-  const previewed = chosen && (lines.find(({ key }) => key === chosen.key) ?? chosen).row
+  const closeViewer = useCloseOnBack(chosen !== undefined, () => choose(undefined))
+  const files = chosen ? lines.filter(({ row, lack }) => row?.isFolder === false && !lack) : []
+  const viewed = files.findIndex(({ key }) => key === chosen?.key)
   const hasAudio = rows.some(row => row !== undefined && isPlayable(row))
+  const hasDurations = lines.some(({ row }) => row?.duration)
   const hasTimes = lines.some(({ row }) => (row?.datePrecision ?? 'day') !== 'day')
   const onLinesRendered = useCallback(
     (from: number, to: number) => onRendered?.(lines[from]?.index ?? 0, (lines[to - 1]?.index ?? 0) + 1),
@@ -55,16 +60,17 @@ export function FileList(props: Props) {
         kind={kind}
         href={hrefOf(row)}
         marked={marked}
-        isChosen={line.key === chosen?.key}
         isSelected={selection.has(row)}
         onSelect={isRange => selection.toggle(lines, at, isRange)}
         onExpand={() => toggle(line)}
-        onOpen={() => onOpen?.(line) || choose(line)}
+        onOpen={() => openOutsideViewer(row) || onOpen?.(line) || choose(line)}
       />
     )
   }
   return (
-    <div class={`file-list of-${kind} ${hasAudio ? '' : 'no-audio'} ${hasTimes ? 'with-times' : ''}`}>
+    <div
+      class={`file-list of-${kind} ${hasAudio ? '' : 'no-audio'} ${hasDurations ? '' : 'no-durations'} ${hasTimes ? 'with-times' : ''}`}
+    >
       <div class="table">
         <Headings {...props} lines={lines} />
         <VirtualList
@@ -77,7 +83,15 @@ export function FileList(props: Props) {
           {renderLine}
         </VirtualList>
       </div>
-      {previewed && <Preview row={previewed} onClose={() => choose(undefined)} />}
+      {chosen && (
+        <Viewer
+          row={(files[viewed] ?? chosen).row}
+          number={viewed + 1}
+          count={files.length}
+          moveBy={by => choose(files[viewed + by] ?? chosen)}
+          onClose={closeViewer}
+        />
+      )}
     </div>
   )
 }

@@ -25,7 +25,6 @@ interface Props {
   /** The link target if the row is a folder. */
   href: string
   marked: string
-  isChosen: boolean
   isSelected: boolean
   onSelect(isRange: boolean): void
   onExpand(): void
@@ -38,7 +37,6 @@ export function FileRowView({
   kind,
   href,
   marked,
-  isChosen,
   isSelected,
   onSelect,
   onExpand,
@@ -55,7 +53,7 @@ export function FileRowView({
   const isPlaying = currentTrack.value?.place === row.place && currentTrack.value.path === row.path
   return (
     <div
-      class={`line ${isFolder ? 'folder' : ''} ${kind === 'results' ? 'hit' : ''} ${row.isHeading ? 'heading' : ''} ${isChosen ? 'chosen' : ''} ${isPlaying ? 'playing' : ''}`}
+      class={`line ${isFolder ? 'folder' : ''} ${kind === 'results' ? 'hit' : ''} ${row.isHeading ? 'heading' : ''} ${isPlaying ? 'playing' : ''}`}
       style={{ '--depth': line.depth }}
     >
       <RowCheckbox name={name} isSelected={isSelected} onSelect={onSelect} />

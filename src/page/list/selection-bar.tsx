@@ -1,10 +1,12 @@
 /**
  * The toolbar of actions for the selected rows.
  */
+
 import type { ComponentChildren } from 'preact'
 import { isPeerLocation, isPlayable, outermostRows, totalsOf } from '../files/rows.ts'
 import { play } from '../player/playback.ts'
 import { useAction } from '../ui/attempt.ts'
+import { SaveToDevice } from '../ui/local-actions.tsx'
 import { showErrorToast } from '../ui/toast.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
 import { queueDownloads, saveRowsToDevice } from './actions.tsx'
@@ -48,10 +50,11 @@ export function SelectionBar({
             {w.player.play}
           </button>
         )}
-        <button type="button" onClick={() => void saveRowsToDevice(rows).catch(showErrorToast)}>
-          {rows.length === 1 && !rows[0]?.isFolder ? w.browse.save : w.browse.zip}
-        </button>
         {children}
+        <SaveToDevice
+          label={rows.length === 1 && !rows[0]?.isFolder ? w.browse.save : w.browse.zip}
+          save={() => void saveRowsToDevice(rows).catch(showErrorToast)}
+        />
       </div>
     </div>
   )

@@ -1,8 +1,10 @@
 /**
  * Trusted networks, and blocked peers, subnets and content.
  */
+
 import { useState } from 'preact/hooks'
 import { callApi } from '../api/client.ts'
+import { ifAgreed } from '../ui/ask.tsx'
 import { ErrorMessage, useAsyncValue } from '../ui/async-value.tsx'
 import { PaginationButtons, paginate } from '../ui/pagination.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
@@ -11,8 +13,8 @@ export function LanTrustList() {
   const w = uiStrings.value
   const { value, problem, trackAction, reload } = useAsyncValue(signal => callApi('GET /lan', { signal }))
   const change = (verb: 'trust' | 'forget', subnet: string): void => {
-    if (verb === 'forget' || confirm(w.manage.trustSure(subnet)))
-      trackAction(callApi(`POST /lan/${verb}`, { body: { subnet } }).then(reload))
+    const send = () => callApi(`POST /lan/${verb}`, { body: { subnet } }).then(reload)
+    trackAction(verb === 'forget' ? send() : ifAgreed(w.manage.trustSure(subnet), w.manage.trust, send))
   }
   return (
     <section>

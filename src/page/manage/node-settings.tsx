@@ -1,32 +1,48 @@
 /**
- * Settings: what an administrator can change about the node, and the results of its checks.
+ * Settings: the node's settings and checks for an administrator, and the browser's for everyone.
  */
 import { useState } from 'preact/hooks'
 import type { SettingView } from '../../node/api/setting-shapes.ts'
-import { callApi } from '../api/client.ts'
+import { Accounts } from '../accounts.tsx'
+import { callApi, isAdmin } from '../api/client.ts'
 import { refreshState, status, wasNodeStopped } from '../api/live.ts'
 import { PauseResumeAllButtons } from '../transfers/pause-resume-all.tsx'
+import { ifAgreed } from '../ui/ask.tsx'
 import { ErrorMessage, useAsyncValue } from '../ui/async-value.tsx'
-import { explainWarning, useErrorCapture } from '../ui/attempt.ts'
+import { type ErrorText, explainError, explainWarning, useErrorCapture } from '../ui/attempt.ts'
 import { ActivityIndicator } from '../ui/parts.tsx'
 import { pathTo } from '../ui/routes.ts'
 import { showToast } from '../ui/toast.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
 import { BlockedPeerList, LanTrustList } from './access.tsx'
 import { StartAtLogin } from './login.tsx'
-import { Setting } from './setting.tsx'
+import { About, Preferences } from './preferences.tsx'
+import { Setting, saveSetting, textOf } from './setting.tsx'
+
+/** The settings that are shown at once. The others are folded. */
+const COMMON = ['name', 'downloads', 'upload-rate', 'download-rate']
 
 export function NodeSettingsView() {
   const w = uiStrings.value
   return (
     <div class="manage">
       <h1>{w.manage.title}</h1>
-      <Values />
+      {isAdmin.value && <Values />}
       <div>
-        <Doctor />
-        <LanTrustList />
-        <BlockedPeerList />
-        <Control />
+        {isAdmin.value && <Doctor />}
+        <Preferences />
+        <section>
+          {isAdmin.value && (
+            <details>
+              <summary>{w.manage.access}</summary>
+              <LanTrustList />
+              <BlockedPeerList />
+              <Accounts />
+            </details>
+          )}
+          {isAdmin.value && <Control />}
+          <About />
+        </section>
       </div>
     </div>
   )
@@ -37,45 +53,84 @@ function Values() {
   const { value, problem, trackAction, reload } = useAsyncValue(signal =>
     callApi('GET /settings', { signal })
   )
-  const [isRestarting, setRestarting] = useState(false)
-  const save = async (name: string, newValue: SettingView['value']): Promise<void> => {
-    await callApi('PUT /settings/:name', { params: { name }, body: { value: newValue } })
-    await reload()
-  }
-  // The most common settings come first, and settings that the web interface does not know come last.
+  const [drafts, setDrafts] = useState<Readonly<Record<string, string>>>({})
+  const [problems, setProblems] = useState<Readonly<Record<string, ErrorText>>>({})
+  const [state, setState] = useState<'editing' | 'saved' | 'restarting'>('editing')
+
+  // Settings that the web interface does not know come last.
   const known = Object.keys(w.manage.settings)
   const rank = ({ name }: SettingView): number => (known.includes(name) ? known.indexOf(name) : known.length)
+  const all = value?.settings.toSorted((a, b) => rank(a) - rank(b)) ?? []
+  const changed = all.filter(setting => (drafts[setting.name] ?? textOf(setting)) !== textOf(setting))
+  const { common = [], advanced = [] } = Object.groupBy(all, ({ name }) =>
+    COMMON.includes(name) ? 'common' : 'advanced'
+  )
+
+  const save = async (): Promise<void> => {
+    const failed: Record<string, ErrorText> = {}
+    for (const setting of changed)
+      await saveSetting(setting, drafts[setting.name] ?? '').catch(error => {
+        failed[setting.name] = explainError(error)
+      })
+    await reload()
+
+    // A field keeps its text if the node has rejected it, or the user has typed more during the save.
+    setDrafts(latest =>
+      Object.fromEntries(
+        Object.entries(latest).filter(([name, text]) => name in failed || text !== drafts[name])
+      )
+    )
+    setProblems(failed)
+    setState(Object.keys(failed).length === 0 ? 'saved' : 'editing')
+  }
   const restart = async (): Promise<void> => {
-    if (isRestarting) return
-    setRestarting(true)
-    await callApi('POST /restart').finally(() => setRestarting(false))
+    if (state === 'restarting') return
+    setState('restarting')
+    await callApi('POST /restart').finally(() => setState('editing'))
     await Promise.all([reload(), refreshState()])
     showToast(w.manage.restarted)
   }
+  const fieldOf = (setting: SettingView) => (
+    <Setting
+      key={setting.name}
+      setting={setting}
+      text={drafts[setting.name] ?? textOf(setting)}
+      problem={problems[setting.name] ?? ''}
+      onInput={text => setDrafts(latest => ({ ...latest, [setting.name]: text }))}
+    />
+  )
+
+  const needsRestart = all.some(setting => setting.needsRestart)
   return (
-    <section aria-label={w.manage.title}>
-      {value?.settings
-        .toSorted((a, b) => rank(a) - rank(b))
-        .map(setting => (
-          <Setting key={setting.name} setting={setting} onSave={newValue => save(setting.name, newValue)} />
-        ))}
-      <div class="restart" role="status">
-        {value?.settings.some(({ needsRestart }) => needsRestart) && (
-          <p>
-            <span>{w.manage.restartHelp}</span>
-            <button
-              type="button"
-              class="main"
-              aria-disabled={isRestarting}
-              onClick={() => trackAction(restart())}
-            >
-              {isRestarting ? w.manage.restarting : w.manage.restart}
-            </button>
-          </p>
+    <form
+      class="settings"
+      aria-label={w.manage.title}
+      onSubmit={event => {
+        event.preventDefault()
+        if (changed.length > 0) trackAction(save())
+      }}
+    >
+      {common.map(fieldOf)}
+      <details open={advanced.some(({ name }) => name in problems) || undefined}>
+        <summary>{w.manage.advanced}</summary>
+        {advanced.map(fieldOf)}
+      </details>
+      <div class="restart">
+        <button type="submit" class="main" aria-disabled={changed.length === 0}>
+          {w.manage.save}
+        </button>
+        <p role="status">
+          {state === 'saved' && changed.length === 0 && <b>{w.manage.saved} </b>}
+          {needsRestart && w.manage.restartHelp}
+        </p>
+        {needsRestart && (
+          <button type="button" aria-disabled={state === 'restarting'} onClick={() => trackAction(restart())}>
+            {state === 'restarting' ? w.manage.restarting : w.manage.restart}
+          </button>
         )}
         <ErrorMessage text={problem} />
       </div>
-    </section>
+    </form>
   )
 }
 
@@ -84,11 +139,33 @@ function Doctor() {
   const { value, problem, isLoading, trackAction, reload } = useAsyncValue(signal =>
     callApi('GET /doctor', { signal })
   )
-  const problems = value?.checks.filter(({ ok }) => !ok).length ?? 0
+  const { failed = [], passed = [] } = Object.groupBy(value?.checks ?? [], ({ ok }) =>
+    ok ? 'passed' : 'failed'
+  )
   const resultOf = (name: string, ok: boolean): string | undefined =>
     name === 'reachable' && ok && status.value !== undefined
       ? w.reach[status.value.reach.by].replace(/\.$/, '')
       : w.manage.checkResults[name]?.[ok ? 0 : 1]
+  const listOf = (checks: typeof failed) => (
+    <ul class="checks">
+      {checks.map(({ name, ok, detail, reason }) => (
+        <li key={`${name} ${detail}`}>
+          <span role="img" class={ok ? '' : 'trouble'} aria-label={ok ? w.manage.ok : w.manage.problem}>
+            {ok ? '✓' : '!'}
+          </span>
+          <p>
+            <b class={ok ? '' : 'trouble'}>{w.manage.checkNames[name] ?? name}</b>{' '}
+            {reason === 'internet-consent' ? (
+              <a href={pathTo('group')}>{w.internet.question}</a>
+            ) : (
+              explainWarning({ message: detail, reason }, resultOf(name, ok))
+            )}
+          </p>
+        </li>
+      ))}
+    </ul>
+  )
+
   return (
     <section>
       <h2>{w.manage.checks}</h2>
@@ -98,26 +175,16 @@ function Doctor() {
             <ActivityIndicator /> {w.manage.checking}
           </>
         ) : (
-          value !== undefined && problem === '' && w.manage.problems(problems)
+          value !== undefined && problem === '' && w.manage.problems(failed.length)
         )}
       </p>
-      <ul class="checks">
-        {value?.checks.map(({ name, ok, detail, reason }) => (
-          <li key={`${name} ${detail}`}>
-            <span role="img" class={ok ? '' : 'trouble'} aria-label={ok ? w.manage.ok : w.manage.problem}>
-              {ok ? '✓' : '!'}
-            </span>
-            <p>
-              <b class={ok ? '' : 'trouble'}>{w.manage.checkNames[name] ?? name}</b>{' '}
-              {reason === 'internet-consent' ? (
-                <a href={pathTo('group')}>{w.internet.question}</a>
-              ) : (
-                explainWarning({ message: detail, reason }, resultOf(name, ok))
-              )}
-            </p>
-          </li>
-        ))}
-      </ul>
+      {listOf(failed)}
+      {passed.length > 0 && (
+        <details>
+          <summary>{w.manage.passed(passed.length)}</summary>
+          {listOf(passed)}
+        </details>
+      )}
       <ErrorMessage text={problem} />
       <button type="button" onClick={() => trackAction(reload())}>
         {w.manage.checkAgain}
@@ -134,12 +201,10 @@ function Control() {
     wasNodeStopped.value = true
     showToast(w.manage.stopping)
   }
-  const stop = (): void => {
-    if (confirm(w.manage.stopSure)) attempt(leave())
-  }
+  const stop = (): void => attempt(ifAgreed(w.manage.stopSure, w.manage.stop, leave))
   return (
-    <section>
-      <h2>{w.manage.control}</h2>
+    <details>
+      <summary>{w.manage.control}</summary>
       <StartAtLogin />
       <div class="acts">
         <PauseResumeAllButtons />
@@ -148,6 +213,6 @@ function Control() {
         </button>
       </div>
       <ErrorMessage text={problem} />
-    </section>
+    </details>
   )
 }

@@ -2,7 +2,6 @@
  * Chooses the preview of a file, which may be stored on another peer.
  */
 
-import { useState } from 'preact/hooks'
 import { mayHaveThumbnail } from '../../base/covers.ts'
 import { extensionOf, typeByName, typeBySignature } from '../../base/file-types.ts'
 import { isAudio } from '../../base/hit-folders.ts'
@@ -29,8 +28,6 @@ interface Props {
   file: PreviewedFile
   /** Hands an audio file to the player. */
   onPlay(): void
-  /** Called when the file turns out to be text. */
-  onText?(): void
 }
 
 export function FileView(props: Props) {
@@ -43,30 +40,22 @@ export function FileView(props: Props) {
   return isReduced ? <ReducedPicture file={file} fallback={byContent} /> : byContent
 }
 
-/** A PDF or a video is offered by its name until its first bytes arrive, which can take long on a slow line. */
-function ViewByContent({ file, onPlay, onText }: Props) {
+/** A PDF or a video is recognised by its name until its first bytes arrive, which can take long on a slow line. */
+function ViewByContent({ file, onPlay }: Props) {
   const w = uiStrings.value
-  const [isPlaying, setPlaying] = useState(false)
   const {
     value: content,
     problem,
     isLoading,
     trackAction,
     reload
-  } = useAsyncValue(
-    async signal => {
-      const found = await identify(file, signal)
-      if (found.decoded !== undefined) onText?.()
-      return found
-    },
-    [file.target, file.version, file.size]
-  )
+  } = useAsyncValue(signal => identify(file, signal), [file.target, file.version, file.size])
   if (content?.decoded !== undefined)
     return <Reader file={file} bytes={content.bytes} decoded={content.decoded} isCut={content.isCut} />
 
   const mime = content?.mime ?? file.mime
   const view = previewKindOf(mime)
-  if (isPlaying && view === 'player') return <Video file={file} />
+  if (view === 'player' && !isAudio(file)) return <Video file={file} />
   if (problem !== '' && !isLoading)
     return (
       <p role="alert">
@@ -77,7 +66,7 @@ function ViewByContent({ file, onPlay, onText }: Props) {
       </p>
     )
   if (mime === PDF) return <PdfLink file={file} />
-  if (view === 'player') return <PlayButton onClick={isAudio(file) ? onPlay : () => setPlaying(true)} />
+  if (view === 'player') return <PlayButton onClick={onPlay} />
 
   if (content === undefined)
     return (

@@ -22,15 +22,19 @@ const groupFoldersByCid = computed(() => {
   return found
 })
 
-/** Returns the group folder that contains a path announced by a device. */
-export function groupFolderAt(peerId: string | undefined, path: string): GroupFolder | undefined {
+/** Returns the group folder that contains a path announced by a device. @param among - whether this node must have joined it */
+export function groupFolderAt(
+  peerId: string | undefined,
+  path: string,
+  among: 'joined' | 'any' = 'joined'
+): GroupFolder | undefined {
   const [top] = path.split('/')
   const [album, another] = groupFolders.value.filter(({ name, isJoined, members }) => {
     const parts = members.map(member => `${name} (${member.path?.replace(/^.*[\\/]/s, '')})`)
     const isMember =
       peerId === status.value?.peerId ||
       members.some(member => member.peerId === peerId && member.state === 'joined')
-    return isJoined && isMember && [name, ...parts].some(each => each === top)
+    return (isJoined || among === 'any') && isMember && [name, ...parts].some(each => each === top)
   })
   return another === undefined ? album : undefined
 }

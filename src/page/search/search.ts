@@ -8,6 +8,9 @@ import { ApiError, callApi, streamEvents } from '../api/client.ts'
 import { download } from '../api/live.ts'
 import { type ErrorText, explainError } from '../ui/attempt.ts'
 import type { FetchAction } from '../ui/input-action.ts'
+import { openIfInvitation, receiveInvitation } from '../ui/invitation.ts'
+import { mentionResharing } from '../ui/reshare-notice.tsx'
+import { navigate } from '../ui/routes.ts'
 import { filteredQuery, NO_FILTER, type ResultFilter } from './filter.ts'
 import { MAX_TTL, recordFlood, wasMapOpened } from './floods.ts'
 
@@ -166,8 +169,8 @@ async function collect(options: SearchQuery, signal: AbortSignal): Promise<void>
   }
 }
 
-/** Downloads the target of a transfer code or share link. Returns false if the download could not start. */
-export async function fetchTarget({ target, bootstrap, rendezvous }: FetchAction): Promise<boolean> {
+/** Downloads the target of a transfer code or share link, and shows it in Transfers. A code may also carry an invitation. */
+export async function fetchTarget({ target, isCode, bootstrap, rendezvous }: FetchAction): Promise<void> {
   clear()
   const { signal } = begin('fetching')
   // A failed dial is not fatal, because the sender may be reachable without these addresses.
@@ -175,21 +178,26 @@ export async function fetchTarget({ target, bootstrap, rendezvous }: FetchAction
     bootstrap.map(address => callApi('POST /peers', { body: { address }, signal }))
   )
   const failedDial = dials.find(dial => dial.status === 'rejected')
-  const hasStarted = await download(target, { signal, ...(rendezvous?.length ? { rendezvous } : {}) }).then(
-    ({ id }) => {
-      if (target.startsWith('p2p:')) pastedLinks.set(id, target)
-      return true
-    },
-    error => {
+
+  const start = async (): Promise<void> => {
+    const { id } = await download(target, { signal, ...(rendezvous?.length ? { rendezvous } : {}) })
+    if (target.startsWith('p2p:')) pastedLinks.set(id, target)
+    navigate('transfers')
+    if (!isCode) await mentionResharing('')
+  }
+  const join = async (error: unknown): Promise<void> => {
+    if (!(error instanceof ApiError && error.reason === 'invitation-code')) throw error
+    if (!openIfInvitation(await receiveInvitation(target, signal)))
+      throw new ApiError('bad-input', '', undefined, 'invalid-invitation')
+  }
+  await start()
+    .catch(join)
+    .catch(error => {
       const isNotFound = error instanceof ApiError && error.code === 'no-source'
       if (!signal.aborted)
         searchError.value = explainError(isNotFound && failedDial ? failedDial.reason : error)
-      return false
-    }
-  )
-  if (signal.aborted) return false
-  searchPhase.value = 'none'
-  return hasStarted
+    })
+  if (!signal.aborted) searchPhase.value = 'none'
 }
 
 function begin(next: SearchPhase): AbortController {

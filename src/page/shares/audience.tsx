@@ -12,22 +12,19 @@ import { uiStrings } from '../words/ui-strings.ts'
 /** The maximum number of peers listed as possible audiences. */
 const MAX_PEERS = 50
 
-/** @param current - a peer to include even if it is not connected */
-export function audienceChoices(current?: string): Array<{ value: string; label: string }> {
-  const w = uiStrings.value
-  const all = { value: 'all', label: audienceLabel('all') }
-  if (!isAdmin.value) return [all]
-  const ids = new Set([
-    ...(current === undefined ? [] : [current]),
-    ...[...peers.value, ...devices.value].map(({ peerId }) => peerId)
-  ])
-  const names = [...ids].map(peerNameOf)
-  const people = [...ids].slice(0, MAX_PEERS).map(value => {
-    const name = peerNameOf(value)
+/** Returns the people who can be chosen. @param current - peers to include even if they are not connected */
+function peopleChoices(current: readonly string[]): Array<{ peerId: string; label: string }> {
+  const ids = [...new Set([...current, ...[...peers.value, ...devices.value].map(({ peerId }) => peerId)])]
+  const names = ids.map(peerNameOf)
+  return ids.slice(0, Math.max(MAX_PEERS, current.length)).map(peerId => {
+    const name = peerNameOf(peerId)
     const isUnique = names.indexOf(name) === names.lastIndexOf(name)
-    return { value, label: w.onlyFor(isUnique ? name : `${name}~${value.slice(-4)}`) }
+    return { peerId, label: isUnique ? name : `${name}~${peerId.slice(-4)}` }
   })
-  return [all, { value: 'lan', label: audienceLabel('lan') }, ...people]
+}
+
+function isListed(peer: string): boolean {
+  return [...peers.value, ...devices.value].some(({ peerId }) => peerId === peer)
 }
 
 export function audienceLabel(to: Audience): string {
@@ -38,24 +35,31 @@ export function audienceLabel(to: Audience): string {
   return typeof to === 'string' ? w.audience[to] : w.onlyFor(w.f.list(to.map(peerNameOf)))
 }
 
-export function parseAudience(value: string): Audience {
-  return value === 'all' || value === 'lan' ? value : [value]
-}
-
 interface AudienceDialogProps {
   /** The name of the item to be shared. */
   name: string
   holdsHome?: boolean
+  /** The audience of an existing share. */
+  current?: Audience
+  note?: string | undefined
   onShare(to: Audience): Promise<void>
   /** Sends the item to one recipient with a transfer code, instead of sharing it. */
   onSend?: (() => void) | undefined
   onClose(): void
 }
 
-/** A dialog for choosing a share's audience. No audience is preselected, so that a hasty click or Enter publishes nothing. */
-export function AudienceDialog({ name, holdsHome = false, onShare, onSend, onClose }: AudienceDialogProps) {
+/** A dialog for choosing a share's audience. A new share has none preselected, so that a hasty click or Enter publishes nothing. */
+export function AudienceDialog({
+  name,
+  holdsHome = false,
+  current,
+  note,
+  onShare,
+  onSend,
+  onClose
+}: AudienceDialogProps) {
   const w = uiStrings.value
-  const [chosen, setChosen] = useState<string>()
+  const [chosen, setChosen] = useState(current)
   const [isConfirmed, setConfirmed] = useState(!holdsHome)
   const [problem, attempt] = useErrorCapture()
   const network = status.value?.group?.id
@@ -64,14 +68,24 @@ export function AudienceDialog({ name, holdsHome = false, onShare, onSend, onClo
   useEffect(() => {
     if (network !== initialNetwork) onClose()
   }, [network])
+
+  const named = Array.isArray(chosen) ? chosen : []
+  const people = isAdmin.value
+    ? peopleChoices([...(Array.isArray(current) ? current : []), ...named.filter(peer => !isListed(peer))])
+    : []
+  const toggle = (peer: string): void => {
+    const next = named.includes(peer) ? named.filter(each => each !== peer) : [...named, peer]
+    setChosen(next.length > 0 ? next : undefined)
+  }
   return (
     <Dialog title={w.ask.title(name)} onClose={onClose}>
       <h2>
         <bdi>{w.ask.title(name)}</bdi>
       </h2>
-      <p>{isAdmin.value ? w.ask.help : w.ask.userHelp}</p>
-      <div class="choices" role="radiogroup" aria-label={w.seenBy}>
-        {audienceChoices().map(({ value, label }) => (
+      <p>{current ? w.ask.changeHelp : isAdmin.value ? w.ask.help : w.ask.userHelp}</p>
+      {note && <p>{note}</p>}
+      <fieldset class="choices" aria-label={w.seenBy}>
+        {(isAdmin.value ? (['all', 'lan'] as const) : (['all'] as const)).map(value => (
           <label key={value} class="choice">
             <input
               type="radio"
@@ -80,14 +94,19 @@ export function AudienceDialog({ name, holdsHome = false, onShare, onSend, onClo
               onChange={() => setChosen(value)}
             />
             <span>
-              <bdi>{label}</bdi>
-              {(value === 'all' || value === 'lan') && (
-                <small>{(network === undefined ? w.ask : w.ask.inGroup)[value]}</small>
-              )}
+              <bdi>{audienceLabel(value)}</bdi>
+              <small>{(network === undefined ? w.ask : w.ask.inGroup)[value]}</small>
             </span>
           </label>
         ))}
-      </div>
+        {people.length > 0 && <p>{w.audience.some}</p>}
+        {people.map(({ peerId, label }) => (
+          <label key={peerId} class="choice">
+            <input type="checkbox" checked={named.includes(peerId)} onChange={() => toggle(peerId)} />
+            <bdi>{label}</bdi>
+          </label>
+        ))}
+      </fieldset>
       {holdsHome && (
         <label class="choice trouble">
           <input type="checkbox" checked={isConfirmed} onChange={() => setConfirmed(!isConfirmed)} />
@@ -104,7 +123,7 @@ export function AudienceDialog({ name, holdsHome = false, onShare, onSend, onClo
           type="button"
           class="main"
           disabled={chosen === undefined || !isConfirmed}
-          onClick={() => chosen !== undefined && attempt(onShare(parseAudience(chosen)))}
+          onClick={() => chosen !== undefined && attempt(onShare(chosen))}
         >
           {w.ask.share}
         </button>

@@ -1,13 +1,13 @@
 /**
- * Accepts dropped files anywhere on the page. A drop on a send area sends them, and a drop on an open group folder adds them to
+ * Accepts dropped files anywhere on the page. A drop on the Send button or dialog sends them, and a drop on an open group folder adds them to
  * it. Any other drop prompts for an audience.
  */
 
 import { useEffect, useState } from 'preact/hooks'
 import { isAdmin, isViewer } from '../api/client.ts'
+import { lazy } from '../ui/lazy.tsx'
 import { ERROR_TOAST_MS, TOAST_MS, Toast } from '../ui/toast.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
-import { AudienceDialog } from './audience.tsx'
 import {
   addDroppedFiles,
   browserUploadStatus,
@@ -23,7 +23,9 @@ import {
   stopUploads
 } from './dropped.ts'
 import { exclusionText } from './exclusion-text.ts'
-import { pickerMode } from './picking.ts'
+import { pickedDevice, pickerMode } from './picking.ts'
+
+const AudienceDialog = lazy(async () => (await import('./audience.tsx')).AudienceDialog)
 
 type Purpose = 'share' | 'send'
 
@@ -50,9 +52,10 @@ export function DropZone() {
       if (isViewer.value) return void showBrowserUploadErrorText(uiStrings.value.dropRefused.viewer)
       const purpose = purposeOf(event)
       const folder = browserUploadTarget.value
+      const device = pickerMode.value === 'send' ? pickedDevice.value : undefined
       const onFiles = (files: readonly DroppedFile[]): void => {
         if (files.length === 0) showBrowserUploadErrorText(uiStrings.value.dropRefused.empty)
-        else if (purpose === 'send') sendDroppedFiles(files)
+        else if (purpose === 'send') void sendDroppedFiles(files, device)
         else if (folder !== undefined) addDroppedFiles(files, folder)
         else promptForAudience(files)
       }

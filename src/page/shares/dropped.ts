@@ -101,8 +101,8 @@ export function addDroppedFiles(
   })
 }
 
-export function sendDroppedFiles(files: readonly DroppedFile[], device?: TargetDevice): void {
-  if (!confirmReplacingSend()) return
+export async function sendDroppedFiles(files: readonly DroppedFile[], device?: TargetDevice): Promise<void> {
+  if (!(await confirmReplacingSend())) return
   const to = device ?? consumeRecipientScope()
   enqueue(files, async ({ items, close }) => {
     browserUploadStatus.value = undefined
@@ -139,6 +139,13 @@ function runQueued(work: (signal: AbortSignal) => Promise<void>): void {
   queue = queue
     .then(() => work(signal))
     .catch(error => (signal.aborted ? undefined : showBrowserUploadError(error)))
+}
+
+/** Uploads a text, without showing its progress. */
+export function uploadText(text: string, name: string, signal: AbortSignal): Promise<BrowserUpload> {
+  return uploadAll([{ file: new File([text], name), path: name }], signal).finally(() => {
+    browserUploadStatus.value = undefined
+  })
 }
 
 /** Uploads all the files or fails, because a missing file could be the `.p2pignore` for the others. */

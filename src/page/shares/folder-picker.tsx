@@ -6,7 +6,7 @@ import type { ComponentChildren } from 'preact'
 import { useEffect, useRef, useState } from 'preact/hooks'
 import type { Audience } from '../../node/api/api.ts'
 import type { Folder } from '../../node/api/file-shapes.ts'
-import { callApi, isLocalhost } from '../api/client.ts'
+import { callApi } from '../api/client.ts'
 import { peerDisplayName } from '../api/live.ts'
 import { type ErrorText, explainError } from '../ui/attempt.ts'
 import { Dialog, FileKindBadge } from '../ui/parts.tsx'
@@ -16,13 +16,15 @@ import { AudienceDialog } from './audience.tsx'
 import { promptForAudience, sendDroppedFiles } from './dropped.ts'
 import { FileButton } from './file-button.tsx'
 import { pickedDevice, pickerMode } from './picking.ts'
+import { ReceiveDialog } from './receive.tsx'
+import { RecipientChoice, TextDialog } from './send-options.tsx'
 import { confirmReplacingSend, consumeRecipientScope, send } from './sending.ts'
 
 export function FolderPicker() {
   const w = uiStrings.value
   const isSend = pickerMode.value === 'send'
   const member = pickedDevice.value && peerDisplayName(pickedDevice.value)
-  const [chosen, setChosen] = useState<Folder>()
+  const [chosen, setChosen] = useState<Folder | 'text' | 'phone'>()
   const close = (): void => {
     pickerMode.value = undefined
   }
@@ -30,11 +32,14 @@ export function FolderPicker() {
     close()
     navigate('myShares')
   }
-  const sendPath = (sent: string): void => {
-    if (!confirmReplacingSend()) return
+  const sendPath = async (sent: string): Promise<void> => {
+    if (!(await confirmReplacingSend())) return
     void send([sent], pickedDevice.value ?? consumeRecipientScope())
     finish()
   }
+
+  if (chosen === 'text') return <TextDialog device={pickedDevice.value} onClose={close} />
+  if (chosen === 'phone') return <ReceiveDialog onClose={close} />
   if (chosen !== undefined) {
     const share = async (to: Audience): Promise<void> => {
       await callApi('POST /shares', { body: { path: chosen.path, to, yes: chosen.holdsHome } })
@@ -42,6 +47,12 @@ export function FolderPicker() {
     }
     return <AudienceDialog name={chosen.name} holdsHome={chosen.holdsHome} onShare={share} onClose={close} />
   }
+
+  const other = (next: 'text' | 'phone', label: string) => (
+    <button type="button" class="link" onClick={() => setChosen(next)}>
+      {label}
+    </button>
+  )
   return (
     <PathPicker
       title={isSend ? w.pickSend(member) : w.pickFolder}
@@ -51,18 +62,20 @@ export function FolderPicker() {
       onFile={isSend ? sendPath : undefined}
       onClose={close}
     >
-      {/* The only upload button for a local node. It is needed because a tunnel can make a remote node look local. */}
-      {isLocalhost && (
+      <div class="acts">
         <FileButton
           class="link"
           label={isSend ? w.sendFiles : w.addFiles}
           onFiles={files => {
             close()
-            if (isSend) sendDroppedFiles(files, pickedDevice.value)
+            if (isSend) void sendDroppedFiles(files, pickedDevice.value)
             else promptForAudience(files)
           }}
         />
-      )}
+        {isSend && other('text', w.sendText)}
+        {isSend && member === undefined && other('phone', w.receive.title)}
+      </div>
+      {isSend && member === undefined && <RecipientChoice />}
     </PathPicker>
   )
 }
@@ -78,7 +91,7 @@ interface PathPickerProps {
   /** Called with the chosen file. If omitted, files are not listed. */
   onFile?: ((path: string) => Promise<void> | void) | undefined
   onClose(): void
-  /** Additional action buttons. */
+  /** Further controls, above the list. */
   children?: ComponentChildren
 }
 
@@ -114,6 +127,7 @@ export function PathPicker({
   return (
     <Dialog title={title} onClose={onClose}>
       <h2>{title}</h2>
+      {children}
       <p class="code">
         <bdi>{listing?.path}</bdi>
       </p>
@@ -159,7 +173,6 @@ export function PathPicker({
         <button type="button" onClick={onClose}>
           {w.cancel}
         </button>
-        {children}
       </p>
     </Dialog>
   )

@@ -8,6 +8,7 @@ import type { Folder } from '../../node/api/file-shapes.ts'
 import { ApiError, callApi } from '../api/client.ts'
 import { groupFolders, refreshFolders } from '../api/folders.ts'
 import { refreshState } from '../api/live.ts'
+import { ask } from '../ui/ask.tsx'
 import { ErrorMessage } from '../ui/async-value.tsx'
 import { TranslatedError, useAction } from '../ui/attempt.ts'
 import { Confirm } from '../ui/confirm.tsx'
@@ -23,7 +24,7 @@ export function LocateShare({ share: { id, name, to } }: { share: Share }) {
   if (album !== undefined) return <LocateGroupFolder folder={album} />
   // Ask for confirmation, because a wrongly chosen folder would be published immediately.
   const move = async (path: string): Promise<void> => {
-    if (confirm(uiStrings.value.moved.sure(path, audienceLabel(to))))
+    if (await ask(uiStrings.value.moved.sure(path, audienceLabel(to)), uiStrings.value.ask.share))
       await callApi('POST /shares/:id/move', { params: { id }, body: { path } })
   }
   return <Locate name={name} onFolder={({ path }) => move(path)} onFile={move} />
@@ -67,7 +68,7 @@ function LocateGroupFolder({ folder: { id, name, own, members } }: { folder: Gro
       callApi('POST /group/folders/:id/join', { params: { id }, body: { output, yes } })
     await join(false).catch(async error => {
       if (!(error instanceof ApiError && error.reason === 'existing-files')) throw error
-      if (confirm(`${folders.existing} ${uiStrings.value.sure(folders.shareExisting)}`)) await join(true)
+      if (await ask(folders.existing, folders.shareExisting)) await join(true)
     })
     await refreshFolders()
   }

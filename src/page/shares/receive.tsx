@@ -1,10 +1,12 @@
 /**
  * Receiving from a phone. The node accepts uploads for as long as this dialog is open.
  */
+
 import { useEffect, useState } from 'preact/hooks'
 import type { ReceiveRequest } from '../../node/api/api.ts'
 import type { EventOf } from '../../node/api/operations.ts'
 import { ApiError, streamEvents } from '../api/client.ts'
+import { ifAgreed } from '../ui/ask.tsx'
 import { type ErrorText, explainError, explainWarning } from '../ui/attempt.ts'
 import { ActivityIndicator, Dialog, ProgressStrip } from '../ui/parts.tsx'
 import { Qr } from '../ui/qr.tsx'
@@ -15,8 +17,6 @@ type Event<Type> = Extract<EventOf<'POST /receives'>, { type: Type }>
 
 /** The number of most recent finished uploads that are listed. */
 const MAX_SHOWN = 100
-/** The lifetime of a URL that uploads into a group folder. */
-export const UPLOAD_LINK_TTL_MS = 60 * 60_000
 
 interface Receiving {
   ready?: Event<'ready'>
@@ -88,7 +88,8 @@ export function ReceiveDialog({
     setLinks(links + 1)
   }
   const close = (): void => {
-    if (running.length === 0 || confirm(w.receive.stopSure)) onClose()
+    if (running.length === 0) onClose()
+    else void ifAgreed(w.receive.stopSure, w.receive.stop, onClose)
   }
   return (
     <Dialog title={title} class="receive" onClose={close}>
@@ -146,11 +147,6 @@ export function ReceiveDialog({
           <button type="button" class="main" onClick={renew}>
             {w.newLink}
           </button>
-        )}
-        {failure === undefined && ready !== undefined && (
-          <a href={ready.url} target="_blank" rel="noopener noreferrer">
-            {w.receive.fromHere}
-          </a>
         )}
       </div>
       {finished.length > 0 && (

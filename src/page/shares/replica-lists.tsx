@@ -1,10 +1,12 @@
 /**
  * Lists the replicas that other nodes store for this node, and the replicas that this node stores for them.
  */
+
 import { useEffect, useState } from 'preact/hooks'
 import type { Replica } from '../../node/api/api.ts'
 import { isAdmin } from '../api/client.ts'
 import { peerDisplayName } from '../api/live.ts'
+import { ifAgreed } from '../ui/ask.tsx'
 import { useErrorCapture } from '../ui/attempt.ts'
 import { extensionLabelOf } from '../ui/kinds.ts'
 import { PaginationButtons, paginate } from '../ui/pagination.tsx'
@@ -119,7 +121,11 @@ function DropButton({ target, label, name }: { target: string; label: string; na
         type="button"
         class="link"
         aria-label={action}
-        onClick={() => confirm(uiStrings.value.sure(action)) && attempt(dropReplicas(target))}
+        onClick={() =>
+          attempt(
+            ifAgreed(uiStrings.value.sure(action), uiStrings.value.removeShort, () => dropReplicas(target))
+          )
+        }
       >
         {label}
       </button>

@@ -10,7 +10,6 @@ import { ActivityIndicator, ProgressStrip } from '../ui/parts.tsx'
 import { Qr } from '../ui/qr.tsx'
 import { pieceStatesFromFraction } from '../ui/shapes.ts'
 import { uiStrings } from '../words/ui-strings.ts'
-import { ReceivePrompt, SendActions } from './actions.tsx'
 import { exclusionText } from './exclusion-text.ts'
 import { currentSend, resend, type SendState, stopSending } from './sending.ts'
 
@@ -19,20 +18,13 @@ export function SendPanel() {
   const { value } = currentSend
   const codeElement = useRef<HTMLParagraphElement>(null)
   const state = useRef<HTMLDivElement>(null)
-  // Scrolls the transfer code into view, because on a phone this panel is below the list of shares.
+  // Scrolls the transfer code into view, because the page may have been scrolled down.
   useEffect(() => {
     const shown = codeElement.current ?? state.current
     shown?.scrollIntoView({ block: 'nearest' })
   }, [value?.code])
-  if (value === undefined)
-    return (
-      <section class="send" data-sends>
-        <h2>{w.handTitle}</h2>
-        <p>{w.handHelp}</p>
-        <SendActions />
-        <ReceivePrompt />
-      </section>
-    )
+  if (value === undefined) return null
+
   const { name, code, command, url, leftOut, progress, isOver, failure } = value
   // With a private DHT the recipient needs the full download command, because the transfer code does not identify the DHT.
   const needsCommand = Boolean(value.rendezvous?.length)
@@ -100,7 +92,7 @@ export function SendPanel() {
       )}
       {(isOver || failure !== undefined) && (
         <button type="button" onClick={stopSending}>
-          {w.sendAnother}
+          {w.close}
         </button>
       )}
     </section>

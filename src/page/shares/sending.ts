@@ -7,6 +7,7 @@ import { signal } from '@preact/signals'
 import type { SendProgress, ShareError } from '../../node/api/api.ts'
 import { ApiError, streamEvents } from '../api/client.ts'
 import { status } from '../api/live.ts'
+import { ask } from '../ui/ask.tsx'
 import { type ErrorText, explainError, explainWarning } from '../ui/attempt.ts'
 import { uiStrings } from '../words/ui-strings.ts'
 
@@ -61,10 +62,10 @@ export function consumeRecipientScope(): RecipientScope {
  * Whether a new outgoing transfer may start. A browser tab runs one at a time, so the user must confirm replacing a running
  * transfer.
  */
-export function confirmReplacingSend(): boolean {
+export async function confirmReplacingSend(): Promise<boolean> {
   const w = uiStrings.value
   const { name, isOver, failure } = currentSend.value ?? { isOver: true }
-  return isOver || failure !== undefined || confirm(w.sure(`${w.stopSending} ${name}`))
+  return isOver || failure !== undefined || (await ask(w.sure(`${w.stopSending} ${name}`), w.stopSending))
 }
 
 /** Sends the files. Resolves when they are no longer needed, i.e. after any `resend` has ended too. */

@@ -2,23 +2,23 @@
  * The "My shares" view: this node's shares and their audiences.
  */
 
-import { useState } from 'preact/hooks'
-import type { Share } from '../../node/api/api.ts'
+import { useEffect, useState } from 'preact/hooks'
+import type { Audience, Share } from '../../node/api/api.ts'
 import { callApi, isAdmin, isViewer } from '../api/client.ts'
 import { groupSubfolders } from '../api/folders.ts'
-import { peerNameOf, shares, status } from '../api/live.ts'
+import { peers, replicasRevision, shares, status } from '../api/live.ts'
+import { ifAgreed } from '../ui/ask.tsx'
 import { type ErrorText, explainError, explainWarning } from '../ui/attempt.ts'
 import { BrowseLink } from '../ui/browse-link.tsx'
 import { copyText } from '../ui/copy.tsx'
 import { extensionLabelOf } from '../ui/kinds.ts'
+import { ShowInFolder } from '../ui/local-actions.tsx'
 import { PaginationButtons, paginate } from '../ui/pagination.tsx'
-import { FileKindBadge, ProgressStrip, WavyBorder } from '../ui/parts.tsx'
+import { FileKindBadge, ProgressStrip } from '../ui/parts.tsx'
 import { pieceStatesFromFraction } from '../ui/shapes.ts'
 import { showErrorToast, showWarningToast } from '../ui/toast.tsx'
-import { isWideViewport } from '../ui/wide.ts'
 import { uiStrings } from '../words/ui-strings.ts'
-import { ShareActions } from './actions.tsx'
-import { audienceChoices, audienceLabel, parseAudience } from './audience.tsx'
+import { AudienceDialog, audienceLabel } from './audience.tsx'
 import { exclusionText } from './exclusion-text.ts'
 import { ConfirmDeletions, LocateShare, RecoverFilesPrompt } from './moved.tsx'
 import { OtherServedContent } from './other-served-content.tsx'
@@ -46,16 +46,16 @@ export function MyShares() {
     }))
   )
   const more = all.reduce((sum, { moreErrors }) => sum + moreErrors, 0)
+  // A new peer may offer space for backups.
+  useEffect(() => void replicasRevision.value++, [peers.value.length])
   return (
     <div class="my-shares">
       <h1 class="unseen">{w.myShares}</h1>
+      <SendPanel />
       <section class="mine-here">
         <header>
-          <div>
-            <h2>{w.youShare(all.length)}</h2>
-            {!isViewer.value && <p>{isAdmin.value ? w.shareHelp : w.userDropHelp}</p>}
-          </div>
-          {!isViewer.value && <ShareActions isMain />}
+          <h2>{w.youShare(all.length)}</h2>
+          {!isViewer.value && <p>{isAdmin.value ? w.shareHelp : w.userDropHelp}</p>}
         </header>
         <ul class="rows">
           {visible.map(share => (
@@ -107,8 +107,9 @@ export function MyShares() {
                 <button
                   type="button"
                   onClick={() =>
-                    confirm(w.received.confirmSure) &&
-                    void callApi('POST /shares/confirm').catch(showErrorToast)
+                    void ifAgreed(w.received.confirmSure, w.received.confirm, () =>
+                      callApi('POST /shares/confirm')
+                    ).catch(showErrorToast)
                   }
                 >
                   {w.received.confirm}
@@ -119,12 +120,6 @@ export function MyShares() {
         {isAdmin.value && <OtherServedContent />}
         <ReplicaLists />
       </section>
-      {isWideViewport.value ? (
-        <WavyBorder from={80} to={60} deep={320} upright />
-      ) : (
-        <WavyBorder from={200} to={150} deep={230} />
-      )}
-      {isAdmin.value ? <SendPanel /> : <div />}
     </div>
   )
 }
@@ -143,28 +138,28 @@ function ShareRow({ share }: { share: Share }) {
   const isMissing = state === 'paused' && share.pending === 0 && !share.reshared
   const isReplaced = !isMissing && share.reason === 'folder-replaced' && !share.kept?.isFetching
   const canRequestReplicas =
+    replicas.value.isSpaceOffered &&
     cid !== null &&
     share.to === 'all' &&
     !replicas.value.replicas.some(each => each.isOwn && each.cid === cid)
   const stop = (): void => {
     const sure = share.reshared ? w.unshareDownloadSure : w.unshareSure
     const question = DROPPED.test(path) ? w.unshareDropSure(name, path) : sure(name)
-    if (confirm(withReplicaNote(question, share)))
-      attempt(
-        // Unlike its id, the path of Downloads also covers the follows and queued downloads inside it.
-        callApi('DELETE /shares/:id', { params: { id: share.reshared && isAdmin.value ? path : id } }).then(
-          ({ isStillListed }) => isStillListed && showWarningToast(uiStrings.value.notWithdrawn)
-        )
-      )
+    const unshare = async (): Promise<void> => {
+      // Unlike its id, the path of Downloads also covers the follows and queued downloads inside it.
+      const params = { id: share.reshared && isAdmin.value ? path : id }
+      if ((await callApi('DELETE /shares/:id', { params })).isStillListed) showWarningToast(w.notWithdrawn)
+    }
+    attempt(ifAgreed(withReplicaNote(question, share), w.unshare, unshare))
   }
   const release = (): void => {
-    if (confirm(w.received.releaseSure(name)))
-      attempt(callApi('POST /shares', { body: { path, withPrivate: true } }))
+    const publish = () => callApi('POST /shares', { body: { path, withPrivate: true } })
+    attempt(ifAgreed(w.received.releaseSure(name), w.received.releaseAll, publish))
   }
   const switchReceived = (): void => {
     const includeReceived = share.includeReceived !== true
-    if (!includeReceived || confirm(w.received.includeSure(name)))
-      attempt(callApi('POST /shares', { body: { path, includeReceived } }))
+    const change = () => callApi('POST /shares', { body: { path, includeReceived } })
+    attempt(includeReceived ? ifAgreed(w.received.includeSure(name), w.received.include, change) : change())
   }
   const hasReceived = share.errors.some(({ reason }) => reason === 'received-privately')
   const copyLink = async (): Promise<void> => {
@@ -217,14 +212,13 @@ function ShareRow({ share }: { share: Share }) {
               {w.copyLink}
             </button>
           )}
+          {!isMissing && <ShowInFolder id={id} name={name} />}
           {isAdmin.value && canRequestReplicas && (
             <button
               type="button"
               class="link"
               aria-label={`${w.copies.order}: ${name}`}
-              onClick={() =>
-                confirm(`${w.sure(w.copies.order)} ${w.copies.ownHelp}`) && attempt(requestReplicas(path))
-              }
+              onClick={() => attempt(ifAgreed(w.copies.ownHelp, w.copies.order, () => requestReplicas(path)))}
             >
               {w.copies.order}
             </button>
@@ -266,7 +260,7 @@ function ShareRow({ share }: { share: Share }) {
         </p>
       </div>
       {isAdmin.value ? (
-        <Audience share={share} onError={setNotice} />
+        <AudienceButton share={share} />
       ) : (
         <p>
           <bdi>{`${w.seenBy}: ${audienceLabel(share.to)}`}</bdi>
@@ -303,44 +297,36 @@ function stateOf(
   return `${w.files(files)}, ${w.f.bytes(bytes)}.`
 }
 
-function Audience({ share, onError }: { share: Share; onError(message: ErrorText): void }) {
+function AudienceButton({ share }: { share: Share }) {
   const w = uiStrings.value
+  const [isOpen, setOpen] = useState(false)
   const { id, to } = share
   const { name } = groupSubfolders.value.get(share.path) ?? share
-  const onlyPeer = typeof to !== 'string' && to.length === 1 ? to[0] : undefined
-  const current = typeof to === 'string' ? to : (onlyPeer ?? 'some')
-  const change = async (select: HTMLSelectElement): Promise<void> => {
-    const body = { to: parseAudience(select.value) }
-    const group = status.value?.group
-    const question =
-      body.to === 'all'
-        ? group
-          ? w.shareSure.group(name, group.name)
-          : w.shareSure.all(name)
-        : withReplicaNote(
-            body.to === 'lan' ? w.shareSure.lan(name) : w.shareSure.peer(name, peerNameOf(select.value)),
-            share
-          )
-    // Arrow keys select every option that they pass, so the user must confirm a change that may widen the audience.
-    const isWanted = (to === 'all' && !hasPublicReplicas(share)) || confirm(question)
-    // Reset the selection; an event from the node updates it once the new audience applies.
-    select.value = current
-    if (isWanted) await callApi('PATCH /shares/:id', { params: { id }, body })
+  const change = async (next: Audience): Promise<void> => {
+    await callApi('PATCH /shares/:id', { params: { id }, body: { to: next } })
+    setOpen(false)
   }
+
   return (
-    <select
-      aria-label={`${w.seenBy}: ${name}`}
-      value={current}
-      onChange={({ currentTarget }) =>
-        void change(currentTarget).catch(error => onError(explainError(error)))
-      }
-    >
-      {current === 'some' && <option value="some">{w.audience.some}</option>}
-      {audienceChoices(onlyPeer).map(({ value, label }) => (
-        <option key={value} value={value}>
-          {label}
-        </option>
-      ))}
-    </select>
+    <>
+      <button
+        type="button"
+        class="audience"
+        aria-haspopup="dialog"
+        aria-label={`${w.seenBy}: ${name}: ${audienceLabel(to)}`}
+        onClick={() => setOpen(true)}
+      >
+        <bdi>{audienceLabel(to)}</bdi>
+      </button>
+      {isOpen && (
+        <AudienceDialog
+          name={name}
+          current={to}
+          note={hasPublicReplicas(share) ? w.copies.stayPublic : undefined}
+          onShare={change}
+          onClose={() => setOpen(false)}
+        />
+      )}
+    </>
   )
 }

@@ -1,8 +1,10 @@
 /**
  * Lists the files that are temporarily missing from a share's published version, with the reasons.
  */
+
 import type { Share } from '../../node/api/api.ts'
 import { callApi, isAdmin } from '../api/client.ts'
+import { ifAgreed } from '../ui/ask.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
 
 const MAX_SHOWN = 10
@@ -18,8 +20,8 @@ export function UnpublishedFiles({
   const { waiting = [], moreWaiting = 0 } = share
   const more = Math.max(0, waiting.length - MAX_SHOWN) + moreWaiting
   const forget = (path: string): void => {
-    if (confirm(w.forgetSure(path)))
-      attempt(callApi('POST /shares/forget-disk', { body: { path: `${share.path}/${path}` } }))
+    const body = { path: `${share.path}/${path}` }
+    attempt(ifAgreed(w.forgetSure(path), w.forget, () => callApi('POST /shares/forget-disk', { body })))
   }
   return (
     <>

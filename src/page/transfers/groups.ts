@@ -1,6 +1,7 @@
 /**
  * Orders transfers by stage, and groups them by peer and folder. Pure.
  */
+import { folderOf } from '../../base/hit-folders.ts'
 import type { Download } from '../../node/api/api.ts'
 
 const STAGES = ['running', 'waiting', 'finished'] as const
@@ -40,6 +41,42 @@ export function downloadGroups(downloads: readonly Download[], root: string): Ar
       }
     })
   )
+}
+
+/** A finished download that stands for everything that was saved at or inside its path. */
+export interface SavedRow extends Download {
+  /** The ids of all those downloads. */
+  ids: string[]
+  /** The most recent of them. */
+  latest: Download
+}
+
+/** Merges the finished downloads of each saved folder, with its parts and updates, into one row. The rest stay as they are. */
+export function withOneRowPerFolder(downloads: readonly Download[]): Array<Download | SavedRow> {
+  const done = downloads.filter(({ state }) => state === 'done')
+  const keyOf = ({ path, place }: Pick<Download, 'path' | 'place'>): string =>
+    `${place?.peerId} ${place?.path} ${path}`
+  const known = new Set(done.map(keyOf))
+
+  const outermostKeyOf = (download: Download): string => {
+    let { path, place } = download
+    let key = keyOf(download)
+    while (place?.path.includes('/')) {
+      path = parentOf(path)
+      place = { ...place, path: folderOf(place.path) }
+      if (known.has(keyOf({ path, place }))) key = keyOf({ path, place })
+    }
+    return key
+  }
+
+  const rows = new Map<Download, SavedRow>()
+  for (const [key, same] of Map.groupBy(done, outermostKeyOf)) {
+    const own = same.filter(each => keyOf(each) === key)
+    const latest = same.at(-1) as Download
+    const shown = own.findLast(({ names }) => names === undefined) ?? own.at(-1) ?? latest
+    rows.set(latest, { ...shown, ids: same.map(({ id }) => id), latest })
+  }
+  return downloads.flatMap(download => (download.state === 'done' ? (rows.get(download) ?? []) : download))
 }
 
 export function parentOf(path: string): string {

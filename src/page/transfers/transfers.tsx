@@ -4,9 +4,10 @@
 
 import type { ComponentChild } from 'preact'
 import { useState } from 'preact/hooks'
-import type { Download } from '../../node/api/api.ts'
+import { remoteFolderPath } from '../../base/hit-folders.ts'
+import type { Download, UpdateReport } from '../../node/api/api.ts'
 import { ApiError, checkTicket, isAdmin, isViewer, requestPreviewUrl } from '../api/client.ts'
-import { groupSubfolders } from '../api/folders.ts'
+import { arrivals, groupSubfolders } from '../api/folders.ts'
 import {
   cancelDownload,
   clearFinishedDownloads,
@@ -21,6 +22,7 @@ import {
 } from '../api/live.ts'
 import { FolderCover } from '../files/cover.tsx'
 import { FollowButton } from '../follow/follow-button.tsx'
+import { startUpdate } from '../list/updates.tsx'
 import { pastedLinks } from '../search/search.ts'
 import { explainWarning, TranslatedError } from '../ui/attempt.ts'
 import { BrowseLink } from '../ui/browse-link.tsx'
@@ -28,13 +30,13 @@ import { Confirm } from '../ui/confirm.tsx'
 import { extensionLabelOf } from '../ui/kinds.ts'
 import { lazy } from '../ui/lazy.tsx'
 import { MessageList } from '../ui/lines.tsx'
+import { ShowInFolder } from '../ui/local-actions.tsx'
 import { FileKindBadge, ProgressStrip } from '../ui/parts.tsx'
-import { pathTo, pathToFolder } from '../ui/routes.ts'
 import { showErrorToast } from '../ui/toast.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
 import { TransferRateGraph } from './graph.tsx'
 import { TransferGroupList } from './group-list.tsx'
-import { downloadGroups, parentOf, type TransferGroup } from './groups.ts'
+import { downloadGroups, parentOf, type SavedRow, type TransferGroup, withOneRowPerFolder } from './groups.ts'
 import { PauseResumeAllButtons } from './pause-resume-all.tsx'
 import { awaitedOfflineSources, downloadProgressText, pieceStatesOf } from './progress.ts'
 import { Uploads } from './uploads.tsx'
@@ -62,14 +64,10 @@ export function Transfers() {
             </button>
           )}
         </div>
-        {listed.length === 0 && (
-          <p class="empty">
-            {w.nothingIn} {!isViewer.value && <a href={pathTo('find')}>{w.findSome}</a>}
-          </p>
-        )}
+        {listed.length === 0 && <p class="empty">{w.nothingIn}</p>}
         <TransferGroupList
           label={w.comingIn}
-          groups={downloadGroups(listed, status.value?.downloads ?? '')}
+          groups={downloadGroups(withOneRowPerFolder(listed), status.value?.downloads ?? '')}
           actions={group => <GroupActions group={group} />}
         >
           {(download, { stage }, origin) => (
@@ -82,11 +80,12 @@ export function Transfers() {
           )}
         </TransferGroupList>
       </section>
+      {isAdmin.value && <Followed />}
+      <FromPhones />
       <section>
-        <TransferRateGraph />
         <Uploads />
       </section>
-      {isAdmin.value && <Followed />}
+      <TransferRateGraph />
     </div>
   )
 }
@@ -128,12 +127,12 @@ function DownloadRow({
   isWaiting,
   origin
 }: {
-  download: Download
+  download: Download & Partial<Pick<SavedRow, 'ids' | 'latest'>>
   isWaiting: boolean
   origin: ComponentChild
 }) {
   const w = uiStrings.value
-  const { id, state, readOnly } = download
+  const { id, state, readOnly, ids = [id], latest = download } = download
   const { name } = groupSubfolders.value.get(download.path) ?? download
   const isFolder = download.isFolder ?? download.place?.isFolder
   const { place } = download
@@ -166,7 +165,7 @@ function DownloadRow({
       <div class="state">
         {download.names && <p>{w.selectedFiles(download.names.length)}</p>}
         {state === 'done' ? (
-          <Saved download={download} />
+          <Saved download={latest} />
         ) : (
           <>
             {(!isWaiting || download.bytesDone > 0) && <ProgressStrip pieces={pieceStatesOf(download)} />}
@@ -212,11 +211,8 @@ function DownloadRow({
           {state === 'done' && !isFolder && !download.decrypted && (
             <ActionButton label={w.open} name={name} onClick={() => openFile(download)} />
           )}
-          {state === 'done' && isFolder && (
-            <a href={pathToFolder(`download:${id}`)} aria-label={`${w.open}: ${name}`}>
-              {w.open}
-            </a>
-          )}
+          {state === 'done' && isFolder && <UpdateButton download={download} />}
+          {state === 'done' && <ShowInFolder id={id} name={name} />}
           {state === 'done' && isFolder && link !== undefined && (
             <FollowButton target={link} name={name} class="link" />
           )}
@@ -230,12 +226,40 @@ function DownloadRow({
             <ActionButton
               label={state === 'done' ? w.removeShort : w.cancel}
               name={name}
-              onClick={() => cancelDownload(id)}
+              onClick={async () => void (await Promise.all(ids.map(cancelDownload)))}
             />
           )}
         </span>
       )}
     </li>
+  )
+}
+
+function UpdateButton({ download: { name, path, place, names, filtered } }: { download: Download }) {
+  if (place === undefined || names !== undefined || filtered || !isAdmin.value) return null
+
+  const update = { path, target: remoteFolderPath(place.peerId, place.path), parents: false, output: path }
+  return (
+    <ActionButton label={uiStrings.value.update.action} name={name} onClick={() => startUpdate(update)} />
+  )
+}
+
+/** Lists the files that phones have uploaded outside group folders. */
+function FromPhones() {
+  const { receive, home, f } = uiStrings.value
+  const uploads =
+    arrivals.value?.filter(({ kind, path }) => kind === 'upload' && !groupSubfolders.value.has(path)) ?? []
+  if (uploads.length === 0) return null
+
+  const lines = uploads.map(({ name, files, path, at }) => {
+    const names = files !== null && files > 1 ? home.andOthers(name, files - 1) : name
+    return `${names} · ${home.savedIn(path)} · ${f.time(at)}`
+  })
+  return (
+    <section>
+      <h2>{receive.fromPhones}</h2>
+      <MessageList lines={lines} />
+    </section>
   )
 }
 
@@ -262,7 +286,12 @@ function Saved({
   const notes = [...skipped.map(w.skippedFile), ...renamed.map(file => w.savedAs(file.name, file.path))]
   if (waitingFiles || updated?.isOwnerUnavailable) notes.unshift(w.filesWait)
   const lines = [
-    skipped.length > 0 ? w.savedPartly(parentOf(path)) : w.arrived(w.f.bytes(size ?? 0), parentOf(path)),
+    skipped.length > 0
+      ? w.savedPartly(parentOf(path))
+      : updated
+        ? updateSummary(updated)
+        : w.arrived(w.f.bytes(size ?? 0), parentOf(path)),
+    ...(updated ? changeLines(updated, path) : []),
     ...(path.split(/[/\\]/).at(-1) === name || renamed.some(file => file.path === path)
       ? []
       : [w.savedAs(name, path)]),
@@ -270,6 +299,41 @@ function Saved({
     ...notes
   ]
   return <MessageList lines={lines} />
+}
+
+function updateSummary({
+  added,
+  replaced,
+  removed,
+  moved = [],
+  conflicts,
+  isOwnerUnavailable
+}: UpdateReport): string {
+  const w = uiStrings.value.update
+  const changed = replaced.length + moved.length + conflicts.length
+  if (added + changed + removed.length > 0) return w.done(added, changed, removed.length)
+  return isOwnerUnavailable ? w.unconfirmed : w.current
+}
+
+/** Names the files that an update has changed, relative to the updated folder. */
+function changeLines(
+  { addedPaths = [], replaced, removed, moved = [], conflicts, edited = [] }: UpdateReport,
+  root: string
+): string[] {
+  const { update: w, follow } = uiStrings.value
+  const inside = (path: string): string =>
+    path.length > root.length && path.startsWith(root) ? path.slice(root.length + 1) : path
+
+  return [
+    ...conflicts.map(({ path, savedAs }) =>
+      savedAs === null ? follow.conflictDeleted(inside(path)) : follow.conflict(inside(path), inside(savedAs))
+    ),
+    ...replaced.map(inside).map(w.replaced),
+    ...removed.map(inside).map(w.removed),
+    ...moved.map(({ from, to }) => w.moved(inside(from), inside(to))),
+    ...addedPaths.map(inside).map(w.added),
+    ...edited.map(inside).map(follow.edited)
+  ]
 }
 
 function ActionButton({ label, name, onClick }: { label: string; name: string; onClick(): Promise<void> }) {

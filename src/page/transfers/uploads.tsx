@@ -137,17 +137,19 @@ function UploadRow({
   const content =
     files > names.length ? w.home.andOthers(names.join(', '), files - names.length) : names.join(', ')
   return (
-    <li class="row">
-      <FileKindBadge kind={folder === null ? 'other' : 'folder'} label={extensionLabelOf(names[0] ?? '')} />
+    <li class="row download grouped">
+      <FileKindBadge kind={files > 1 ? 'folder' : 'other'} label={extensionLabelOf(names[0] ?? '')} />
       <div class="what">
-        <b title={folder ?? content}>
-          <bdi>{folder ?? content}</bdi>
+        <b title={content}>
+          <bdi>{content}</bdi>
         </b>
         {folder !== null && (
-          <p class="origin" title={content}>
-            <bdi>{content}</bdi>
+          <p class="origin" title={folder}>
+            <bdi>{folder}</bdi>
           </p>
         )}
+      </div>
+      <div class="state">
         <p>
           {w.sentNow(w.f.bytes(bytes))}, {state === 'sending' ? `${w.f.bytes(rate)}/s` : w.f.time(sentAt)}.{' '}
           {kind === 'send' && w.uploads.send}

@@ -7,7 +7,7 @@ import { useState } from 'preact/hooks'
 import { type Problem, problemOf, type Warning } from '../../base/reasons.ts'
 import { ApiError } from '../api/client.ts'
 import { language, uiStrings } from '../words/ui-strings.ts'
-import { withoutCliCommands } from './commands.ts'
+import { CLI_COMMAND_PATTERN } from './commands.ts'
 import { SuggestedFixLink, UntranslatedMessage } from './message-parts.tsx'
 
 /** An error whose message is already complete and translated. */
@@ -27,20 +27,23 @@ export function explainError(error: unknown): ErrorText {
   const meaning = errors[code as keyof typeof errors]
   const problem = problemOf(error)
   const text = explainWarning(problem, meaning)
-  return language.value === 'en' && withoutCliCommands(problem.message) !== ''
-    ? prefixErrorText(`${meaning}:`, text)
-    : text
+  return isShownAsWritten(problem) ? prefixErrorText(`${meaning}:`, text) : text
 }
 
 /** Explains a message from the node that has no error code. @param otherwise - used when its cause has no translation */
 export function explainWarning(warning: Warning, otherwise: string = uiStrings.value.nodeReports): ErrorText {
   const problem = problemOf(warning)
-  const message = withoutCliCommands(problem.message)
+  const { message } = problem
   const cause = `${causeOf(problem) ?? otherwise}.`
   const remedy = h(SuggestedFixLink, { reason: problem.reason })
   if (message === '') return h(Fragment, null, cause, remedy)
-  if (language.value === 'en') return h(Fragment, null, message, remedy)
+  if (isShownAsWritten(problem)) return h(Fragment, null, message, remedy)
   return h(Fragment, null, cause, remedy, h(UntranslatedMessage, { key: message, text: message }))
+}
+
+/** A message that advises a command, or is in another language, stays whole behind a button. Its reason names the cause. */
+function isShownAsWritten({ message }: Problem): boolean {
+  return language.value === 'en' && message !== '' && !CLI_COMMAND_PATTERN.test(message)
 }
 
 function causeOf({ reason }: Problem): string | undefined {

@@ -1,8 +1,11 @@
 /**
  * A pasted invitation for the Group view to pick up. It is a secret, so it is kept in memory and never in the URL.
  */
+
 import { signal } from '@preact/signals'
+import { MAX_INVITATION_BYTES } from '../../typed/invitation-text.ts'
 import { parseQueryOrTarget } from '../../typed/parse-target.ts'
+import { fetchContent } from '../api/client.ts'
 import { navigate } from './routes.ts'
 
 export const pastedInvitation = signal('')
@@ -14,4 +17,10 @@ export function openIfInvitation(typed: string): boolean {
   pastedInvitation.value = text
   navigate('group')
   return true
+}
+
+/** Reads the invitation that a founder sends with a code, which uses the code up. */
+export async function receiveInvitation(code: string, signal: AbortSignal): Promise<string> {
+  const headers = { range: `bytes=0-${MAX_INVITATION_BYTES - 1}` }
+  return new TextDecoder().decode(await fetchContent({ params: { cid: code }, query: {}, headers, signal }))
 }

@@ -6,6 +6,9 @@ import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/ho
 import type { FileKind } from './kinds.ts'
 import { avatarPath, borderPoints, progressStripPaths, svgPathOf } from './shapes.ts'
 
+/** Must match the stylesheet. */
+const COAST_HEIGHT = 260
+
 /** A peer's avatar. It is decorative, because the peer's name is shown beside it. */
 export function PeerAvatar({ seed, size, sea = false }: { seed: string; size: number; sea?: boolean }) {
   const radius = sea ? size * 0.185 : size * 0.36
@@ -25,43 +28,25 @@ export function PeerAvatar({ seed, size, sea = false }: { seed: string; size: nu
   )
 }
 
-/**
- * The decorative border between local and remote content. It spans its container.
- *
- * @param upright - draws the border vertically, with the local side on the left
- */
-export function WavyBorder({
-  from,
-  to,
-  deep,
-  upright = false
-}: {
-  from: number
-  to: number
-  deep: number
-  upright?: boolean
-}) {
+/** The decorative coast at the bottom of an empty view. It spans its container. */
+export function WavyBorder() {
   const box = useRef<HTMLDivElement>(null)
-  const [length, setLength] = useState(0)
+  const [width, setWidth] = useState(0)
   useEffect(() => {
-    const observer = new ResizeObserver(([entry]) => {
-      const { width = 0, height = 0 } = entry?.contentRect ?? {}
-      setLength(Math.ceil(upright ? height : width))
-    })
+    const observer = new ResizeObserver(([entry]) => setWidth(Math.ceil(entry?.contentRect.width ?? 0)))
     if (box.current !== null) observer.observe(box.current)
     return () => observer.disconnect()
-  }, [upright])
-  const points = length === 0 ? [] : borderPoints(length, from, to, upright ? 0.6 : 1)
-  const line = svgPathOf(points.map(([along, across]) => (upright ? [across, along] : [along, across])))
-  const land = upright ? `${line}V${length + 200}H-9V-200Z` : `${line}H${length + 200}V${deep + 9}H-200Z`
+  }, [])
+
+  const line = svgPathOf(width === 0 ? [] : borderPoints(width, 195, 175, 1))
   return (
-    <div class={upright ? 'coast upright' : 'coast'} ref={box} aria-hidden="true">
-      {length > 0 && (
-        <svg width={upright ? deep : length} height={upright ? length : deep} aria-hidden="true">
+    <div class="coast" ref={box} aria-hidden="true">
+      {width > 0 && (
+        <svg width={width} height={COAST_HEIGHT} aria-hidden="true">
           <path d={line} class="sea-3" stroke-width="250" />
           <path d={line} class="sea-2" stroke-width="150" />
           <path d={line} class="sea-1" stroke-width="66" />
-          <path d={land} class="land" />
+          <path d={`${line}H${width + 200}V${COAST_HEIGHT + 9}H-200Z`} class="land" />
         </svg>
       )}
     </div>

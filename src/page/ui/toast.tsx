@@ -14,8 +14,9 @@ const message = signal<{ text: ErrorText; isError: boolean; actions?: ComponentC
   undefined
 )
 
-export function showToast(text: string): void {
-  message.value = { text, isError: false }
+/** A toast with actions stays as long as an error. */
+export function showToast(text: string, actions?: ComponentChildren): void {
+  message.value = { text, actions, isError: false }
 }
 
 export function showWarningToast(text: ErrorText, actions?: ComponentChildren): void {
@@ -34,7 +35,7 @@ export function CurrentToast() {
     message.value = undefined
   }
   return (
-    <Toast about={value} ms={value.isError ? ERROR_TOAST_MS : TOAST_MS} onClose={close}>
+    <Toast about={value} ms={value.isError || value.actions ? ERROR_TOAST_MS : TOAST_MS} onClose={close}>
       <p class={value.isError ? 'trouble' : ''}>
         <bdi>{value.text}</bdi>
       </p>

@@ -1,6 +1,8 @@
 /**
  * The English strings of the web interface. Other languages use the same keys.
  */
+import type { Reason } from '../../base/reasons.ts'
+import { CAUSES } from './en-causes.ts'
 import { formatterFor } from './format.ts'
 
 const f = formatterFor('en')
@@ -10,6 +12,7 @@ const entries = (n: number): string => (n === 1 ? '1 item' : `${f.number(n)} ite
 const folders = (n: number): string => (n === 1 ? '1 folder' : `${f.number(n)} folders`)
 const filesAndFolders = (n: number, m: number): string =>
   m === 0 ? files(n) : n === 0 ? folders(m) : `${files(n)} and ${folders(m)}`
+const computers = (n: number): string => (n === 1 ? '1 computer' : `${f.number(n)} computers`)
 const others = (n: number): string => (n === 1 ? '1 other' : `${f.number(n)} others`)
 const dht = (nodes: readonly string[]): string =>
   nodes.length === 0 ? 'a public DHT' : `the DHT at ${f.list(nodes)}`
@@ -20,13 +23,11 @@ export const en = {
   entries,
   language: 'English',
 
-  find: 'Find',
+  find: 'Search',
   transfers: 'Transfers',
   myShares: 'My shares',
-  network: 'Network',
+  network: 'Map',
   places: 'Places',
-  neighbours: (n: number) =>
-    n === 0 ? 'No peers connected' : n === 1 ? '1 neighbour' : `${f.number(n)} neighbours`,
   skip: 'Skip to content',
 
   gone: 'p2pnode is not responding.',
@@ -50,7 +51,7 @@ export const en = {
   password: 'Password',
   logIn: 'Log in',
 
-  settings: 'This node',
+  settings: 'About this computer',
   reach: {
     lan: 'Others can reach this node only from this network. To reach other networks, send with a code for “Anywhere”, use a group with the Internet option, or connect to a node with a public address.',
     relay:
@@ -86,10 +87,13 @@ export const en = {
   reload: 'Reload',
   copyByHand: 'The browser blocked access to the clipboard. Copy the text from here:',
   /** Translates the reason code of an error or warning. */
-  causeOf: (_reason: string): string | undefined => undefined,
+  causeOf: (reason: string): string | undefined => CAUSES[reason as Reason],
   /** Translates a remark about a share. */
-  remarkOf: (_remark: string): string | undefined => undefined,
-  nodeReports: 'The node reports a problem',
+  remarkOf: (remark: string): string | undefined =>
+    remark.includes('also shared with everyone')
+      ? 'The same content is also shared with everyone'
+      : undefined,
+  nodeReports: 'p2pnode reports a problem',
   original: 'Details',
   remedies: { settings: 'Open the settings', myShares: 'Review the files', group: 'Open the group’s page' },
   newLink: 'New link',
@@ -116,16 +120,21 @@ export const en = {
   },
 
   group: {
-    open: 'Open network',
+    noCode: 'No short code is available.',
+    codeUsed: 'The invitation has arrived.',
+    codeHelp:
+      'On this local network, they can type this code into their search field. It works once, while this window is open.',
+    start: 'Create or join a group',
+    open: 'Groups',
     named: (name: string) => `Group: ${name}`,
     removedFrom: (name: string) => `Removed from ${name}`,
     openHelp:
-      'Any node can connect to this one and find what you share with everyone. In a private group, only invited members can.',
+      'You are not in a group, so anyone can connect to you and find what you share with everyone. In a group, only invited members can.',
     memberHelp:
-      'This node is in a private group. Only members can connect to it, so “everyone” means all members.',
+      'You are in a private group. Only members can connect to you, so “everyone” means all members.',
     removedHelp:
       'The founder has removed this node from the group, so the node cannot connect to any member. Your files are kept. Join with a new invitation, or leave the group.',
-    alone: 'No members are connected. The node will keep trying to connect.',
+    alone: 'No other member is online.',
     adminOnly: 'Only an administrator of this node can create, join or leave a group.',
     founderOnly: 'Only the founder can invite and remove members.',
     createTitle: 'Create a group',
@@ -134,7 +143,7 @@ export const en = {
     create: 'Create',
     createNamed: (name: string) => `Create “${name}”?`,
     createNow: 'Create the group',
-    leavesOpen: 'This node leaves the open network. Unfinished downloads and followed folders are paused.',
+    leavesOpen: 'This node leaves the open network. Unfinished downloads and automatic updates are paused.',
     backUp: 'Afterwards, choose “Save a backup” on this page.',
     backupTitle: 'Backup',
     backupHelp:
@@ -153,7 +162,7 @@ export const en = {
     willSee: 'Members will see:',
     seeNothing: 'You are not sharing anything yet, so members will see no files.',
     onlyLan: 'only on trusted local networks',
-    onlyNamed: 'only the peers that you selected',
+    onlyNamed: 'only the people that you selected',
     values: (names: string) => `Members can aggregate your values: ${names}.`,
     showAll: (n: number) => `Show all ${f.number(n)}`,
     stranding: 'Switching networks would make the last copy of a file unreachable.',
@@ -161,25 +170,26 @@ export const en = {
     strandedHeld: (name: string) => `This node may hold the last copy of ${name}.`,
     restore: 'Get my files back',
     restored: (folder: string) => `Your files are in ${folder}.`,
-    handOver: 'Pass the copies to other nodes',
-    handedOver: 'Other nodes now have the copies.',
+    handOver: 'Pass the backups to others',
+    handedOver: 'Others now have the backups.',
     notHandedOver: (names: string) => `No other node accepted ${names}.`,
     force: 'Proceed anyway, and accept that these files may be lost',
     joinTitle: 'Join a group',
-    joinHelp: 'Paste your invitation. Before you join, you can review what members will see.',
-    link: 'Invitation link',
+    joinHelp:
+      'Enter your code, or paste your invitation link. Before you join, you can review what members will see.',
+    link: 'Invitation',
     check: 'Continue',
     joinNamed: (name: string) => `Join “${name}”?`,
     joinAnyway: 'Join anyway and keep trying',
     joinNow: 'Join the group',
-    joined: (name: string) => `You joined “${name}”, and a member has admitted this node.`,
+    joined: (name: string) => `You joined “${name}”.`,
     notReached: (name: string) =>
       `This node is now in “${name}”, but no member could be reached, so the invitation is not confirmed yet. The node will keep trying.`,
     inviteTitle: 'Invite someone',
     label: 'Name of the person',
     invite: 'Invite',
     invitationFor: (label: string) => `Invitation for ${label}`,
-    secret: 'This link is a secret: anyone who has it can join.',
+    secret: 'Or send this link. It is a secret: anyone who has it can join.',
     secretHelp:
       'The link works for all of this person’s devices and is shown only once. Ask them to paste it into the search field in p2pnode.',
     alreadyInvited: (label: string) => `${label} already has an invitation`,
@@ -216,7 +226,7 @@ export const en = {
     leaveNamed: (name: string) => `Leave “${name}”?`,
     leaveNow: 'Leave',
     leaveHelp:
-      'This node returns to the open network and stops sharing everything. Your files stay on disk. Unfinished downloads and followed folders are paused. To rejoin, you need an invitation link.',
+      'This node returns to the open network and stops sharing everything. Your files stay on disk. Unfinished downloads and automatic updates are paused. To rejoin, you need an invitation link.',
     leaveFounder:
       'You are the founder: nobody can be invited or removed while this node is out of the group. The group key stays in the data folder, so joining with any valid invitation makes this node the founder again.',
     left: 'You left the group. Nothing is shared until you share it again.'
@@ -276,19 +286,19 @@ export const en = {
   },
 
   follow: {
-    follow: 'Follow',
+    follow: 'Keep up to date',
     help: 'Download this folder and keep it up to date',
-    following: 'Following',
-    started: (name: string) => `Following ${name}. It is now on your home page.`,
-    title: 'Followed folders',
-    none: 'Follow a peer’s folder to receive its new files, changes and deletions automatically.',
+    following: 'Kept up to date',
+    started: (name: string) => `${name} will be kept up to date. It is listed in Transfers.`,
+    title: 'Kept up to date',
+    none: 'Choose “Keep up to date” on a folder to receive its new files, changes and deletions automatically.',
     existingSure: (name: string) =>
-      `You have already downloaded files into a folder called ${name}. If it is a copy of this folder, it may be updated: files that the author deletes go to its trash, and files that differ become conflicts. Follow this folder?`,
+      `You have already downloaded files into a folder called ${name}. If it is a copy of this folder, it may be updated: files that the author deletes go to its trash, and files that differ become conflicts. Keep this folder up to date?`,
     byLink: 'Folder link',
     asOf: (when: string) => `Up to date as of ${when}.`,
     last: (when: string) => `Last up to date: ${when}.`,
     pending: (size: string) => `${size} pending.`,
-    stalled: 'No peer is sending the remaining files. Retrying.',
+    stalled: 'Nobody is sending the remaining files. Retrying.',
     states: {
       'up-to-date': 'Up to date.',
       waiting: 'Waiting for the author.',
@@ -300,7 +310,7 @@ export const en = {
     obstacles: {
       'author-unreachable': 'The author cannot be reached.',
       unsupported:
-        'The author’s version of p2pnode is too old to support following, or their node is not ready.',
+        'The author’s version of p2pnode is too old for automatic updates, or their node is not ready.',
       'not-shared':
         'The author does not share this folder with you. They may have stopped sharing it, or the link may be outdated. Ask for a new link.',
       unavailable:
@@ -308,7 +318,7 @@ export const en = {
       unreadable: 'Some of the author’s files are temporarily unavailable. All other files are updated.',
       blocked: 'You have blocked the author. Updates resume when you unblock them.',
       removed: 'The author was removed from the group. Updates resume if they rejoin.',
-      'other-network': 'You followed this folder in a different network.'
+      'other-network': 'This folder belongs to a different network.'
     },
     where: (author: string, path: string) => `From ${author}, in ${path}`,
     only: (patterns: string) => `Only ${patterns}`,
@@ -334,11 +344,11 @@ export const en = {
       'This update removes most of the folder, continues a large deletion, or removes more than the trash can hold. Removed files stay in the trash for up to 30 days.',
     confirmNow: 'Apply the update',
     decline: 'Keep the files',
-    stop: 'Stop following',
-    stopNamed: (name: string) => `Stop following ${name}?`,
+    stop: 'Stop updating',
+    stopNamed: (name: string) => `Stop updating ${name}?`,
     stopHelp: (path: string) => `The folder will no longer be updated. The files stay in ${path}`,
     stopPending: 'The update in progress will be cancelled, so the folder may be incomplete.',
-    noVersion: 'This folder is not followed, or its first version has not arrived yet.'
+    noVersion: 'This folder is not kept up to date, or its first version has not arrived yet.'
   },
 
   restore: {
@@ -368,40 +378,33 @@ export const en = {
       `Share ${path} in place of the missing folder? Visible to: ${audience}.`,
     notHere: (subfolder: string) => `Wrong folder: it has no subfolder “${subfolder}”.`,
     confirm: 'Confirm the deletions',
-    confirmHelp: 'Everyone who follows this folder will move the missing files to their trash.'
+    confirmHelp: 'Everyone who keeps this folder up to date will move the missing files to their trash.'
   },
   welcome: {
     title: 'Welcome to p2pnode',
     name: 'What is your name?',
-    nameHelp: 'It appears next to the files you share. You can change it in the settings.',
-    hello: (name: string) => `Hello, ${name}. Where would you like to start?`,
-    send: ['Send a file', 'To one person, with a short code.'],
-    share: ['Share a folder', 'You choose who can see it.'],
-    group: ['Create or join a group', 'Share albums with your family, class or team.'],
-    paste: 'Did someone give you a code or an invitation? Paste it here.',
-    later: 'Not now'
+    nameHelp: 'It appears next to the files you share. You can change it in the settings.'
   },
 
   home: {
+    online: (n: number) => `${f.number(n)} online`,
+    people: 'People',
     title: 'Home',
     decisions: 'Folders that need your decision',
-    arrivals: 'Recent arrivals',
-    noArrivals: 'Downloads, new files in your folders and uploads from a phone appear here.',
-    downloaded: 'Downloaded',
-    uploaded: (n: number) => `${files(n)} uploaded`,
     from: (n: number | null, name: string) => `${n === null ? 'New files' : files(n)} from ${name}`,
     andOthers: (name: string, n: number) => `${name} and ${f.number(n)} more`,
     savedIn: (path: string) => `In ${path}`
   },
 
   folders: {
+    fromPhone: 'From a phone',
     title: 'Group folders',
-    none: 'Create an album that every member can add photos to.',
+    none: 'Create a folder that every member can add files to.',
     create: 'New group folder',
     createNow: 'Create the folder',
     name: 'Name of the folder',
     kind: 'Folder type',
-    album: 'Album',
+    album: 'Shared folder',
     albumHelp: (group: string) => `Everyone in ${group} can add files and download everyone else’s.`,
     inbox: 'Inbox',
     inboxHelp: 'Members hand in files, and only you receive them.',
@@ -412,7 +415,7 @@ export const en = {
     existing: 'Your folder in that location already contains files. Share them, or choose another location.',
     frozen: 'No longer updated, because this node was removed from the group.',
     shareExisting: 'Share the files that are already there',
-    albumBy: (name: string) => `An album by ${name}. You have not joined it.`,
+    albumBy: (name: string) => `A shared folder by ${name}. You have not joined it.`,
     inboxBy: (name: string) => `An inbox created by ${name}. You have not joined it.`,
     forGroup: (group: string) => `Everyone in ${group} can download what you add.`,
     forCreator: (name: string) => `Only ${name} receives what you add.`,
@@ -421,7 +424,6 @@ export const en = {
     joinNamed: (name: string) => `Join “${name}”?`,
     joinHelp: 'The other members’ files are downloaded to this computer and kept up to date.',
     joinNow: 'Join the folder',
-    addPhotos: 'Add photos',
     addFiles: 'Add files',
     own: (path: string) => `Your folder: ${path}`,
     nobody: 'Nobody else has joined yet.',
@@ -445,8 +447,6 @@ export const en = {
     handedIn: (name: string, n: number, all: number) => `Files that ${name} has received: ${n} of ${all}.`,
     handIn: { received: 'received', waiting: 'not received yet', withheld: 'not handed in' },
     handInNow: 'Hand it in',
-    online: (names: string[], more: number) =>
-      `Online: ${f.list(more > 0 ? [...names, others(more)] : names)}.`,
     leaveReshares:
       'The other members’ files stay available to the group from this device until you stop sharing them in “My shares”.',
     shareAgain: 'Share it again',
@@ -458,15 +458,8 @@ export const en = {
     leaveInbox: 'The members can no longer hand in files.'
   },
 
-  findTitle: 'Find a file that others share',
-  findHint: 'A word or a code',
-  shared: (names: string[], more: number, n: number) => {
-    const all = f.list(more > 0 ? [...names, others(more)] : names)
-    const isOne = names.length + more === 1
-    if (n === 0) return `${all} ${isOne ? 'is' : 'are'} connected but not sharing anything yet.`
-    return `${all} ${isOne ? 'shares' : 'share'} ${entries(n)} with you.`
-  },
-  nobodyYet: 'No peers are connected yet. Nodes on the same Wi-Fi appear automatically within seconds.',
+  findHint: 'Search, or enter a code',
+  nobodyYet: 'Nobody is online yet. People on the same Wi-Fi appear automatically within seconds.',
   invite: 'Connect by address',
   inviteHelp: 'Ask the other person to choose “Connect by address” and paste this address:',
   inviteUnreachable:
@@ -475,15 +468,7 @@ export const en = {
   joinHelp: 'Or paste the address of their node:',
   join: 'Connect',
   joined: 'Connected.',
-  dropTitle: 'Drop files here to share them',
-  dropHelp:
-    'You will be asked who can see them. Dropped files are copied; a folder that you choose is shared in place.',
   userDropHelp: 'Dropped files are copied to this node and shared with everyone.',
-  chooseFolder: 'Choose a folder',
-  handTitle: 'Send a file to one person',
-  handHelp:
-    'Drop a file here to get a short code. The recipient enters the code on their page to download the file.',
-  chooseFile: 'Choose a file',
   addFiles: 'Upload files',
   sendFiles: 'Upload and send',
   sendText: 'Send text',
@@ -499,23 +484,25 @@ export const en = {
   stop: 'Stop',
   findMore: 'Find more',
   coverage: {
-    all: (n: number, nodes: number) =>
-      `Searched ${n > 1 ? 'all ' : ''}${files(n)} on ${nodes === 1 ? '1 node' : `${f.number(nodes)} nodes`}.`,
+    all: (n: number) =>
+      n === 0 ? 'Nobody shares files with you yet.' : `Searched file names on ${computers(n)}.`,
     nodes: (names: readonly string[], others: number) =>
-      names.length === 0 ? 'some nodes' : f.list(others > 0 ? [...names, `${f.number(others)} more`] : names),
+      names.length === 0
+        ? 'some computers'
+        : f.list(others > 0 ? [...names, `${f.number(others)} more`] : names),
     gaps: {
       more: (_: string) => 'There may be more matches.',
       busy: (who: string) => `High load prevented a full search of ${who}.`,
       timeout: (who: string) => `Timed out waiting for ${who}.`,
       unreachable: (who: string) => `Could not reach ${who}.`,
       'old-version': (who: string) =>
-        `Could not fully search ${who} because a peer runs an older version of p2pnode.`,
+        `Could not fully search ${who} because a computer runs an older version of p2pnode.`,
       unlisted: (who: string) => `Some files on ${who} are not indexed.`,
-      joining: (_: string) => 'This node is still joining the network.',
+      joining: (_: string) => 'This computer is still joining the network.',
       horizon: (who: string) => `The search did not cover ${who}.`,
-      withheld: (_: string) => 'This text may be part of a secret, so it was not sent to other nodes.'
+      withheld: (_: string) => 'This text may be part of a secret, so it was not sent to others.'
     },
-    cutOff: 'This node is not connected to the network, so results may be missing.',
+    cutOff: 'This computer is not connected to the network, so results may be missing.',
     similarLeftOut: (who: string) => `Similar words were not searched on ${who}.`,
     holdersCut: 'Some folders with these files are not shown. Add a word to narrow the search.',
     partlyOffline: 'Only part of a “partly offline” folder can be downloaded now; the rest will wait.',
@@ -530,12 +517,12 @@ export const en = {
   tellMe: 'Notify me',
   told: 'This page will notify you when a matching file becomes available.',
   wantIsLocal:
-    'Other nodes’ music tags and large libraries are searched only if your node keeps sending this search to those nodes.',
-  sendWant: 'Keep asking other nodes',
+    'Other people’s music tags and large libraries are searched only if you keep sending them this search.',
+  sendWant: 'Keep searching other computers',
   waitingFor: (text: string) => `Waiting for “${text}”`,
   appeared: (name: string) => `${name} is now available.`,
   showMatches: (text: string) => `Show the matches for “${text}”`,
-  notAQuery: 'A code or a link cannot be used as a search. Paste it under Find.',
+  notAQuery: 'A code or a link cannot be saved as a search. Paste it into the search field.',
   codeSearch: 'Looking for the sender. p2pnode must be running on their computer…',
   linkSearch: 'Looking for sources…',
   results: 'Files found',
@@ -561,23 +548,23 @@ export const en = {
   goneHit: 'This file is no longer available.',
   onThisComputer: 'on this computer',
   youHaveIt: 'You have it',
-  get: 'Get',
-  getLater: 'Get later',
+  get: 'Download',
+  getLater: 'Download later',
   update: {
+    moved: (from: string, to: string) => `Renamed: ${from} to ${to}`,
+    removed: (path: string) => `Moved to the trash: ${path}`,
+    replaced: (path: string) => `Replaced: ${path}`,
+    added: (path: string) => `Added: ${path}`,
+    done: (added: number, changed: number, removed: number) =>
+      `Updated: ${f.number(added)} added, ${f.number(changed)} changed, ${f.number(removed)} removed.`,
+    unconfirmed: 'Nothing has changed, but the owner could not confirm that this is the current version.',
+    current: 'Already up to date.',
     action: 'Update',
     help: (path: string) => `The owner has changed this. Update your copy in ${path}`,
     sure: (name: string) => `Update ${name}?`,
     large: 'This update moves much of your copy to its trash. Nothing has been changed yet.'
   },
-  getNamed: (name: string) => `Get ${name}`,
-  getThis: {
-    folder: 'Get the whole folder',
-    picture: 'Get this picture',
-    video: 'Get this video',
-    sound: 'Get this audio file',
-    text: 'Get this document',
-    other: 'Get this file'
-  },
+  getNamed: (name: string) => `Download ${name}`,
   playNow: 'Play now',
   open: 'Open',
   here: 'online',
@@ -585,7 +572,16 @@ export const en = {
   denied: 'no longer has it',
   preview: 'Preview',
   loadingPreview: 'Loading the preview…',
-  noPreview: 'This file type cannot be previewed. Download it instead.',
+  moreActions: 'More actions',
+  showInFolder: 'Show in folder',
+  savedAt: (path: string) => `It is saved as ${path}`,
+  noneOnline: 'Nobody who has this file is online.',
+  resharing: {
+    notice: 'Public downloads are reshared, so others can download them from you.',
+    turnOff: 'Turn resharing off',
+    isOff: 'Your downloads are no longer reshared.'
+  },
+  noPreview: 'This file type cannot be shown here.',
   tooLarge: 'Too large to preview.',
   folderLoading: 'Loading the file list…',
   refusedHelp: 'You do not have permission to open this page. Ask the administrator for access.',
@@ -606,8 +602,8 @@ export const en = {
   },
   notWithdrawn: 'No member has received this change yet, so the members still see the names of these files.',
   offlineMembers: (names: string) => `Offline: ${names}.`,
-  getFolder: 'Get folder',
-  getFolderNamed: (name: string) => `Get folder ${name}`,
+  getFolder: 'Download folder',
+  getFolderNamed: (name: string) => `Download folder ${name}`,
   previewFailed: 'This file could not be downloaded, or this browser cannot display it.',
   fromPeers: 'From',
   all: { pause: 'Pause all', resume: 'Resume all' },
@@ -643,7 +639,7 @@ export const en = {
     hasPart: 'You have some of these files',
     states: { queued: 'Queued', finding: 'Waiting', paused: 'Paused', failed: 'Failed' },
     large: (n: number, size: string) => `This will download ${files(n)} (${size}).`,
-    unknownSize: 'The size is unknown because the peer has not responded. The download may be large.',
+    unknownSize: 'The size is unknown because its owner has not responded. The download may be large.',
     queuing: (names: string) => `Adding ${names} to Transfers.`,
     tooMany: (most: number) =>
       `At most ${f.number(most)} items can be added at once. Select fewer items, or select their folder.`,
@@ -668,9 +664,8 @@ export const en = {
   },
 
   news: {
-    title: 'New from your peers',
+    title: 'What is new',
     others: 'Other new folders',
-    notJoined: 'not joined',
     since: (date: string) => `First shared: ${date}`,
     cut: (names: string) => `Showing only the newest folders from ${names}.`,
     unanswered: (names: string) => `No response yet from ${names}.`
@@ -710,26 +705,23 @@ export const en = {
     select: (name: string) => `Select ${name}`,
     selected: (n: number, size: string) => `${f.number(n)} selected, ${size}`,
     clear: 'Clear',
-    getSelected: 'Get selected',
+    getSelected: 'Download selected',
     zip: 'Save as ZIP',
     save: 'Save to this device',
     queued: (name: string) => `Added to Transfers: ${name}`,
-    added: 'Added',
     position: (n: number, all: number) => `${f.number(n)} of ${f.number(all)}`,
     previous: 'Previous',
     next: 'Next',
     playAll: 'Play all',
     savingZip: 'Your browser is saving the ZIP file.',
-    zipNeedsPeer: 'The peer must stay online until the download finishes.'
+    zipNeedsPeer: 'Its owner must stay online until the download finishes.'
   },
 
   receive: {
+    fromPhones: 'Received from phones',
     expires: (time: string) => `This address is valid until ${time}.`,
     expired: 'This address has expired.',
-    fromHere: 'Add files from this computer',
     title: 'Receive from a phone',
-    help: 'The phone scans a QR code and uploads files. It needs no app.',
-    start: 'Show the QR code',
     scan: 'Scan this code with a phone on the same Wi-Fi, or open:',
     noNetwork: 'This computer is not on a local network, so a phone cannot reach this address.',
     unencrypted: 'The upload is not encrypted: others on this Wi-Fi could read it.',
@@ -743,23 +735,27 @@ export const en = {
   },
 
   manage: {
+    passed: (n: number): string => (n === 1 ? '1 check passed' : `${n} checks passed`),
+    choose: 'Choose',
+    advanced: 'Advanced settings',
+    access: 'Networks, blocks and accounts',
+    browser: 'This browser',
     title: 'Settings',
-    open: 'Settings and checks',
     /** The label and hint of each setting, keyed by the setting's name. */
     settings: {
-      name: ['Node name', 'The name shown to peers.'],
+      name: ['Your name', 'The name that others see.'],
       downloads: ['Downloads folder', 'A folder on the computer that runs the node.'],
-      'upload-rate': ['Upload limit', 'Maximum data per second, across all peers. For example: 2MB'],
+      'upload-rate': ['Upload limit', 'Per second, for example: 2MB'],
       'peer-upload-rate': ['Upload limit per peer', 'Maximum data per second. For example: 500KB'],
-      'download-rate': ['Download limit', 'Maximum data per second. For example: 10MB'],
+      'download-rate': ['Download limit', 'Per second, for example: 10MB'],
       'port-mapping': [
         'Port mapping',
         'Asks your router to forward a port, so that peers on the Internet can connect.'
       ],
       reshare: ['Reshare downloads', 'Lets peers download public files that you have downloaded.'],
       pledge: [
-        'Space for copies',
-        'Disk space that peers may use for copies of their files. For example: 10GB'
+        'Space for backups',
+        'Disk space that others may use for backups of their files. For example: 10GB'
       ],
       bootstrap: ['Bootstrap addresses', 'Nodes to connect to at every start, one per line.'],
       rendezvous: [
@@ -773,7 +769,6 @@ export const en = {
     none: 'None',
     save: 'Save',
     saved: 'Saved.',
-    afterRestart: 'Saved. The change takes effect after a restart.',
     reset: 'Restore the default',
     examples: { rate: 'Enter a limit such as 10MB.', size: 'Enter a size such as 10GB.' },
     fixedBy: (source: string) => `Set with ${source} at startup.`,
@@ -784,27 +779,38 @@ export const en = {
     checks: 'Checks',
     checking: 'Checking…',
     checkAgain: 'Check again',
-    checkResults: {} as Readonly<Record<string, readonly [passed: string, failed: string]>>,
+    checkResults: {
+      listening: ['This computer accepts connections', 'Other computers cannot connect to this one'],
+      neighbours: [
+        'Connected to others',
+        'Nobody is connected yet. Start p2pnode on another computer here, check both firewalls, or connect by address'
+      ],
+      reachable: [
+        'No problem was found',
+        'Another computer could not connect to this one: check the router and the firewall'
+      ],
+      bootstrap: ['A bootstrap node does not respond', 'The bootstrap node could not be reached']
+    } as Readonly<Record<string, readonly [passed: string, failed: string]>>,
     checkNames: {} as Readonly<Record<string, string>>,
     problems: (n: number): string =>
       n === 0 ? 'No problems found.' : n === 1 ? '1 problem found.' : `${n} problems found.`,
     ok: 'OK',
     problem: 'Problem',
     networks: 'Trusted networks',
-    networksHelp: 'Shares for “This network” are offered only on a trusted network.',
+    networksHelp: 'Shares for “Local network” are offered only on a trusted network.',
     noNetworks: 'No local network was found.',
     network: (isTrusted: boolean, isPresent: boolean) =>
       `${isTrusted ? 'trusted' : 'not trusted'}, ${isPresent ? 'connected' : 'not connected'}`,
     trust: 'Trust',
     trustSure: (subnet: string) =>
-      `Trust ${subnet}? Every computer on it can read your shares for “This network”.`,
+      `Trust ${subnet}? Every computer on it can read your shares for “Local network”.`,
     forget: 'Stop trusting',
-    blocks: 'Blocked peers',
+    blocks: 'Blocked people',
     noBlocks: 'Nobody is blocked.',
     blockHelp: 'Peer name, PeerId, IP address, subnet or cid',
     block: 'Block',
     unblock: 'Unblock',
-    control: 'Pause or stop',
+    control: 'Start, pause or stop',
     atLogin: 'Start p2pnode when I log in',
     atLoginHelp: 'Also adds p2pnode to the applications menu.',
     stop: 'Stop the node',
@@ -820,7 +826,6 @@ export const en = {
   graph: (down: string, up: string) =>
     `Transfer rates over the last five minutes. Download: ${down}/s. Upload: ${up}/s.`,
   nothingIn: 'No downloads.',
-  findSome: 'Find a file',
   nothingOut: 'Nobody is downloading from you right now.',
   pause: 'Pause',
   resume: 'Resume',
@@ -870,22 +875,16 @@ export const en = {
   waitsInQueue: (place: number) => `Queued at position ${place}.`,
 
   youShare: (n: number) => (n === 0 ? 'No shares yet' : n === 1 ? '1 share' : `${f.number(n)} shares`),
-  shareHelp: 'Drop files anywhere here, or choose a folder to share it in place.',
+  shareHelp: 'Choose “Share” to share a folder in place, or drop files anywhere to share a copy.',
   seenBy: 'Visible to',
   audience: {
     all: 'Everyone',
-    lan: 'This network',
-    some: 'Selected peers',
+    lan: 'Local network',
+    some: 'Or only these people:',
     group: (name: string) => `Everyone in ${name}`,
-    groupLan: 'Members on this network'
+    groupLan: 'Members on the local network'
   },
   onlyFor: (name: string) => `Only ${name}`,
-  shareSure: {
-    group: (name: string, group: string) => `Share ${name} with everyone in ${group}?`,
-    all: (name: string) => `Share ${name} with everyone? Anyone will be able to find and download it.`,
-    lan: (name: string) => `Share ${name} with this network?`,
-    peer: (name: string, peer: string) => `Share ${name} only with ${peer}?`
-  },
   reading: (done: string, all: string, left: string) =>
     `Hashed ${done} of ${all}${left}. Others can already find the hashed files.`,
   readingLeft: (duration: string) => `, ${duration} left`,
@@ -911,10 +910,11 @@ export const en = {
       withheld: 'It is withheld because it may be private.',
       'disk-missing': 'Its disk is not connected.'
     },
-    kept: 'Followers keep their copy.',
+    kept: 'People who keep this folder up to date keep their copy.',
     more: (count: number) => `More files waiting to be shared: ${count}`,
     forget: 'Forget this disk',
-    forgetSure: (path: string) => `Followers will delete their copies of the files in ${path}. Continue?`
+    forgetSure: (path: string) =>
+      `People who keep this folder up to date will delete their copies of the files in ${path}. Continue?`
   },
   uploadPaused: (name: string) =>
     `The connection was lost. The upload of ${name} will resume when the connection is restored.`,
@@ -938,6 +938,7 @@ export const en = {
   items: ([first = '', ...rest]: string[]) =>
     rest.length === 0 ? first : `${first} and ${f.number(rest.length)} more`,
   ask: {
+    changeHelp: 'Others keep what they have already downloaded.',
     inGroup: {
       all: 'All members can find and download it. Nobody else can.',
       lan: 'Only members on a local network that you trust.'
@@ -979,7 +980,8 @@ export const en = {
   alreadyPublic: (name: string) => `${name}: This file is already shared with everyone.`,
   leftOut: {
     because: (name: string, reason: string) => `${name} was left out because ${reason}.`,
-    other: (name: string, message: string, _cause?: string) => `${name} was left out: ${message}`,
+    other: (name: string, message: string | undefined, cause = 'It cannot be shared') =>
+      `${name} was left out: ${message ?? cause}`,
     secret: 'it looks like a secret',
     /** Why a file was excluded, keyed by the node's reason code. */
     reasons: {
@@ -1000,37 +1002,38 @@ export const en = {
   },
 
   copies: {
-    order: 'Keep copies elsewhere',
-    ownTitle: 'Copies on other computers',
+    order: 'Back up',
+    ownTitle: 'Backups on other computers',
     putAt: (time: string) => `Version from ${time}.`,
     old: 'A newer version exists.',
     changed: 'The original has since changed.',
-    damaged: 'has a damaged or incomplete copy.',
-    leftOut: (names: string) => `Not included in the copies: ${names}`,
+    damaged: 'has a damaged or incomplete backup.',
+    leftOut: (names: string) => `Not included in the backups: ${names}`,
     ownHelp:
-      'Copies stay available for up to 90 days while you are offline. Anyone in the network can find and read them, unless they are encrypted.',
-    stayPublic: 'Copies kept by other nodes stay public until you choose “Delete the copies”.',
-    keptTitle: 'Copies you keep for others',
+      'Backups stay available for up to 90 days while you are offline. Anyone in the network can find and read them, unless they are encrypted.',
+    stayPublic: 'Backups on other computers stay public until you choose “Delete the backups”.',
+    keptTitle: 'Backups that you keep for others',
     room: (used: string, free: string) => `${used} used, ${free} free.`,
-    count: (copies: number, wanted: number) => `${copies} of ${wanted} ${wanted === 1 ? 'copy' : 'copies'}.`,
+    count: (copies: number, wanted: number) =>
+      `${copies} of ${wanted} ${wanted === 1 ? 'backup' : 'backups'}.`,
     states: {
       safe: '',
       copying: 'Copying…',
       short:
-        'No other computer has space right now. Peers can offer space in Settings, under “Space for copies”.',
-      lost: 'Unavailable: this node no longer shares this version, and no reachable peer has an intact copy.'
+        'No other computer has space right now. Others can offer space in Settings, under “Space for backups”.',
+      lost: 'Unavailable: this node no longer shares this version, and nobody online has an intact backup.'
     },
     holders: {
-      here: (since: string) => `has had a copy since ${since}.`,
-      coming: (since: string) => `has been downloading a copy since ${since}.`,
-      away: (since: string) => `has had a copy since ${since}, but is offline.`
+      here: (since: string) => `has had a backup since ${since}.`,
+      coming: (since: string) => `has been downloading a backup since ${since}.`,
+      away: (since: string) => `has had a backup since ${since}, but is offline.`
     },
     checked: (time: string) => `Last checked: ${time}.`,
     keptFor: (size: string, name: string) => `${size}, for ${name}.`,
-    dropOwn: 'Delete the copies',
-    dropKept: 'Delete this copy',
-    dropAuthor: (name: string) => `Delete all copies for ${name}`,
-    dropAll: 'Delete all these copies'
+    dropOwn: 'Delete the backups',
+    dropKept: 'Delete this backup',
+    dropAuthor: (name: string) => `Delete all backups for ${name}`,
+    dropAll: 'Delete all these backups'
   },
 
   pickSend: (member?: string) => `Choose what to send${member ? ` to ${member}` : ''}`,
@@ -1081,14 +1084,13 @@ export const en = {
     }
   },
   guesses: (n: number) => (n === 1 ? 'One wrong code was tried.' : `${n} wrong codes were tried.`),
-  sendAnother: 'Send something else',
   qr: 'QR code for a phone',
 
   table: 'Table',
   numbers: 'Numbers',
   map: 'Map',
   views: 'Views',
-  computers: (n: number) => (n === 1 ? '1 peer connected' : `${f.number(n)} peers connected`),
+  computers: (n: number) => `${f.number(n)} online`,
   columns: { name: 'Name', files: 'Items', way: 'Connection', answer: 'Latency', since: 'Connected since' },
   ways: {
     lan: 'same network',

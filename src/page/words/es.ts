@@ -23,9 +23,8 @@ export const es: UiStrings = {
   find: 'Buscar',
   transfers: 'Transferencias',
   myShares: 'Compartido',
-  network: 'Red',
+  network: 'Mapa',
   places: 'Secciones',
-  neighbours: n => (n === 0 ? 'Sin conexiones' : n === 1 ? '1 vecino' : `${f.number(n)} vecinos`),
   skip: 'Ir al contenido',
 
   gone: 'p2pnode no responde.',
@@ -39,7 +38,7 @@ export const es: UiStrings = {
   readableLogin: 'Esta conexión no está cifrada: otros en esta red podrían leer tu contraseña.',
   viewerTitle: 'Acceso de solo lectura',
   viewerHelp:
-    'Puedes ver qué comparte este equipo, qué se está transfiriendo y quién está conectado. Para buscar y obtener archivos necesitas más permisos: te los puede dar quien lleva este nodo.',
+    'Puedes ver qué comparte este equipo, qué se está transfiriendo y quién está conectado. Para buscar y descargar archivos necesitas más permisos: te los puede dar quien lleva este nodo.',
   roles: {
     viewer: 'Tienes acceso de solo lectura.',
     user: 'Puedes buscar, descargar y subir archivos.',
@@ -49,7 +48,7 @@ export const es: UiStrings = {
   password: 'Contraseña',
   logIn: 'Entrar',
 
-  settings: 'Este nodo',
+  settings: 'Acerca de este equipo',
   reach: {
     lan: 'Solo es accesible desde esta red. Para llegar a otras redes, envía con un código para «Cualquier lugar», usa un grupo con la opción de Internet o conéctate a un nodo con dirección pública.',
     relay:
@@ -86,7 +85,7 @@ export const es: UiStrings = {
   copyByHand: 'El navegador bloqueó el portapapeles. Copia el texto desde aquí:',
   causeOf: translateReason,
   remarkOf: translateShareRemark,
-  nodeReports: 'El nodo informa de un problema',
+  nodeReports: 'p2pnode informa de un problema',
   original: 'Detalles en inglés',
   remedies: {
     settings: 'Abrir los ajustes',
@@ -116,16 +115,21 @@ export const es: UiStrings = {
   },
 
   group: {
-    open: 'Red abierta',
+    noCode: 'No hay código corto disponible.',
+    codeUsed: 'La invitación ha llegado.',
+    codeHelp:
+      'En esta red local, puede escribir este código en su campo de búsqueda. Sirve una vez, mientras esta ventana siga abierta.',
+    start: 'Crear un grupo o unirse a uno',
+    open: 'Grupos',
     named: name => `Grupo: ${name}`,
     removedFrom: name => `Expulsado de ${name}`,
     openHelp:
-      'Cualquier nodo puede conectarse a este y encontrar lo que compartes con todos. En un grupo privado, solo pueden los miembros invitados.',
+      'No estás en ningún grupo, así que cualquiera puede conectarse y encontrar lo que compartes con todos. En un grupo, solo pueden los miembros invitados.',
     memberHelp:
-      'Este nodo está en un grupo privado. Solo los miembros pueden conectarse a él, así que «todos» significa todos los miembros.',
+      'Estás en un grupo privado. Solo los miembros pueden conectarse, así que «todos» significa todos los miembros.',
     removedHelp:
       'Quien fundó el grupo ha expulsado a este nodo, que ya no puede conectarse a ningún miembro. Conservas tus archivos. Únete con una invitación nueva o sal del grupo.',
-    alone: 'Ahora no hay ningún miembro conectado. El nodo lo sigue intentando.',
+    alone: 'Ningún otro miembro está en línea.',
     adminOnly: 'Solo un administrador de este nodo puede crear un grupo, unirse a uno o salir de él.',
     founderOnly: 'Solo quien fundó el grupo puede invitar y expulsar a miembros.',
     createTitle: 'Crear un grupo',
@@ -135,7 +139,7 @@ export const es: UiStrings = {
     createNamed: name => `¿Crear «${name}»?`,
     createNow: 'Crear el grupo',
     leavesOpen:
-      'Este nodo sale de la red abierta. Las descargas sin terminar y las carpetas seguidas quedan en pausa.',
+      'Este nodo sale de la red abierta. Las descargas sin terminar y las actualizaciones automáticas quedan en pausa.',
     backUp: 'Después, elige «Guardar una copia» en esta página.',
     backupTitle: 'Copia de seguridad',
     backupHelp:
@@ -153,7 +157,7 @@ export const es: UiStrings = {
     willSee: 'Los miembros verán:',
     seeNothing: 'Aún no compartes nada, así que los miembros no verán ningún archivo.',
     onlyLan: 'solo en redes locales de confianza',
-    onlyNamed: 'solo los nodos que elegiste',
+    onlyNamed: 'solo las personas que elegiste',
     values: names => `Los miembros pueden agregar tus valores: ${names}.`,
     showAll: n => `Mostrar los ${f.number(n)}`,
     stranding: 'Cambiar de red dejaría fuera de alcance la última copia de un archivo.',
@@ -161,25 +165,26 @@ export const es: UiStrings = {
     strandedHeld: name => `Este nodo podría tener la última copia de ${name}.`,
     restore: 'Recuperar mis archivos',
     restored: folder => `Tus archivos están en ${folder}.`,
-    handOver: 'Pasar las copias a otros nodos',
-    handedOver: 'Otros nodos ya tienen las copias.',
+    handOver: 'Pasar las copias de seguridad a otros',
+    handedOver: 'Otros ya tienen las copias de seguridad.',
     notHandedOver: names => `Ningún otro nodo aceptó ${names}.`,
     force: 'Continuar de todos modos y aceptar que estos archivos pueden perderse',
     joinTitle: 'Unirse a un grupo',
-    joinHelp: 'Pega tu invitación. Antes de unirte sabrás qué verán los miembros.',
-    link: 'Enlace de invitación',
+    joinHelp:
+      'Escribe tu código o pega el enlace de invitación. Antes de unirte sabrás qué verán los miembros.',
+    link: 'Invitación',
     check: 'Continuar',
     joinNamed: name => `¿Unirte a «${name}»?`,
     joinAnyway: 'Unirme igualmente y seguir intentándolo',
     joinNow: 'Unirme al grupo',
-    joined: name => `Te has unido a «${name}» y un miembro ha admitido este nodo.`,
+    joined: name => `Te has unido a «${name}».`,
     notReached: name =>
       `Este nodo ya está en «${name}», pero no se pudo contactar con ningún miembro, así que la invitación aún no está confirmada. El nodo lo sigue intentando.`,
     inviteTitle: 'Invitar a alguien',
     label: 'Nombre de la persona',
     invite: 'Invitar',
     invitationFor: label => `Invitación para ${label}`,
-    secret: 'Este enlace es secreto: cualquiera que lo tenga puede unirse.',
+    secret: 'O envía este enlace. Es secreto: cualquiera que lo tenga puede unirse.',
     secretHelp:
       'Sirve para todos los dispositivos de esta persona y solo se muestra una vez. Debe pegarlo en el campo de búsqueda de su propio p2pnode.',
     alreadyInvited: label => `${label} ya tiene una invitación`,
@@ -216,7 +221,7 @@ export const es: UiStrings = {
     leaveNamed: name => `¿Salir de «${name}»?`,
     leaveNow: 'Salir',
     leaveHelp:
-      'Este nodo vuelve a la red abierta y deja de compartirlo todo. Tus archivos siguen en el disco. Las descargas sin terminar y las carpetas seguidas quedan en pausa. Para volver necesitas un enlace de invitación.',
+      'Este nodo vuelve a la red abierta y deja de compartirlo todo. Tus archivos siguen en el disco. Las descargas sin terminar y las actualizaciones automáticas quedan en pausa. Para volver necesitas un enlace de invitación.',
     leaveFounder:
       'Tú fundaste el grupo: mientras no estés, no se puede invitar ni expulsar a nadie. La clave del grupo sigue en la carpeta de datos, así que con cualquier invitación válida este nodo vuelve a ser el fundador.',
     left: 'Has salido del grupo. No se comparte nada hasta que lo vuelvas a compartir.'
@@ -276,14 +281,14 @@ export const es: UiStrings = {
   },
 
   follow: {
-    follow: 'Seguir',
+    follow: 'Mantener al día',
     help: 'Descargar esta carpeta y mantenerla al día',
-    following: 'Siguiendo',
-    started: name => `Siguiendo ${name}. Ya está en tu página de inicio.`,
-    title: 'Carpetas seguidas',
-    none: 'Sigue una carpeta de otro nodo para recibir automáticamente sus archivos nuevos, cambios y eliminaciones.',
+    following: 'Se mantiene al día',
+    started: name => `${name} se mantendrá al día. Aparece en Transferencias.`,
+    title: 'Carpetas que se mantienen al día',
+    none: 'Elige «Mantener al día» en una carpeta para recibir automáticamente sus archivos nuevos, cambios y eliminaciones.',
     existingSure: name =>
-      `Ya descargaste archivos en una carpeta llamada ${name}. Si es una copia de esta carpeta, puede que se actualice: los archivos que el autor elimine irán a su papelera y los que difieran serán conflictos. ¿Seguir esta carpeta?`,
+      `Ya descargaste archivos en una carpeta llamada ${name}. Si es una copia de esta carpeta, puede que se actualice: los archivos que el autor elimine irán a su papelera y los que difieran serán conflictos. ¿Mantener esta carpeta al día?`,
     byLink: 'Enlace de una carpeta',
     asOf: when => `Al día (comprobado: ${when}).`,
     last: when => `Última vez al día: ${when}.`,
@@ -330,11 +335,11 @@ export const es: UiStrings = {
       'Esta actualización quita la mayor parte de la carpeta, continúa una eliminación masiva o supera el tamaño de la papelera. Los archivos quitados quedan en la papelera hasta 30 días.',
     confirmNow: 'Aplicar la actualización',
     decline: 'Conservar los archivos',
-    stop: 'Dejar de seguir',
-    stopNamed: name => `¿Dejar de seguir ${name}?`,
+    stop: 'Dejar de actualizar',
+    stopNamed: name => `¿Dejar de actualizar ${name}?`,
     stopHelp: path => `No llegarán más actualizaciones. Los archivos se quedan en ${path}`,
     stopPending: 'La actualización en curso se cancela, así que la carpeta puede quedar incompleta.',
-    noVersion: 'No sigues esta carpeta, o su primera versión aún no ha llegado.'
+    noVersion: 'Esta carpeta no se mantiene al día, o su primera versión aún no ha llegado.'
   },
 
   restore: {
@@ -367,36 +372,28 @@ export const es: UiStrings = {
   welcome: {
     title: 'Te damos la bienvenida a p2pnode',
     name: '¿Cómo te llamas?',
-    nameHelp: 'Los demás verán este nombre junto a lo que compartas. Puedes cambiarlo en los ajustes.',
-    hello: name => `Hola, ${name}. ¿Por dónde quieres empezar?`,
-    send: ['Enviar un archivo', 'A una persona, con un código corto.'],
-    share: ['Compartir una carpeta', 'Tú eliges quién puede verla.'],
-    group: ['Crear un grupo o unirse a uno', 'Comparte álbumes con tu familia, tu clase o tu equipo.'],
-    paste: '¿Te han dado un código o una invitación? Pégalo aquí.',
-    later: 'Ahora no'
+    nameHelp: 'Los demás verán este nombre junto a lo que compartas. Puedes cambiarlo en los ajustes.'
   },
 
   home: {
+    online: n => `${f.number(n)} en línea`,
+    people: 'Personas',
     title: 'Inicio',
     decisions: 'Carpetas que esperan tu decisión',
-    arrivals: 'Recién llegado',
-    noArrivals:
-      'Aquí aparecen las descargas, los archivos nuevos de tus carpetas y lo que subas desde un móvil.',
-    downloaded: 'Descargado',
-    uploaded: n => `${files(n)} ${n === 1 ? 'subido' : 'subidos'}`,
     from: (n, name) => `${n === null ? 'Archivos nuevos' : files(n)} de ${name}`,
     andOthers: (name, n) => `${name} y ${f.number(n)} más`,
     savedIn: path => `En ${path}`
   },
 
   folders: {
+    fromPhone: 'Desde un móvil',
     title: 'Carpetas del grupo',
-    none: 'Crea un álbum y todos los miembros podrán añadirle fotos.',
+    none: 'Crea una carpeta a la que todos los miembros puedan añadir archivos.',
     create: 'Nueva carpeta del grupo',
     createNow: 'Crear la carpeta',
     name: 'Nombre de la carpeta',
     kind: 'Tipo de carpeta',
-    album: 'Álbum',
+    album: 'Carpeta compartida',
     albumHelp: group => `Todos en ${group} pueden añadir archivos y recibir los de los demás.`,
     inbox: 'Buzón',
     inboxHelp: 'Los miembros entregan archivos y solo tú los recibes.',
@@ -407,7 +404,7 @@ export const es: UiStrings = {
     existing: 'Tu carpeta en ese lugar ya contiene archivos. Acepta compartirlos o elige otro lugar.',
     frozen: 'Ya no se actualiza, porque este nodo fue expulsado del grupo.',
     shareExisting: 'Compartir los archivos que ya están ahí',
-    albumBy: name => `Un álbum de ${name}. Aún no te has unido.`,
+    albumBy: name => `Una carpeta compartida de ${name}. Aún no te has unido.`,
     inboxBy: name => `Un buzón de ${name}. Aún no te has unido.`,
     forGroup: group => `Todos en ${group} pueden recibir lo que añadas.`,
     forCreator: name => `Solo ${name} recibe lo que añadas.`,
@@ -416,7 +413,6 @@ export const es: UiStrings = {
     joinNamed: name => `¿Unirte a «${name}»?`,
     joinHelp: 'Los archivos de los demás miembros se descargan en este equipo y se mantienen al día.',
     joinNow: 'Unirme a la carpeta',
-    addPhotos: 'Añadir fotos',
     addFiles: 'Añadir archivos',
     own: path => `Tu carpeta: ${path}`,
     nobody: 'Todavía no se ha unido nadie más.',
@@ -438,7 +434,6 @@ export const es: UiStrings = {
     handedIn: (name, n, all) => `Archivos que ha recibido ${name}: ${n} de ${all}.`,
     handIn: { received: 'recibido', waiting: 'aún no recibido', withheld: 'sin entregar' },
     handInNow: 'Entregarlo',
-    online: (names, more) => `En línea: ${f.list(more > 0 ? [...names, `${more} más`] : names)}.`,
     leaveReshares:
       'Este dispositivo sigue ofreciendo al grupo los archivos de los demás, hasta que dejes de compartirlos.',
     shareAgain: 'Volver a compartirla',
@@ -452,15 +447,7 @@ export const es: UiStrings = {
     leaveInbox: 'Los miembros ya no podrán entregar archivos.'
   },
 
-  findTitle: 'Busca archivos que otros comparten',
-  findHint: 'Palabra o código',
-  shared: (names, more, n) => {
-    const all = f.list(more === 0 ? names : [...names, more === 1 ? 'otra persona' : `${f.number(more)} más`])
-    const isOne = names.length + more === 1
-    if (n === 0)
-      return `${all} ${isOne ? 'está aquí y aún no comparte' : 'están aquí y aún no comparten'} nada.`
-    return `${all} ${isOne ? 'comparte' : 'comparten'} ${entries(n)} contigo.`
-  },
+  findHint: 'Busca o escribe un código',
   nobodyYet: 'Todavía no hay nadie más. En la misma wifi, los demás aparecen solos en unos segundos.',
   invite: 'Conectar por dirección',
   inviteHelp: 'Pide a la otra persona que elija «Conectar por dirección» y pegue esta dirección:',
@@ -470,15 +457,7 @@ export const es: UiStrings = {
   joinHelp: 'O pega la dirección de su nodo:',
   join: 'Conectar',
   joined: 'Conectado.',
-  dropTitle: 'Suelta archivos aquí para compartirlos',
-  dropHelp:
-    'Primero eliges quién puede verlos. Lo que sueltas se copia; una carpeta elegida se comparte donde está.',
   userDropHelp: 'Los archivos que sueltas se copian a este nodo y se comparten con todos.',
-  chooseFolder: 'Elegir una carpeta',
-  handTitle: 'Envía un archivo a una persona',
-  handHelp:
-    'Suéltalo aquí para obtener un código corto. La otra persona lo escribe en su página y el archivo llega.',
-  chooseFile: 'Elegir un archivo',
   addFiles: 'Subir archivos',
   sendFiles: 'Subir y enviar',
   sendText: 'Enviar texto',
@@ -494,11 +473,13 @@ export const es: UiStrings = {
   stop: 'Parar',
   findMore: 'Buscar más',
   coverage: {
-    all: (n, nodes) =>
-      `Búsqueda completa: ${files(n)} de ${nodes === 1 ? '1 nodo' : `${f.number(nodes)} nodos`}.`,
+    all: n =>
+      n === 0
+        ? 'Nadie comparte archivos contigo todavía.'
+        : `Se buscó en los nombres de archivo de ${n === 1 ? '1 equipo' : `${f.number(n)} equipos`}.`,
     nodes: (names, others) =>
       names.length === 0
-        ? 'algunos nodos'
+        ? 'algunos equipos'
         : f.list(others > 0 ? [...names, `${f.number(others)} más`] : names),
     gaps: {
       more: () => 'Puede haber más resultados.',
@@ -507,11 +488,11 @@ export const es: UiStrings = {
       unreachable: who => `No se pudo contactar con ${who}.`,
       'old-version': who => `Una versión anterior de p2pnode impidió buscar en todos los archivos de ${who}.`,
       unlisted: who => `Algunos archivos de ${who} no están indexados.`,
-      joining: () => 'Este nodo aún se está uniendo a la red.',
+      joining: () => 'Este equipo aún se está uniendo a la red.',
       horizon: who => `La búsqueda no incluyó a ${who}.`,
-      withheld: () => 'Este texto puede ser parte de un secreto, así que no se envió a otros nodos.'
+      withheld: () => 'Este texto puede ser parte de un secreto, así que no se envió a otros.'
     },
-    cutOff: 'Este nodo no está conectado a la red, así que pueden faltar resultados.',
+    cutOff: 'Este equipo no está conectado a la red, así que pueden faltar resultados.',
     similarLeftOut: who => `No se buscaron palabras parecidas en ${who}.`,
     holdersCut:
       'No se muestran algunas carpetas con estos archivos. Añade una palabra para acotar la búsqueda.',
@@ -529,11 +510,11 @@ export const es: UiStrings = {
   told: 'Esta página te avisará cuando aparezca.',
   wantIsLocal:
     'Las etiquetas musicales y las bibliotecas grandes de otros nodos solo se revisan si tu nodo sigue enviando esta búsqueda.',
-  sendWant: 'Seguir preguntando a otros nodos',
+  sendWant: 'Seguir buscando en otros equipos',
   waitingFor: text => `Esperando «${text}»`,
   appeared: name => `Ha aparecido ${name}.`,
   showMatches: text => `Ver los resultados de «${text}»`,
-  notAQuery: 'Los códigos y enlaces no se buscan. Pégalo en Buscar.',
+  notAQuery: 'Los códigos y enlaces no se guardan como búsqueda. Pégalo en el campo de búsqueda.',
   codeSearch: 'Buscando a la otra persona. Su p2pnode tiene que estar enviando ahora…',
   linkSearch: 'Buscando fuentes…',
   results: 'Archivos encontrados',
@@ -564,24 +545,24 @@ export const es: UiStrings = {
   goneHit: 'Ya nadie tiene este archivo.',
   onThisComputer: 'en este equipo',
   youHaveIt: 'Ya lo tienes',
-  get: 'Obtener',
-  getLater: 'Más tarde',
+  get: 'Descargar',
+  getLater: 'Descargar después',
   update: {
+    moved: (from, to) => `Renombrado: ${from} a ${to}`,
+    removed: path => `Movido a la papelera: ${path}`,
+    replaced: path => `Reemplazado: ${path}`,
+    added: path => `Añadido: ${path}`,
+    done: (added, changed, removed) =>
+      `Actualizada. Añadidos: ${f.number(added)}; cambiados: ${f.number(changed)}; eliminados: ${f.number(removed)}.`,
+    unconfirmed: 'No ha cambiado nada, pero el propietario no pudo confirmar que sea la versión actual.',
+    current: 'Ya estaba al día.',
     action: 'Actualizar',
     help: path => `El propietario lo ha cambiado. Actualiza tu copia en ${path}`,
     sure: name => `¿Actualizar ${name}?`,
     large:
       'Esta actualización mueve gran parte de tu copia a su papelera. Si la papelera se llena, se borran sus archivos más antiguos. Aún no se ha cambiado nada.'
   },
-  getNamed: name => `Obtener ${name}`,
-  getThis: {
-    folder: 'Obtener toda la carpeta',
-    picture: 'Obtener esta imagen',
-    video: 'Obtener este vídeo',
-    sound: 'Obtener este audio',
-    text: 'Obtener este documento',
-    other: 'Obtener este archivo'
-  },
+  getNamed: name => `Descargar ${name}`,
   playNow: 'Reproducir ya',
   open: 'Abrir',
   here: 'en línea',
@@ -589,7 +570,16 @@ export const es: UiStrings = {
   denied: 'ya no lo tiene',
   preview: 'Vista previa',
   loadingPreview: 'Cargando la vista previa…',
-  noPreview: 'Este tipo de archivo no tiene vista previa. Descárgalo.',
+  moreActions: 'Más acciones',
+  showInFolder: 'Mostrar en la carpeta',
+  savedAt: path => `Está guardado en ${path}`,
+  noneOnline: 'Nadie que tenga este archivo está en línea.',
+  resharing: {
+    notice: 'Las descargas públicas se comparten, así que otros pueden descargarlas de tu equipo.',
+    turnOff: 'No compartir las descargas',
+    isOff: 'Tus descargas ya no se comparten.'
+  },
+  noPreview: 'Este tipo de archivo no se puede mostrar aquí.',
   tooLarge: 'Demasiado grande para la vista previa.',
   folderLoading: 'Leyendo la lista de archivos…',
   refusedHelp: 'Tu cuenta no puede abrir esto. Quien administra este nodo puede darte más permisos.',
@@ -610,8 +600,8 @@ export const es: UiStrings = {
   notWithdrawn:
     'Ningún miembro ha recibido aún este cambio, así que todavía ven los nombres de estos archivos.',
   offlineMembers: names => `Sin conexión: ${names}.`,
-  getFolder: 'Obtener carpeta',
-  getFolderNamed: name => `Obtener carpeta ${name}`,
+  getFolder: 'Descargar carpeta',
+  getFolderNamed: name => `Descargar carpeta ${name}`,
   previewFailed: 'No se pudo obtener este archivo, o este navegador no puede mostrarlo.',
   fromPeers: 'De',
   all: { pause: 'Pausar todo', resume: 'Reanudar todo' },
@@ -671,9 +661,8 @@ export const es: UiStrings = {
   },
 
   news: {
-    title: 'Novedades de otros nodos',
+    title: 'Novedades',
     others: 'Otras carpetas nuevas',
-    notJoined: 'sin unirte',
     since: date => `Compartido el ${date}`,
     cut: names => `Solo se muestran las carpetas más recientes de ${names}.`,
     unanswered: names => `Aún no hay respuesta de ${names}.`
@@ -713,11 +702,10 @@ export const es: UiStrings = {
     select: name => `Seleccionar ${name}`,
     selected: (n, size) => `${f.number(n)} ${n === 1 ? 'seleccionado' : 'seleccionados'}, ${size}`,
     clear: 'Deseleccionar',
-    getSelected: 'Obtener selección',
+    getSelected: 'Descargar selección',
     zip: 'Guardar ZIP',
-    save: 'Guardar aquí',
+    save: 'Guardar en este dispositivo',
     queued: name => `Añadido a Transferencias: ${name}`,
-    added: 'Añadido',
     position: (n, all) => `${f.number(n)} de ${f.number(all)}`,
     previous: 'Anterior',
     next: 'Siguiente',
@@ -727,12 +715,10 @@ export const es: UiStrings = {
   },
 
   receive: {
+    fromPhones: 'Recibido de móviles',
     expires: time => `Esta dirección caduca: ${time}.`,
     expired: 'Esta dirección ha caducado.',
-    fromHere: 'Añadir archivos de este equipo',
     title: 'Recibir de un móvil',
-    help: 'El móvil escanea un código QR y sube archivos. No necesita ninguna app.',
-    start: 'Mostrar el código QR',
     scan: 'Escanea este código con un móvil en la misma Wi-Fi, o abre:',
     noNetwork: 'Este equipo no está en una red local, así que un móvil no puede llegar a esta dirección.',
     unencrypted: 'La subida no está cifrada: otros en esta Wi-Fi podrían leerla.',
@@ -746,12 +732,16 @@ export const es: UiStrings = {
   },
 
   manage: {
+    passed: n => (n === 1 ? '1 comprobación correcta' : `${n} comprobaciones correctas`),
+    choose: 'Elegir',
+    advanced: 'Ajustes avanzados',
+    access: 'Redes, bloqueos y cuentas',
+    browser: 'Este navegador',
     title: 'Ajustes',
-    open: 'Ajustes y comprobaciones',
     settings: {
-      name: ['Nombre del nodo', 'El nombre que ven los demás.'],
+      name: ['Tu nombre', 'El nombre que ven los demás.'],
       downloads: ['Carpeta de descargas', 'Una carpeta del equipo donde funciona el nodo.'],
-      'upload-rate': ['Límite de subida', 'Por segundo, para todos los nodos juntos. Por ejemplo: 2MB'],
+      'upload-rate': ['Límite de subida', 'Por segundo. Por ejemplo: 2MB'],
       'peer-upload-rate': ['Límite de subida por nodo', 'Por segundo. Por ejemplo: 500KB'],
       'download-rate': ['Límite de descarga', 'Por segundo. Por ejemplo: 10MB'],
       'port-mapping': [
@@ -763,8 +753,8 @@ export const es: UiStrings = {
         'Permite que otros obtengan los archivos públicos que has descargado.'
       ],
       pledge: [
-        'Espacio para copias',
-        'Espacio en disco que otros pueden usar para copias de sus archivos. Por ejemplo: 10GB'
+        'Espacio para copias de seguridad',
+        'Espacio en disco que otros pueden usar para copias de seguridad de sus archivos. Por ejemplo: 10GB'
       ],
       bootstrap: ['Direcciones de arranque', 'Nodos a los que conectarse en cada inicio, uno por línea.'],
       rendezvous: [
@@ -778,7 +768,6 @@ export const es: UiStrings = {
     none: 'Nada',
     save: 'Guardar',
     saved: 'Guardado.',
-    afterRestart: 'Guardado. Se aplica tras reiniciar.',
     reset: 'Restablecer',
     examples: { rate: 'Escribe un límite, por ejemplo 10MB.', size: 'Escribe un tamaño, por ejemplo 10GB.' },
     fixedBy: source => `Definido con ${source} al iniciar.`,
@@ -822,20 +811,20 @@ export const es: UiStrings = {
     ok: 'Correcto',
     problem: 'Problema',
     networks: 'Redes de confianza',
-    networksHelp: 'Lo que compartes con «Esta red» solo se ofrece en una red de confianza.',
+    networksHelp: 'Lo que compartes con «Red local» solo se ofrece en una red de confianza.',
     noNetworks: 'No se encontró ninguna red local.',
     network: (isTrusted, isPresent) =>
       `${isTrusted ? 'de confianza' : 'no es de confianza'}, ${isPresent ? 'conectada' : 'no conectada'}`,
     trust: 'Confiar',
     trustSure: subnet =>
-      `¿Confiar en ${subnet}? Cualquier equipo de esa red podrá leer lo que compartes con «Esta red».`,
+      `¿Confiar en ${subnet}? Cualquier equipo de esa red podrá leer lo que compartes con «Red local».`,
     forget: 'Dejar de confiar',
-    blocks: 'Nodos bloqueados',
+    blocks: 'Personas bloqueadas',
     noBlocks: 'No hay nadie bloqueado.',
     blockHelp: 'Nombre del nodo, PeerId, dirección IP, subred o cid',
     block: 'Bloquear',
     unblock: 'Desbloquear',
-    control: 'Pausar o detener',
+    control: 'Iniciar, pausar o detener',
     atLogin: 'Iniciar p2pnode al iniciar sesión',
     atLoginHelp: 'También lo añade al menú de aplicaciones.',
     stop: 'Detener el nodo',
@@ -850,7 +839,6 @@ export const es: UiStrings = {
   minutesAgo: n => (n === 0 ? 'ahora' : `${n} min`),
   graph: (down, up) => `Velocidad en los últimos cinco minutos. Descarga: ${down}/s. Subida: ${up}/s.`,
   nothingIn: 'No hay descargas.',
-  findSome: 'Buscar un archivo',
   nothingOut: 'Nadie está recibiendo nada de ti ahora.',
   pause: 'Pausar',
   resume: 'Reanudar',
@@ -906,22 +894,17 @@ export const es: UiStrings = {
       : n === 1
         ? '1 recurso compartido'
         : `${f.number(n)} recursos compartidos`,
-  shareHelp: 'Suelta archivos aquí, o elige una carpeta para compartirla sin copiarla.',
+  shareHelp:
+    'Elige «Compartir» para compartir una carpeta donde está, o suelta archivos para compartir una copia.',
   seenBy: 'Quién lo ve',
   audience: {
     all: 'Todos',
-    lan: 'Esta red',
-    some: 'Equipos elegidos',
+    lan: 'Red local',
+    some: 'O solo estas personas:',
     group: name => `Todos en ${name}`,
-    groupLan: 'Miembros en esta red'
+    groupLan: 'Miembros en la red local'
   },
   onlyFor: name => `Solo ${name}`,
-  shareSure: {
-    group: (name, group) => `¿Compartir ${name} con todos en ${group}?`,
-    all: name => `¿Compartir ${name} con todos? Cualquiera podrá encontrarlo y descargarlo.`,
-    lan: name => `¿Compartir ${name} con esta red?`,
-    peer: (name, peer) => `¿Compartir ${name} solo con ${peer}?`
-  },
   reading: (done, all, left) => `Leídos ${done} de ${all}${left}. Los demás ya pueden encontrar lo leído.`,
   readingLeft: duration => `, listo en ${duration}`,
   received: {
@@ -946,10 +929,11 @@ export const es: UiStrings = {
       withheld: 'Está retenido porque puede ser privado.',
       'disk-missing': 'Su disco no está conectado.'
     },
-    kept: 'Los seguidores conservan su copia.',
+    kept: 'Quienes la mantienen al día conservan su copia.',
     more: count => `Más archivos en espera de compartirse: ${count}`,
     forget: 'Olvidar este disco',
-    forgetSure: path => `Los seguidores borrarán sus copias de los archivos de ${path}. ¿Continuar?`
+    forgetSure: path =>
+      `Quienes la mantienen al día borrarán sus copias de los archivos de ${path}. ¿Continuar?`
   },
   uploadPaused: name => `Se ha perdido la conexión. La subida de ${name} seguirá al reconectar.`,
   awayShare: 'No se encuentra en el disco. Si está en una unidad externa, conéctala.',
@@ -970,6 +954,7 @@ export const es: UiStrings = {
   },
   items: ([first = '', ...rest]) => (rest.length === 0 ? first : `${first} y ${f.number(rest.length)} más`),
   ask: {
+    changeHelp: 'Los demás conservan lo que ya hayan descargado.',
     inGroup: {
       all: 'Todos los miembros pueden encontrarlo y descargarlo. Nadie más.',
       lan: 'Solo los miembros que estén en una red local de confianza.'
@@ -1037,8 +1022,8 @@ export const es: UiStrings = {
   },
 
   copies: {
-    order: 'Guardar copias fuera',
-    ownTitle: 'Copias en otros equipos',
+    order: 'Hacer copia de seguridad',
+    ownTitle: 'Copias de seguridad en otros equipos',
     putAt: time => `Versión del ${time}.`,
     old: 'Versión antigua: hay otra más reciente.',
     changed: 'El original ha cambiado desde entonces.',
@@ -1048,14 +1033,14 @@ export const es: UiStrings = {
       'Las copias siguen disponibles hasta 90 días mientras no estás. Cualquiera en la red puede encontrarlas y leerlas, salvo que estén cifradas.',
     stayPublic:
       'Las copias que guardan otros nodos siguen siendo públicas hasta que elijas «Eliminar las copias».',
-    keptTitle: 'Copias que guardas para otros',
+    keptTitle: 'Copias de seguridad que guardas para otros',
     room: (used, free) => `${used} en uso, ${free} libres.`,
     count: (copies, wanted) => `${copies} de ${wanted} ${wanted === 1 ? 'copia' : 'copias'}.`,
     states: {
       safe: '',
       copying: 'Copiando…',
       short:
-        'Ningún otro equipo tiene espacio ahora. Los demás pueden ofrecerlo en Ajustes, en «Espacio para copias».',
+        'Ningún otro equipo tiene espacio ahora. Los demás pueden ofrecerlo en Ajustes, en «Espacio para copias de seguridad».',
       lost: 'No disponible: este nodo ya no comparte esta versión y ningún equipo accesible tiene una copia intacta.'
     },
     holders: {
@@ -1119,14 +1104,13 @@ export const es: UiStrings = {
     }
   },
   guesses: n => (n === 1 ? 'Alguien probó un código equivocado.' : `Se probaron ${n} códigos equivocados.`),
-  sendAnother: 'Enviar otra cosa',
   qr: 'Código QR para un móvil',
 
   table: 'Tabla',
   numbers: 'Números',
   map: 'Mapa',
   views: 'Vistas',
-  computers: n => (n === 1 ? '1 nodo conectado' : `${f.number(n)} nodos conectados`),
+  computers: n => `${f.number(n)} en línea`,
   columns: {
     name: 'Nombre',
     files: 'Elementos',

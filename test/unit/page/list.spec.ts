@@ -15,7 +15,7 @@ import { NO_FILTER } from '../../../src/page/search/filter.ts'
 import { withoutOfflineMembers } from '../../../src/page/search/gaps.ts'
 import { withLabels } from '../../../src/page/search/namesakes.ts'
 import { shownRows } from '../../../src/page/search/shown-rows.ts'
-import { downloadGroups } from '../../../src/page/transfers/groups.ts'
+import { downloadGroups, withOneRowPerFolder } from '../../../src/page/transfers/groups.ts'
 import { aDownload } from '../../support/api-samples.ts'
 
 const result = (row: number, path: string, more: Partial<ResultRow> = {}): ResultRow => ({
@@ -224,6 +224,27 @@ describe('the grouped download list', () => {
     assert.deepEqual(
       downloadGroups(downloads, '/d').map(({ key, items }) => `${key}: ${items.map(({ id }) => id)}`),
       ['running ben : 6', 'waiting ana B: 4', 'waiting ana A: 2,5', 'waiting ben A: 3', 'finished ana A: 1']
+    )
+  })
+})
+
+describe('withOneRowPerFolder', () => {
+  it("merges a saved folder's parts and updates, but not another owner's folder or an unfinished download", () => {
+    const downloads = [
+      ['get', 'ana', 'Course', 'done'],
+      ['part', 'ana', 'Course/Week 2/a.txt', 'done'],
+      ['other', 'ben', 'Course', 'done'],
+      ['update', 'ana', 'Course', 'done'],
+      ['running', 'ana', 'Course/Week 3', 'downloading']
+    ] as const
+    const rows = withOneRowPerFolder(
+      downloads.map(([id, peerId, path, state]) =>
+        aDownload({ id, state, path: `/d/${path}`, place: { peerId, path, isFolder: true } })
+      )
+    )
+    assert.deepEqual(
+      rows.map(row => ('ids' in row ? row.ids.join() : row.id)),
+      ['other', 'get,part,update', 'running']
     )
   })
 })

@@ -85,12 +85,8 @@ describe('localised UI strings', () => {
   })
 
   it('have singular and plural forms', () => {
-    assert.equal(en.shared(['Ana'], 0, 1), 'Ana shares 1 item with you.')
-    assert.match(
-      en.shared(['Ana', 'Tomás'], 3, 1_284),
-      /^Ana, Tomás,? and 3 others share 1,284 items with you\.$/
-    )
-    assert.equal(es.shared(['Ana'], 1, 5), 'Ana y otra persona comparten 5 elementos contigo.')
+    assert.deepEqual([en.files(1), en.files(1_284)], ['1 file', '1,284 files'])
+    assert.deepEqual([es.files(1), es.files(5)], ['1 archivo', '5 archivos'])
   })
 
   it('explain why a file was excluded from a share, without suggesting a command-line flag', () => {

@@ -1,0 +1,41 @@
+/**
+ * Tells the owner at the first download that downloads are reshared, and offers to turn that off.
+ */
+import { callApi, isAdmin, storageKey } from '../api/client.ts'
+import { refreshState } from '../api/live.ts'
+import { uiStrings } from '../words/ui-strings.ts'
+import { showErrorToast, showToast } from './toast.tsx'
+
+const KEY = storageKey('knows-resharing')
+
+/** Shows the notice once per browser. Never rejects. @param lead - the text of the toast that it replaces */
+export async function mentionResharing(lead: string): Promise<void> {
+  const w = uiStrings.value.resharing
+  if (!isAdmin.value || localStorage.getItem(KEY) !== null) return
+
+  const list = await callApi('GET /settings').catch(error =>
+    console.debug('the settings could not be read', error)
+  )
+  const setting = list?.settings.find(({ name }) => name === 'reshare')
+  if (setting === undefined || setting.value === 'off') return
+
+  localStorage.setItem(KEY, 'yes')
+  showToast(
+    `${lead} ${w.notice}`.trim(),
+    setting.fixedBy === null && (
+      <button type="button" class="link" onClick={() => void turnOff().catch(showErrorToast)}>
+        {w.turnOff}
+      </button>
+    )
+  )
+}
+
+async function turnOff(): Promise<void> {
+  const { needsRestart } = await callApi('PUT /settings/:name', {
+    params: { name: 'reshare' },
+    body: { value: 'off' }
+  })
+  if (needsRestart) await callApi('POST /restart')
+  await refreshState()
+  showToast(uiStrings.value.resharing.isOff)
+}

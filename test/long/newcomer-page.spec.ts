@@ -1,0 +1,145 @@
+/**
+ * A newcomer's everyday tasks on the page, each with its number of clicks.
+ */
+import assert from 'node:assert/strict'
+import { readdir, readFile, rm } from 'node:fs/promises'
+import type { Locator, Page } from 'playwright-core'
+import { eventually, type ProcessNode } from '../../src/testnet/index.ts'
+import { findChromium, PHONE } from '../support/chromium.ts'
+import { button, enter, GroupPages, inspect, SOON } from '../support/group-pages.ts'
+import { picture, writeFiles } from '../support/page-samples.ts'
+
+const chromium = await findChromium()
+const [BEN, CLEO, DAN, ANA] = [0, 1, 2, 3]
+const SCREEN = { width: 1366, height: 768 }
+
+describe(`a newcomer on the page${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}`, function () {
+  this.timeout(180_000)
+  const resources = new AsyncDisposableStack()
+  let pages: GroupPages
+  let ana: Page
+  let ben: Page
+
+  const node = (index: number) => pages.net.node(index) as ProcessNode
+  const link = (page: Page, name: string): Locator => page.getByRole('link', { name }).first()
+
+  before(async function () {
+    if (chromium === undefined) return this.skip()
+    const others = ['ben', 'cleo', 'dan'].map(name => ({ name, dial: true }))
+    pages = await GroupPages.start(chromium, resources, others)
+    // Loopback has no mDNS, so the sender of a code finds its receivers through these addresses.
+    const bootstrap = pages.net.nodes.map(({ address }) => address)
+    await pages.net.add([], { name: 'ana', dial: true, bootstrap })
+
+    const course = { 'exam.txt': 'Monday', 'draft.txt': 'draft' }
+    await node(ANA).cli('share', '--wait', await writeFiles(pages.path(ANA, 'Course'), course))
+    ana = await pages.open(ANA, { bypassCSP: true })
+    ben = await pages.open(BEN, { bypassCSP: true })
+  })
+  afterEach(() => pages.assertClean())
+  after(() => resources.disposeAsync())
+
+  it("downloads a neighbour's course with one click, and learns once that it is reshared", async () => {
+    await button(ben, 'Download folder Course').click()
+    await ben.getByText('Public downloads are reshared').waitFor()
+    await button(ben, 'Turn resharing off').click()
+    await ben.getByText('Your downloads are no longer reshared.').waitFor()
+    await eventually(async () => (await node(BEN).downloads())[0]?.state === 'done', SOON)
+    assert.deepEqual(await node(BEN).shares(), [])
+  })
+
+  it('updates the course with two clicks, and sees what has changed in its one row', async () => {
+    await writeFiles(pages.path(ANA, 'Course'), { 'exam.txt': 'Friday', 'new.txt': 'new' })
+    await rm(pages.path(ANA, 'Course/draft.txt'))
+    await node(ANA).cli('scan')
+
+    await link(ben, 'Transfers').click()
+    await button(ben, 'Update: Course').click()
+    for (const text of ['1 added, 1 changed, 1 removed', 'Replaced: exam.txt'])
+      await ben.getByText(text).waitFor()
+    await button(ben, 'Show in folder: Course').waitFor()
+    assert.equal(await ben.locator('.download').count(), 1)
+    assert.equal(await readFile(pages.path(BEN, 'downloads/Course/exam.txt'), 'utf8'), 'Friday')
+    await inspect(ben, 'updated')
+  })
+
+  it('forms a group with short codes, which are not saved as downloads', async () => {
+    await link(ana, 'Create or join a group').click()
+    await enter(ana.getByLabel('Name of the group'), 'Class')
+    await button(ana, 'Create the group').click()
+
+    for (const [name, page] of [
+      ['ben', ben],
+      ['cleo', await pages.open(CLEO)]
+    ] as const) {
+      await enter(ana.getByLabel('Name of the person'), name)
+      await enter(page.getByRole('searchbox'), await ana.locator('.spoken[data-code]').innerText())
+      await page.getByRole('heading', { name: 'Join “Class”?' }).waitFor()
+      await button(page, 'Join the group').click()
+      await page.locator('.company').getByRole('link', { name: 'ana' }).waitFor()
+      await ana.getByText('The invitation has arrived.').waitFor()
+      await ana.keyboard.press('Escape')
+    }
+    assert.deepEqual(await node(CLEO).downloads(), [])
+    for (const index of [ANA, CLEO]) {
+      const saved = () => readdir(pages.path(index, 'downloads'), { recursive: true }).catch(() => [])
+      await eventually(async () => assert.doesNotMatch((await saved()).join(), /invitation/), SOON)
+    }
+  })
+
+  it('hands in a PDF with three clicks', async () => {
+    await node(ANA).cli('group', 'folder', 'create', 'Homework', '--inbox')
+    await button(ben, 'Join: Homework').click()
+    await button(ben, 'Join the folder').click()
+    const choosing = ben.waitForEvent('filechooser')
+    await button(ben, 'Add files: Homework').click()
+    await (await choosing).setFiles({ name: 'essay.pdf', mimeType: '', buffer: Buffer.from('%PDF-1.1') })
+    await ben.getByText('essay.pdf: received').waitFor()
+  })
+
+  it('shares a folder with two people', async () => {
+    await link(ana, 'My shares').click()
+    await ana.getByLabel('Visible to: Course').click()
+    for (const name of ['ben', 'cleo']) await ana.getByRole('dialog').getByLabel(name).check()
+    await button(ana.getByRole('dialog'), 'Share').click()
+    await ana.getByRole('dialog').waitFor({ state: 'detached' })
+
+    const { to } = (await node(ANA).shares()).find(({ name }) => name === 'Course')!
+    assert.deepEqual(to.length === 2 && new Set(to), new Set([node(BEN).peerId, node(CLEO).peerId]))
+  })
+
+  it('sees three people, a group folder and four new folders on one screen', async () => {
+    await node(DAN).group.join((await node(ANA).group.invite('dan')).link)
+    for (const [index, name, file] of [
+      [CLEO, 'Lab', 'main.py'],
+      [CLEO, 'Trip', '1.png'],
+      [DAN, 'Notes', 'week 1.md']
+    ] as const) {
+      const folder = await writeFiles(pages.path(index, name), { [file]: picture(index + name.length) })
+      await node(index).cli('share', '--wait', folder)
+    }
+
+    await ben.setViewportSize(SCREEN)
+    await eventually(async () => {
+      await ben.reload()
+      await ben.locator('.news .name').nth(3).waitFor({ timeout: 3_000 })
+    }, SOON)
+    assert.equal(await ben.locator('.islands li').count(), 3)
+    assert.equal(await ben.evaluate('document.documentElement.scrollHeight'), SCREEN.height)
+    await inspect(ben, 'home')
+  })
+
+  it('has Share, Send and the content of each tab on the first screen of a phone', async () => {
+    await using phone = await pages.open(BEN, PHONE)
+    for (const [tab, content] of Object.entries({
+      Home: '.group-folders li',
+      Transfers: '.download',
+      'My shares': '.mine-here li',
+      Map: 'circle[data-peer]'
+    })) {
+      await phone.getByRole('navigation').getByRole('link', { name: tab }).tap()
+      for (const each of [phone.locator(content).first(), button(phone, 'Share'), button(phone, 'Send')])
+        assert.ok((await each.boundingBox())!.y < PHONE.viewport.height - 100, `${tab}: ${each}`)
+    }
+  })
+})
