@@ -8,12 +8,12 @@ import type { Selection } from '../../node/api/listing-shapes.ts'
 import { ApiError, absoluteUrl, callApi, requestPreviewUrl } from '../api/client.ts'
 import { downloadAll } from '../api/live.ts'
 import { type FileListRow, isPeerLocation, needsDownloadConfirmation, totalsOf } from '../files/rows.ts'
+import { startUpdate } from '../transfers/updates.tsx'
 import { ask } from '../ui/ask.tsx'
 import { explainError, prefixErrorText, TranslatedError } from '../ui/attempt.ts'
 import { mentionResharing } from '../ui/reshare-notice.tsx'
 import { showToast, showWarningToast } from '../ui/toast.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
-import { startUpdate } from './updates.tsx'
 
 /** The timeout for fetching a folder's file count and size if the search result lacks them, in ms. */
 const COUNT_TIMEOUT_MS = 3_000

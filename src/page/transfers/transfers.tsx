@@ -22,7 +22,6 @@ import {
 } from '../api/live.ts'
 import { FolderCover } from '../files/cover.tsx'
 import { FollowButton } from '../follow/follow-button.tsx'
-import { startUpdate } from '../list/updates.tsx'
 import { pastedLinks } from '../search/search.ts'
 import { explainWarning, TranslatedError } from '../ui/attempt.ts'
 import { BrowseLink } from '../ui/browse-link.tsx'
@@ -39,6 +38,7 @@ import { TransferGroupList } from './group-list.tsx'
 import { downloadGroups, parentOf, type SavedRow, type TransferGroup, withOneRowPerFolder } from './groups.ts'
 import { PauseResumeAllButtons } from './pause-resume-all.tsx'
 import { awaitedOfflineSources, downloadProgressText, pieceStatesOf } from './progress.ts'
+import { startUpdate } from './updates.tsx'
 import { Uploads } from './uploads.tsx'
 
 const Followed = lazy(async () => (await import('../follow/followed-folders.tsx')).FollowedFolders)
