@@ -3,9 +3,9 @@
  */
 import { render } from 'preact'
 import { BASE_URL, openSession } from './api/client.ts'
+import { checkFirstRun } from './api/first-run.ts'
 import { trackNodeState } from './api/live.ts'
 import { App } from './app.tsx'
-import { checkFirstRun } from './home/first-run.ts'
 import { ignoreDoubleClicks } from './ui/double-click.ts'
 import './style/page.css'
 

@@ -4,9 +4,9 @@
 
 import { useState } from 'preact/hooks'
 import { isAdmin, isViewer } from '../api/client.ts'
+import { firstRunStep } from '../api/first-run.ts'
 import { showsGroupFolders } from '../api/folders.ts'
 import { devices, peerDisplayName, peers, status } from '../api/live.ts'
-import { firstRunStep } from '../home/first-run.ts'
 import { NewFolders, useNewFolders } from '../home/news.tsx'
 import { BrowseLink } from '../ui/browse-link.tsx'
 import { lazy } from '../ui/lazy.tsx'
@@ -26,7 +26,13 @@ const ConnectPeerDialog = lazy(async () => (await import('./connect-peer-dialog.
 
 export function StartPage() {
   if (firstRunStep.value === 'unknown') return null
-  return firstRunStep.value === 'over' ? <Home /> : <Welcome />
+  return firstRunStep.value === 'over' ? (
+    <Home />
+  ) : (
+    <Welcome>
+      <LookupStatus />
+    </Welcome>
+  )
 }
 
 function Home() {

@@ -2,22 +2,23 @@
  * The welcome screen, which asks for the user's name.
  */
 
+import type { ComponentChildren } from 'preact'
 import { useLayoutEffect, useRef } from 'preact/hooks'
 import { callApi } from '../api/client.ts'
+import { firstRunStep } from '../api/first-run.ts'
 import { refreshState, status } from '../api/live.ts'
-import { LookupStatus } from '../find/search-field.tsx'
 import { RestoreBackupButton } from '../group/restore.tsx'
 import { ErrorMessage } from '../ui/async-value.tsx'
 import { useAction } from '../ui/attempt.ts'
 import { ActivityIndicator, PeerAvatar, WavyBorder } from '../ui/parts.tsx'
 import { LANGUAGES, language, setLanguage, uiStrings } from '../words/ui-strings.ts'
-import { firstRunStep } from './first-run.ts'
 
-export function Welcome() {
+/** @param children - the status of a search or code that was entered meanwhile */
+export function Welcome({ children }: { children: ComponentChildren }) {
   const w = uiStrings.value
   return (
     <div class="home welcome">
-      <LookupStatus />
+      {children}
       <section class="company">
         <div>
           <h1>{w.welcome.title}</h1>

@@ -447,7 +447,7 @@ export const es: UiStrings = {
     leaveInbox: 'Los miembros ya no podrán entregar archivos.'
   },
 
-  findHint: 'Busca o escribe un código',
+  findHint: 'Texto o código',
   nobodyYet: 'Todavía no hay nadie más. En la misma wifi, los demás aparecen solos en unos segundos.',
   invite: 'Conectar por dirección',
   inviteHelp: 'Pide a la otra persona que elija «Conectar por dirección» y pegue esta dirección:',

@@ -19,7 +19,7 @@ const en = {
       ? 'Your query was sent with TTL 1: each neighbour answers it, but does not forward it.'
       : `Your query was sent with a hop limit (TTL) of ${ttl}. Each computer subtracts 1 from the TTL and forwards the query. At TTL 1, the query is answered, but not forwarded.`,
   words: 'Search words',
-  ask: 'Ask',
+  ask: 'Search',
   asking: 'Query in progress…',
   askFurther: 'Ask one hop further',
   columns: ['Hops away', 'Asked', 'Have it'],
@@ -76,7 +76,7 @@ const es: typeof en = {
       ? 'Tu consulta salió con TTL 1: quien la recibe responde y no la pasa a otros.'
       : `Tu consulta salió con un límite de saltos, TTL ${ttl}. Cada equipo la pasa con 1 menos. Con TTL 1 se responde, pero no va más lejos.`,
   words: 'Palabras de búsqueda',
-  ask: 'Preguntar',
+  ask: 'Buscar',
   asking: 'Consulta en curso…',
   askFurther: 'Preguntar un salto más lejos',
   columns: ['Saltos', 'Preguntados', 'Lo tienen'],

@@ -2,7 +2,7 @@
  * Decides whether the web interface shows the welcome screen.
  */
 import { signal } from '@preact/signals'
-import { callApi, isAdmin, sessionState } from '../api/client.ts'
+import { callApi, isAdmin, sessionState } from './client.ts'
 
 export const firstRunStep = signal<'unknown' | 'name' | 'over'>('unknown')
 
