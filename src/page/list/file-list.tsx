@@ -9,7 +9,7 @@ import { ActivityIndicator } from '../ui/parts.tsx'
 import { pathToFolder } from '../ui/routes.ts'
 import { uiStrings } from '../words/ui-strings.ts'
 import { useExpandedFolders } from './expanded-folders.ts'
-import { FileRowView } from './file-row-view.tsx'
+import { FileRowView, formatOf } from './file-row-view.tsx'
 import { openOutsideViewer } from './open-file.ts'
 import type { RowSelection } from './selection.ts'
 import type { SortOrder } from './sort-menu.tsx'
@@ -43,6 +43,7 @@ export function FileList(props: Props) {
   const viewed = files.findIndex(({ key }) => key === chosen?.key)
   const hasAudio = rows.some(row => row !== undefined && isPlayable(row))
   const hasDurations = lines.some(({ row }) => row?.duration)
+  const hasFormats = lines.some(({ row }) => row && formatOf(row))
   const hasTimes = lines.some(({ row }) => (row?.datePrecision ?? 'day') !== 'day')
   const onLinesRendered = useCallback(
     (from: number, to: number) => onRendered?.(lines[from]?.index ?? 0, (lines[to - 1]?.index ?? 0) + 1),
@@ -69,7 +70,7 @@ export function FileList(props: Props) {
   }
   return (
     <div
-      class={`file-list of-${kind} ${hasAudio ? '' : 'no-audio'} ${hasDurations ? '' : 'no-durations'} ${hasTimes ? 'with-times' : ''}`}
+      class={`file-list of-${kind} ${hasAudio ? '' : 'no-audio'} ${hasDurations ? '' : 'no-durations'} ${hasFormats ? '' : 'no-formats'} ${hasTimes ? 'with-times' : ''}`}
     >
       <div class="table">
         <Headings {...props} lines={lines} />

@@ -221,7 +221,7 @@ function minorLink(place: string, path?: string): string | undefined {
 }
 
 /** Returns the format and bitrate, e.g. `MP3 320`. */
-function formatOf({ name, bitrate, isFolder, format = '' }: FileListRow): string {
+export function formatOf({ name, bitrate, isFolder, format = '' }: FileListRow): string {
   return `${isFolder ? format : extensionLabelOf(name)}${bitrate ? ` ${Math.round(bitrate / 1_000)}` : ''}`
 }
 
