@@ -9,7 +9,7 @@ import { shellSafeName } from '../../base/shell-safe-name.ts'
 import type { VersionRequest } from '../../wire/follow-message.ts'
 import type { Share } from '../api/api.ts'
 import { conflictError } from '../api/errors.ts'
-import type { Destinations } from '../destinations.ts'
+import type { Destinations } from '../placement/destinations.ts'
 import type { Shares } from '../share/shares.ts'
 import type { FolderVersionServer } from './folder-version-server.ts'
 import {

@@ -3,13 +3,13 @@
  */
 
 import type { Clock, PeerKey, Random } from '../../base/ports.ts'
-import type { Destinations } from '../destinations.ts'
 import type { PartFiles } from '../download/download-ports.ts'
 import type { Follows } from '../follow/follows.ts'
 import type { ShareRecoveries } from '../follow/share-recoveries.ts'
 import type { GroupSigner } from '../group/group-ports.ts'
 import type { Membership } from '../group/membership.ts'
 import type { Roster } from '../group/roster.ts'
+import type { Destinations } from '../placement/destinations.ts'
 import type { DataFolderGuard } from '../placement/guard.ts'
 import type { Shares } from '../share/shares.ts'
 import type { AnnouncedGroupFolder } from './folder-rules.ts'

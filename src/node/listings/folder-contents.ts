@@ -5,9 +5,9 @@ import { baseNameOf } from '../../base/hit-folders.ts'
 import { FolderContent, type FolderFile, pathInFolder, type SizedFile } from '../../content/index.ts'
 import { type FolderPageItem, isFolder } from '../../wire/list-message.ts'
 import type { AskOptions } from '../api/api.ts'
-import { type KnownFolder, versionOf } from '../search/folder-groups.ts'
 import { FolderTree } from '../share/entries/folder-tree.ts'
 import { runInSlices } from '../timing/run-in-slices.ts'
+import { type KnownFolder, versionOf } from './folder-groups.ts'
 import type { PeerFolders } from './peer-folders.ts'
 
 /** Larger folders are compared by their cids only. */

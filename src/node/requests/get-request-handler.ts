@@ -12,8 +12,8 @@ import type { PeerFolders } from '../listings/peer-folders.ts'
 import type { LocalContentRegistry } from '../local-content/local-content-registry.ts'
 import type { DataFolderGuard } from '../placement/guard.ts'
 import type { Previews } from '../previews.ts'
-import { EncryptedFiles } from '../replicas/encrypted-files.ts'
 import { parseTargetOrThrow, type ResolveOptions, type Targets } from '../targets.ts'
+import { EncryptedFiles } from './encrypted-files.ts'
 
 export interface GetRequestHandlerPorts {
   self: string

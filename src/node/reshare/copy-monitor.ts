@@ -4,9 +4,9 @@
  */
 import { setImmediate as yieldTurn } from 'node:timers/promises'
 import { stoppingError } from '../api/errors.ts'
-import type { Destinations } from '../destinations.ts'
 import { type CheckedFile, checkFiles, type FileCheckPorts } from '../download/saving/local-changes.ts'
 import type { LocalCopy } from '../downloaded-files/downloaded-file-index.ts'
+import type { Destinations } from '../placement/destinations.ts'
 import { ShareChangeDetector } from '../share/scan/share-change-detector.ts'
 import { isUnderAny } from '../share/share-files.ts'
 import type { ShareScanner, ShareWatcher } from '../share/share-ports.ts'

@@ -7,7 +7,7 @@ import type { FolderHolder, HitLocation } from '../../search/index.ts'
 import type { ListedEntry } from '../../wire/entry.ts'
 import { isFolder } from '../../wire/list-message.ts'
 import type { Hit, Provider } from '../api/api.ts'
-import type { FolderGroup, KnownFolder } from '../search/folder-groups.ts'
+import type { FolderGroup, KnownFolder } from '../listings/folder-groups.ts'
 import { REPLICA_PATH_PREFIX } from '../search/folder-rows.ts'
 
 /** The row number of a hit that an earlier page has shown. It ranks last. */

@@ -10,7 +10,7 @@ import {
   membersOf,
   originRankOf,
   ownerAmong
-} from '../search/folder-groups.ts'
+} from '../listings/folder-groups.ts'
 import { deservesResultRow, holdersOf, type RemoteFolder } from './candidate-folders.ts'
 
 /**

@@ -4,7 +4,7 @@
 import { baseNameOf, isAudio } from '../../base/hit-folders.ts'
 import type { PeerKey } from '../../base/ports.ts'
 import { FolderContent, pathInFolder, type SizedFile } from '../../content/index.ts'
-import { folderNameOf, indexBy, versionOf } from '../search/folder-groups.ts'
+import { folderNameOf, indexBy, versionOf } from '../listings/folder-groups.ts'
 import { fileHitsOf, type RemoteFolder } from './candidate-folders.ts'
 
 /** Stands for the tracks that may be among a folder's files that do not match. */

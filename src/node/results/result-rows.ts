@@ -24,7 +24,7 @@ import {
   ownerAmong,
   targetOf,
   versionOf
-} from '../search/folder-groups.ts'
+} from '../listings/folder-groups.ts'
 import { isDeniedByAllProviders } from '../search/hit-order.ts'
 import {
   candidateFolders,

@@ -2,7 +2,7 @@
  * Nests result rows under the matching folders that contain them. Pure.
  */
 import { folderOf } from '../../base/hit-folders.ts'
-import { byPreference, mayShareRow, targetOf } from '../search/folder-groups.ts'
+import { byPreference, mayShareRow, targetOf } from '../listings/folder-groups.ts'
 import type { RemoteFolder } from './candidate-folders.ts'
 import type { Branch } from './row-order.ts'
 

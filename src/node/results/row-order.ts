@@ -3,7 +3,7 @@
  */
 import { compareNames, folderOf } from '../../base/hit-folders.ts'
 import type { FolderHolder, ResultRow } from '../../search/index.ts'
-import { folderNameOf, originRankOf, ownerAmong, targetOf } from '../search/folder-groups.ts'
+import { folderNameOf, originRankOf, ownerAmong, targetOf } from '../listings/folder-groups.ts'
 
 /** The number of matches that get row numbers across all folders, and the minimum per folder. */
 const NUMBERED_MATCHES = 50

@@ -2,11 +2,12 @@
  * Finds shares and their entries by local path. A path is matched by its real path. If it no longer exists, it is matched against
  * the path that the user gave when sharing.
  */
-import { basename, dirname, isAbsolute, join, resolve } from 'node:path'
+import { isAbsolute, join, resolve } from 'node:path'
 import type { Entry } from '../../wire/entry.ts'
 import type { FolderId } from '../../wire/follow-message.ts'
 import { NodeError } from '../api/errors.ts'
 import { containsRealPath, isInside, pathInside } from '../paths.ts'
+import { realPath } from '../placement/real-path.ts'
 import type { ActiveShare } from './active-share.ts'
 import { WITHHELD_ERRORS } from './privacy/verdicts.ts'
 import type { ShareScanner } from './share-ports.ts'
@@ -121,24 +122,6 @@ export async function sharesContaining(
           !saved.isTree || entries.hasFolder(inside.normalize()) || entries.row(inside.normalize())
       )
   )
-}
-
-/** Returns the real path that a file at `path` has, or would have if it existed. */
-export async function realPathAllowingMissing(
-  path: string,
-  scanner: Pick<ShareScanner, 'inspect'>
-): Promise<string> {
-  if (dirname(path) === path) return resolve(path)
-  return (
-    (await realPath(path, scanner)) ??
-    join(await realPathAllowingMissing(dirname(path), scanner), basename(path))
-  )
-}
-
-/** Returns the real path, or undefined if the path is missing, unreadable or a special file. */
-async function realPath(path: string, scanner: Pick<ShareScanner, 'inspect'>): Promise<string | undefined> {
-  const root = await scanner.inspect(path)
-  return typeof root === 'string' ? undefined : root.real
 }
 
 /** Maps a path to real paths, using the shares whose saved or originally given root is a prefix of it. */

@@ -10,6 +10,7 @@ import type { Entry } from '../../wire/entry.ts'
 import type { Audience, Share, SharePreview } from '../api/api.ts'
 import { conflictError, NodeError } from '../api/errors.ts'
 import { containsRealPath, pathInside, realPathsOverlap } from '../paths.ts'
+import { realPathAllowingMissing } from '../placement/real-path.ts'
 import { KeyedTaskQueue } from '../timing/keyed-task-queue.ts'
 import type { ActiveShare } from './active-share.ts'
 import { DownloadAudiences } from './download-audiences.ts'
@@ -24,7 +25,6 @@ import {
   entryAt,
   type LocatedEntry,
   notAShareError,
-  realPathAllowingMissing,
   shareAt,
   sharesContaining,
   withheldMessage

@@ -18,8 +18,8 @@ import type { ListedEntry } from '../../wire/entry.ts'
 import type { Gap, NodeEvent, Want, WantMatch, WantOptions } from '../api/api.ts'
 import { NodeError } from '../api/errors.ts'
 import { FOLDER_MIME } from '../library/folder-pages.ts'
+import type { SavedSearchRecord, SavedSearchStore } from '../search/ports.ts'
 import { checkQueryText, withoutSecrets } from '../secrets.ts'
-import type { SavedSearchRecord, SavedSearchStore } from './ports.ts'
 import { SavedSearchFetches } from './saved-search-fetches.ts'
 
 export const MAX_SAVED_SEARCHES = 256

@@ -9,7 +9,7 @@ import type { FindResponse } from '../../search/index.ts'
 import type { Entry } from '../../wire/entry.ts'
 import type { CatalogSync } from '../announce/catalog-sync.ts'
 import { PeerTasks } from '../restricted/peer-tasks.ts'
-import type { ProviderQueries } from './provider-queries.ts'
+import type { ProviderQueries } from '../search/provider-queries.ts'
 
 /** The maximum delay between two reads of one provider's catalog, in ms. A large provider announces no more often than this. */
 const MAX_READ_DELAY_MS = 10_000

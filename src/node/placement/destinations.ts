@@ -2,12 +2,11 @@
  * Tracks the owner of each local path: a share, a followed folder, a group folder or a running download. Each component registers
  * its own paths here, so that the components need not query each other.
  */
-import { shellSafeName } from '../base/shell-safe-name.ts'
-import type { RequestedFolder } from './downloaded-files/downloaded-file-index.ts'
-import { containsRealPath, realPathsOverlap } from './paths.ts'
-import { DataFolderGuard, type GuardedFolders } from './placement/guard.ts'
-import { realPathAllowingMissing } from './share/share-lookup.ts'
-import type { ShareScanner } from './share/share-ports.ts'
+import { shellSafeName } from '../../base/shell-safe-name.ts'
+import type { RequestedFolder } from '../downloaded-files/downloaded-file-index.ts'
+import { containsRealPath, realPathsOverlap } from '../paths.ts'
+import { DataFolderGuard, type GuardedFolders } from './guard.ts'
+import { type PathInspector, realPathAllowingMissing } from './real-path.ts'
 
 export interface SharedRoot {
   /** The real path, with symlinks resolved. */
@@ -34,9 +33,9 @@ export class Destinations {
     }
   > = () => []
   readonly #updates = new Set<{ copy?: string | undefined }>()
-  readonly #scanner: Pick<ShareScanner, 'inspect'>
+  readonly #scanner: PathInspector
 
-  constructor(scanner: Pick<ShareScanner, 'inspect'>, guarded: GuardedFolders) {
+  constructor(scanner: PathInspector, guarded: GuardedFolders) {
     this.guard = new DataFolderGuard(guarded, path => this.realPath(path))
     this.#scanner = scanner
   }

@@ -11,8 +11,8 @@ import {
   type GapReason,
   type ProvidersToSearch
 } from '../../search/index.ts'
+import type { SavedSearchRecord } from '../search/ports.ts'
 import { OnDemandInterval } from '../timing/on-demand-interval.ts'
-import type { SavedSearchRecord } from './ports.ts'
 import type { SavedSearchPageReader } from './saved-search-page-reader.ts'
 import type { SavedSearchRunner } from './saved-search-runner.ts'
 

@@ -6,10 +6,10 @@ import type { Clock, PeerKey } from '../../base/ports.ts'
 import type { KnownProvider } from '../../catalog/index.ts'
 import type { GapReason } from '../../search/index.ts'
 import type { Hit, SearchQuery } from '../api/api.ts'
+import type { SavedSearchRecord } from '../search/ports.ts'
+import type { Searches } from '../search/searches.ts'
 import { KeyedTaskQueue } from '../timing/keyed-task-queue.ts'
-import type { SavedSearchRecord } from './ports.ts'
 import { MAX_MATCHES } from './saved-searches.ts'
-import type { Searches } from './searches.ts'
 
 /** The minimum interval between two requests for one saved search to one provider, in ms. */
 const REQUERY_INTERVAL_MS = 60_000
