@@ -4,9 +4,9 @@ import {
   type DownloadedFileRow,
   type LocalCopy,
   newRow
-} from '../../src/node/downloaded-files/downloaded-file-index.ts'
-import type { DownloadedFilesPorts } from '../../src/node/listings/downloaded-files.ts'
-import { DISK_TIMEOUT_MS, LocalCopySearch } from '../../src/node/listings/local-copy-search.ts'
+} from '../../src/node/files/downloaded-files/downloaded-file-index.ts'
+import type { DownloadedFilesPorts } from '../../src/node/files/listings/downloaded-files.ts'
+import { DISK_TIMEOUT_MS, LocalCopySearch } from '../../src/node/files/listings/local-copy-search.ts'
 import { ManualClock } from '../support/manual-clock.ts'
 import { cidOf, ShareFixture } from './share-fixture.ts'
 

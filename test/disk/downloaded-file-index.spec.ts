@@ -3,15 +3,15 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { SqliteDownloadedFileIndex } from '../../src/adapters/sqlite/index.ts'
-import type { DownloadRecord } from '../../src/node/download/download-record.ts'
-import { MAX_FOLLOWED_FILES, versionChangesOf } from '../../src/node/download/jobs/folder-changes.ts'
-import type { FetchListing } from '../../src/node/download/jobs/folder-listing.ts'
+import type { DownloadRecord } from '../../src/node/files/download/download-record.ts'
+import { MAX_FOLLOWED_FILES, versionChangesOf } from '../../src/node/files/download/jobs/folder-changes.ts'
+import type { FetchListing } from '../../src/node/files/download/jobs/folder-listing.ts'
 import {
   type DownloadedFileRow,
   type LocalCopy,
   newRow
-} from '../../src/node/downloaded-files/downloaded-file-index.ts'
-import { SLICE_ROWS, writeInSlices } from '../../src/node/downloaded-files/write-in-slices.ts'
+} from '../../src/node/files/downloaded-files/downloaded-file-index.ts'
+import { SLICE_ROWS, writeInSlices } from '../../src/node/files/downloaded-files/write-in-slices.ts'
 
 const rowsOf = (count: number, prefix = ''): DownloadedFileRow[] =>
   Array.from({ length: count }, (_, i) => ({

@@ -9,11 +9,11 @@ import {
   ManifestVerifier,
   sha256
 } from '../../src/content/index.ts'
+import type { FileMetadata } from '../../src/node/files/share/share-ports.ts'
 import {
   type LocalContentOptions,
   LocalContentRegistry
-} from '../../src/node/local-content/local-content-registry.ts'
-import type { FileMetadata } from '../../src/node/share/share-ports.ts'
+} from '../../src/node/network/local-content/local-content-registry.ts'
 import { BLOCK_BYTES } from '../../src/wire/limits.ts'
 import { perTest } from '../support/per-test.ts'
 import { requires } from '../support/platform.ts'

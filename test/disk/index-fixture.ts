@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict'
 import type { FileIndexOptions } from '../../src/adapters/sqlite/files/file-index.ts'
 import { SqliteFileIndex } from '../../src/adapters/sqlite/index.ts'
-import type { NewRow, SectionKey } from '../../src/node/library/ports.ts'
+import type { NewRow, SectionKey } from '../../src/node/network/library/ports.ts'
 import { cidOf } from '../unit/catalog/fixtures.ts'
 
 let inodes = 0n

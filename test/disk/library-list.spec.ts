@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
-import { folderPage, type ListedShare } from '../../src/node/library/folder-pages.ts'
+import { folderPage, type ListedShare } from '../../src/node/network/library/folder-pages.ts'
 import { decodeLibraryMessage, encodeLibraryMessage } from '../../src/wire/library-message.ts'
 import {
   comparePositions,

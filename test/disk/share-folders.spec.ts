@@ -2,7 +2,12 @@ import assert from 'node:assert/strict'
 import { mkdir, rename, rm, symlink, utimes } from 'node:fs/promises'
 import { Watcher } from '../../src/adapters/files/index.ts'
 import { DirectoryVerifier } from '../../src/content/index.ts'
-import type { FileHasher, FileMetadata, HashOptions, ShareWatcher } from '../../src/node/share/share-ports.ts'
+import type {
+  FileHasher,
+  FileMetadata,
+  HashOptions,
+  ShareWatcher
+} from '../../src/node/files/share/share-ports.ts'
 import { completeClock, systemClock } from '../../src/node/timing/system-clock.ts'
 import { BLOCK_BYTES } from '../../src/wire/limits.ts'
 import { requires } from '../support/platform.ts'

@@ -3,7 +3,7 @@ import { appendFile, chmod, link, mkdir, rename, rm, symlink, unlink } from 'nod
 import { Scanner } from '../../src/adapters/files/index.ts'
 import { ManifestVerifier } from '../../src/content/index.ts'
 import { NodeError } from '../../src/node/api/errors.ts'
-import type { SavedShare, ScanOptions, ShareStore } from '../../src/node/share/share-ports.ts'
+import type { SavedShare, ScanOptions, ShareStore } from '../../src/node/files/share/share-ports.ts'
 import { BLOCK_BYTES } from '../../src/wire/limits.ts'
 import { requires } from '../support/platform.ts'
 import { itUnprivileged } from '../support/unprivileged.ts'

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { Scanner } from '../../src/adapters/files/index.ts'
 import { parseQuery } from '../../src/catalog/index.ts'
-import type { Viewer } from '../../src/node/local-content/ports.ts'
-import type { ScanOptions } from '../../src/node/share/share-ports.ts'
+import type { ScanOptions } from '../../src/node/files/share/share-ports.ts'
+import type { Viewer } from '../../src/node/network/local-content/ports.ts'
 import { zeroManifest } from '../unit/content/files.ts'
 import { cidOf, ShareFixture } from './share-fixture.ts'
 

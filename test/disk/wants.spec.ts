@@ -3,14 +3,14 @@ import { setImmediate } from 'node:timers/promises'
 import { JsonSavedSearchStore } from '../../src/adapters/files/index.ts'
 import { seededRandom } from '../../src/base/random.ts'
 import type { NodeEvent } from '../../src/node/api/api.ts'
-import { FETCH_RETRY_MS, MAX_FETCHES } from '../../src/node/saved-searches/saved-search-fetches.ts'
+import { FETCH_RETRY_MS, MAX_FETCHES } from '../../src/node/features/saved-searches/saved-search-fetches.ts'
 import {
   MAX_MATCHES,
   MAX_SAVED_SEARCHES,
   SavedSearches,
   type SavedSearchPorts
-} from '../../src/node/saved-searches/saved-searches.ts'
-import type { SavedSearchRecord, SavedSearchStore } from '../../src/node/search/ports.ts'
+} from '../../src/node/features/saved-searches/saved-searches.ts'
+import type { SavedSearchRecord, SavedSearchStore } from '../../src/node/network/search/ports.ts'
 import { completeClock } from '../../src/node/timing/system-clock.ts'
 import type { Entry } from '../../src/wire/entry.ts'
 import { anEntry } from '../support/api-samples.ts'

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { MAX_FOLLOWED_FILES } from '../../src/node/download/jobs/folder-changes.ts'
+import { MAX_FOLLOWED_FILES } from '../../src/node/files/download/jobs/folder-changes.ts'
 import { eventually, Testnet } from '../../src/testnet/index.ts'
 import { IS_SOAK } from './soak.ts'
 

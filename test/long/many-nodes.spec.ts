@@ -6,7 +6,7 @@ import { mkdir, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { cidText, sha256 } from '../../src/content/index.ts'
-import { HEAD_TTL_S } from '../../src/node/announce/catalog-sync.ts'
+import { HEAD_TTL_S } from '../../src/node/network/announce/catalog-sync.ts'
 import { eventually, random, type TestNode, Testnet, type Topology } from '../../src/testnet/index.ts'
 import { IS_SOAK } from './soak.ts'
 

@@ -18,7 +18,7 @@ import {
 import { CatalogExchange } from '../../src/adapters/libp2p/announce/catalog-exchange.ts'
 import { EnvelopeSigner } from '../../src/adapters/libp2p/announce/envelope.ts'
 import type { CacheLimits } from '../../src/catalog/index.ts'
-import { CatalogSync } from '../../src/node/announce/catalog-sync.ts'
+import { CatalogSync } from '../../src/node/network/announce/catalog-sync.ts'
 import { systemClock } from '../../src/node/timing/system-clock.ts'
 import { allMatches } from '../contract/entry-store.ts'
 import { MemoryEntryStore } from '../support/memory-entry-store.ts'

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import type { Download } from '../../src/node/api/api.ts'
-import type { DownloadRequest } from '../../src/node/download/download-record.ts'
+import type { DownloadRequest } from '../../src/node/files/download/download-record.ts'
 import { content, served, startGetter, startSeed } from './transfer-hosts.ts'
 
 describe('download events', () => {

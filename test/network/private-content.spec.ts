@@ -2,7 +2,7 @@
  * Tests a peer that knows only the cid of a private file, and references it in a folder or a replica order.
  */
 import assert from 'node:assert/strict'
-import type { DownloadRequest } from '../../src/node/download/download-record.ts'
+import type { DownloadRequest } from '../../src/node/files/download/download-record.ts'
 import { ShareFixture } from '../disk/share-fixture.ts'
 import { perTest } from '../support/per-test.ts'
 import { folderOf, servedFolder } from './transfer-folders.ts'

@@ -14,7 +14,7 @@ import { LibraryStreams } from '../../src/adapters/libp2p/search/library-streams
 import { Libp2pSearchLinks, type SearchLinksOptions } from '../../src/adapters/libp2p/search/search-links.ts'
 import { seededRandom } from '../../src/base/random.ts'
 import type { SearchEvent, SearchRequest } from '../../src/node/api/api.ts'
-import { Searches } from '../../src/node/search/searches.ts'
+import { Searches } from '../../src/node/network/search/searches.ts'
 import { systemClock } from '../../src/node/timing/system-clock.ts'
 import type { SearchMessage } from '../../src/wire/search-message.ts'
 import { MemoryEntryStore } from '../support/memory-entry-store.ts'

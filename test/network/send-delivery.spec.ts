@@ -9,7 +9,7 @@ import { chmod, mkdir, readdir, readFile, rm, stat, symlink, utimes, writeFile }
 import { dirname, join, sep } from 'node:path'
 import type { RunningNode } from '../../src/daemon.ts'
 import type { Download, GetRequest } from '../../src/node/api/api.ts'
-import { SEND_IDLE_TIMEOUT_MS } from '../../src/node/send/send-session.ts'
+import { SEND_IDLE_TIMEOUT_MS } from '../../src/node/features/send/send-session.ts'
 import { awaitDownload } from '../../src/testnet/test-node.ts'
 import { requires } from '../support/platform.ts'
 import { LocalNodes } from './local-nodes.ts'

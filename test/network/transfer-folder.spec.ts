@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { DiskDownloadStore, diskPartFiles } from '../../src/adapters/files/index.ts'
 import { parsePastedLink } from '../../src/content/index.ts'
 import type { Download } from '../../src/node/api/api.ts'
-import type { DownloadRecord } from '../../src/node/download/download-record.ts'
+import type { DownloadRecord } from '../../src/node/files/download/download-record.ts'
 import type { ServedFile } from '../../src/swarm/index.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import {

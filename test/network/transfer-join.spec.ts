@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { readFile } from 'node:fs/promises'
 import { parsePastedLink } from '../../src/content/index.ts'
-import type { BlockSession } from '../../src/node/download/download-ports.ts'
+import type { BlockSession } from '../../src/node/files/download/download-ports.ts'
 import { content, served, startGetter, startSeed } from './transfer-hosts.ts'
 
 const MIB = 1024 * 1024

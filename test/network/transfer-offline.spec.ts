@@ -2,7 +2,10 @@ import assert from 'node:assert/strict'
 import { readFile } from 'node:fs/promises'
 import { parsePastedLink } from '../../src/content/index.ts'
 import type { Download } from '../../src/node/api/api.ts'
-import { MAX_SEARCHING_DOWNLOADS, SEARCH_SLICE_MS } from '../../src/node/download/scheduling/searches.ts'
+import {
+  MAX_SEARCHING_DOWNLOADS,
+  SEARCH_SLICE_MS
+} from '../../src/node/files/download/scheduling/searches.ts'
 import { completeClock } from '../../src/node/timing/system-clock.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { BlockGate, content, type Getter, served, startGetter, startSeed } from './transfer-hosts.ts'

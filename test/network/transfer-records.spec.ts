@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { basename, dirname, join } from 'node:path'
 import { DiskDownloadStore } from '../../src/adapters/files/index.ts'
 import { parsePastedLink } from '../../src/content/index.ts'
-import type { DownloadRecord } from '../../src/node/download/download-record.ts'
+import type { DownloadRecord } from '../../src/node/files/download/download-record.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { content, type Getter, startGetter } from './transfer-hosts.ts'
 

@@ -5,9 +5,9 @@ import type { PrivateKey } from '@libp2p/interface'
 import { peerIdFromPrivateKey } from '@libp2p/peer-id'
 import type { EncrypterFactory } from '../../src/adapters/libp2p/group/admission.ts'
 import { GROUP_SIGNER } from '../../src/adapters/libp2p/group/group-signer.ts'
-import type { GroupState } from '../../src/node/group/group-ports.ts'
-import { Membership } from '../../src/node/group/membership.ts'
-import { GroupStatements } from '../../src/node/group/statements.ts'
+import type { GroupState } from '../../src/node/network/group/group-ports.ts'
+import { Membership } from '../../src/node/network/group/membership.ts'
+import { GroupStatements } from '../../src/node/network/group/statements.ts'
 
 export const GROUP_PROTOCOLS = [
   '/ipfs/id/1.0.0',

@@ -72,6 +72,8 @@ const MAY_IMPORT: Record<string, string[]> = {
   page: ['base', 'typed', 'node'],
   index: ['base', 'wire', 'content', 'node', 'daemon', 'testnet']
 }
+/** The parts of src/node. Each may import those before it, and the common files and folders beside them. */
+const NODE_PARTS = ['network', 'files', 'features']
 const PURE = [
   'base',
   'typed',
@@ -147,8 +149,10 @@ function inside(module: Module, specifier: string): string | undefined {
 function crossing(path: string, target: string): { parent: string; from: string; to: string } | undefined {
   const [a, b] = [path.split(sep), target.split(sep)]
   const at = a.findIndex((part, i) => part !== b[i])
-  // A file directly in the common parent is a façade or shared code, so it does not count.
-  if (at === a.length - 1 || at === b.length - 1) return undefined
+  // A file directly in the common parent is a façade or shared code, so it counts only in src/node and its parts.
+  const isLoose = at === a.length - 1 || at === b.length - 1
+  if (isLoose && !(a[0] === 'node' && (at === 1 || (at === 2 && NODE_PARTS.includes(a[1] ?? '')))))
+    return undefined
   return { parent: a.slice(0, at).join('/'), from: a[at] as string, to: b[at] as string }
 }
 
@@ -199,6 +203,14 @@ describe('the source code', () => {
     }
   })
 
+  it('never imports a later part of src/node from an earlier or a common one', () => {
+    const rankOf = (path: string): number => NODE_PARTS.indexOf(path.split(sep)[1] ?? '')
+    for (const module of all.filter(({ folder }) => folder === 'node'))
+      for (const target of module.imports.flatMap(name => inside(module, name) ?? []))
+        if (folderOf(target) === 'node')
+          assert.ok(rankOf(target) <= rankOf(module.path), `${module.path} must not import ${target}`)
+  })
+
   it('has no import cycles between folders, at any depth @slow', () => {
     const parents = new Map<string, Map<string, Set<string>>>()
     for (const module of all) {
@@ -230,7 +242,7 @@ describe('the source code', () => {
   })
 
   it('has no import cycle among the download modules, even through type imports', () => {
-    const files = all.filter(({ path }) => path.startsWith(join('node', 'download', sep)))
+    const files = all.filter(({ path }) => path.startsWith(join('node', 'files', 'download', sep)))
     assert.ok(files.length > 0)
     const importsOf = (file: Module): Set<string> =>
       new Set(file.imports.flatMap(name => inside(file, name) ?? []))

@@ -4,7 +4,7 @@
  */
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { Download, GetEvent, Hit, NumberedEvent, SearchEvent } from '../../node/api/api.ts'
-import { sortDeniedLast } from '../../node/search/hit-order.ts'
+import { sortDeniedLast } from '../../node/network/search/hit-order.ts'
 import type { Entry } from '../../wire/entry.ts'
 import { HttpError } from './errors.ts'
 import { eventStream, listStream, prefetchFirst, type ServerSentEvent } from './sse.ts'

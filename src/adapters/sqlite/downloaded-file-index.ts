@@ -18,10 +18,10 @@ import {
   type RowRange,
   type RowState,
   savedPathOf
-} from '../../node/downloaded-files/downloaded-file-index.ts'
-import type { FolderNodes } from '../../node/local-content/ports.ts'
-import { originFrom } from '../../node/placement/origin.ts'
-import type { Placement, PlacementStore } from '../../node/placement/placements.ts'
+} from '../../node/files/downloaded-files/downloaded-file-index.ts'
+import { originFrom } from '../../node/files/placement/origin.ts'
+import type { Placement, PlacementStore } from '../../node/files/placement/placements.ts'
+import type { FolderNodes } from '../../node/network/local-content/ports.ts'
 import { batchPerTick } from '../os/batch-per-tick.ts'
 import { inTransaction, isCorruptionError, isDiskFull } from './database.ts'
 import { DatabaseFile } from './database-file.ts'

@@ -26,7 +26,7 @@ import {
   splitIntoTokens,
   stepSearch
 } from '../../catalog/index.ts'
-import { DISK_RESERVE_BYTES } from '../../node/download/disk-full.ts'
+import { DISK_RESERVE_BYTES } from '../../node/files/download/disk-full.ts'
 import type { Entry } from '../../wire/entry.ts'
 import { freeBytes } from '../os/free-space.ts'
 import { rowsByCid, searchCandidates } from './candidates.ts'

@@ -4,7 +4,6 @@
 import { existsSync } from 'node:fs'
 import { sep } from 'node:path'
 import { debuglog } from 'node:util'
-import { containsRealPath } from '../../node/paths.ts'
 import type {
   DataFolderCopy,
   FileLocation,
@@ -16,7 +15,8 @@ import type {
   PrivateContentArrival,
   PrivateFile,
   PrivatePath
-} from '../../node/share/privacy/ports.ts'
+} from '../../node/files/share/privacy/ports.ts'
+import { containsRealPath } from '../../node/paths.ts'
 import { dataPath } from '../../node/stored-state.ts'
 import { systemClock } from '../../node/timing/system-clock.ts'
 import { sleep } from '../../node/timing/timers.ts'

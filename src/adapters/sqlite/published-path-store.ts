@@ -1,7 +1,7 @@
 /**
  * `published.db`: the paths that each share has published, and the folder that the cid in each share link referred to.
  */
-import type { PublishedPathStore } from '../../node/share/share-ports.ts'
+import type { PublishedPathStore } from '../../node/files/share/share-ports.ts'
 import type { FolderId } from '../../wire/follow-message.ts'
 import { isTransientDiskError } from './database.ts'
 import { DatabaseFile } from './database-file.ts'

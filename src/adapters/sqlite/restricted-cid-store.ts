@@ -2,7 +2,7 @@
  * `restricted.db`: the cids that other nodes share privately with this node. It is created by the first write.
  */
 import { stoppingError } from '../../node/api/errors.ts'
-import type { RestrictedCid, RestrictedCidStore } from '../../node/restricted/ports.ts'
+import type { RestrictedCid, RestrictedCidStore } from '../../node/network/restricted/ports.ts'
 import { DatabaseFile } from './database-file.ts'
 
 /** `peers` is a space-separated list. The `select` fails if an existing table of that name has other columns. */

@@ -4,7 +4,7 @@
  */
 import type { DatabaseSync } from 'node:sqlite'
 import { ENTRIES_PER_FILTER } from '../../catalog/index.ts'
-import type { RowRange } from '../../node/downloaded-files/downloaded-file-index.ts'
+import type { RowRange } from '../../node/files/downloaded-files/downloaded-file-index.ts'
 
 export class RowRanges {
   readonly #database: DatabaseSync

@@ -5,7 +5,7 @@
 import { dirname } from 'node:path'
 import { type Problem, reasonOf, withReason } from '../../base/reasons.ts'
 import type { DoctorCheck } from '../../node/api/api.ts'
-import type { MachineCheck } from '../../node/node-ports.ts'
+import type { MachineCheck } from '../../node/network/node-ports.ts'
 import { isHungDiskError } from '../os/disk-gate.ts'
 import { freeBytes } from '../os/free-space.ts'
 import { access, constants, mkdir, stat, statfs } from '../os/user-fs.ts'

@@ -18,13 +18,13 @@ import type { Audience, Served, Share, SharePreview, WaitingFile } from '../../n
 import { badValueError } from '../../node/api/errors.ts'
 import { MAX_LISTED_ROWS } from '../../node/api/limits.ts'
 import { PEER_ID } from '../../node/api/typed-values.ts'
-import { comparePaths } from '../../node/search/folder-rows.ts'
 import {
   ALSO_PUBLIC_REMARK,
   DOWNLOADS_UNSHARED_REMARK,
   MOVED_INTO_SHARE_MESSAGE,
   RESHARE_REPLACED_REMARK
-} from '../../node/share/share-summary.ts'
+} from '../../node/files/share/share-summary.ts'
+import { comparePaths } from '../../node/network/search/folder-rows.ts'
 import { peerName, peersNamed } from '../../typed/peer-name.ts'
 import { changeAudience } from '../audience-change.ts'
 import type { ActionRunner, Context } from '../context.ts'

@@ -8,7 +8,7 @@ import type { GuestApi, NodeApi } from '../../node/api/api.ts'
 import { hasErrorCode, NodeError, stoppingError } from '../../node/api/errors.ts'
 import { type ApiMethod, buildApi, type MethodImplementation, methodOf } from '../../node/api/methods.ts'
 import type { ApiGateRule } from '../../node/api/operations.ts'
-import { GuestNode } from '../../node/guests/guest-node.ts'
+import { GuestNode } from '../../node/features/guests/guest-node.ts'
 import { temporaryNodeError } from './temporary-node.ts'
 
 export interface NodeAvailability {

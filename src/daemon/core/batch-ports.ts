@@ -1,4 +1,4 @@
-import type { BatchPorts } from '../../node/requests/download-batch.ts'
+import type { BatchPorts } from '../../node/files/requests/download-batch.ts'
 import type { Core } from './core.ts'
 
 /** Creates the dependencies of a download batch, used both for the node's owner and for accounts. */

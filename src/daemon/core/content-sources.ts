@@ -2,7 +2,7 @@
  * Lets features add content from outside the library to the content that the core finds and serves.
  */
 
-import type { Downloads } from '../../node/download/downloads.ts'
+import type { Downloads } from '../../node/files/download/downloads.ts'
 import type { WireHit } from '../../wire/search-message.ts'
 
 export interface ContentSource {

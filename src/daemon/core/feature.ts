@@ -5,8 +5,8 @@
 import type { PeerKey } from '../../base/ports.ts'
 import type { Block, NodeApi, NodeEvent } from '../../node/api/api.ts'
 import { buildApi, type MethodName, methodOf } from '../../node/api/methods.ts'
-import type { MembershipChange } from '../../node/group/membership.ts'
-import type { StatsReporter } from '../../node/node-summary.ts'
+import type { StatsReporter } from '../../node/features/node-summary.ts'
+import type { MembershipChange } from '../../node/network/group/membership.ts'
 import type { Entry } from '../../wire/entry.ts'
 
 export interface Service {

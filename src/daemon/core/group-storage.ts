@@ -21,8 +21,8 @@ import { SqliteDownloadedFileIndex } from '../../adapters/sqlite/index.ts'
 import type { DataFolder } from '../../adapters/system/data-folder.ts'
 import type { PeerKey } from '../../base/ports.ts'
 import { NodeError } from '../../node/api/errors.ts'
-import type { GroupState } from '../../node/group/group-ports.ts'
-import { OPEN_NETWORK } from '../../node/share/share-ports.ts'
+import { OPEN_NETWORK } from '../../node/files/share/share-ports.ts'
+import type { GroupState } from '../../node/network/group/group-ports.ts'
 import {
   dataPath,
   type StateName,

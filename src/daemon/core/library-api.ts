@@ -7,7 +7,7 @@ import { debuglog } from 'node:util'
 import { reasonOf } from '../../base/reasons.ts'
 import type { DropEvent, GuestApi, NodeApi, Share } from '../../node/api/api.ts'
 import { badInputError } from '../../node/api/errors.ts'
-import type { Shares } from '../../node/share/shares.ts'
+import type { Shares } from '../../node/files/share/shares.ts'
 
 const debug = debuglog('p2pnode')
 

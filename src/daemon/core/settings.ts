@@ -19,7 +19,7 @@ import {
   parseYesNo,
   withDefaultPort
 } from '../../node/api/typed-values.ts'
-import { parseSubnet } from '../../node/peers/subnet.ts'
+import { parseSubnet } from '../../node/network/peers/subnet.ts'
 import { DEFAULT_RELAY_BYTES } from '../../reach/limits.ts'
 import { REPLICA_DEFAULTS, type ReplicaOptions } from '../../replicas/options.ts'
 import { MAX_NICKNAME_BYTES } from '../../wire/limits.ts'

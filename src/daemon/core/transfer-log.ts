@@ -5,7 +5,7 @@
 import { createHmac, randomBytes } from 'node:crypto'
 import { setMostRecent } from '../../base/set-most-recent.ts'
 import type { Download, NodeEvent } from '../../node/api/api.ts'
-import type { UploadOptions } from '../../node/upload/uploads.ts'
+import type { UploadOptions } from '../../node/network/upload/uploads.ts'
 import type { NodeLog } from './node-log.ts'
 
 /** The number of downloads whose last state is remembered. A forgotten one logs its state again. */

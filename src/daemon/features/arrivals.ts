@@ -5,7 +5,7 @@ import * as z from 'zod'
 import { JsonFile } from '../../adapters/files/common/state-files.ts'
 import type { FollowsApi } from '../../node/api/api.ts'
 import { arrivalSchema } from '../../node/api/arrival-shapes.ts'
-import { ArrivalLog } from '../../node/arrival-log.ts'
+import { ArrivalLog } from '../../node/features/arrival-log.ts'
 import type { Feature } from '../core/feature.ts'
 import type { NodeContext } from '../core/node-context.ts'
 

@@ -15,8 +15,8 @@ import {
 } from '../../adapters/system/home-folder.ts'
 import { problemOf, reasonOf, type Warning } from '../../base/reasons.ts'
 import { shellSafeName } from '../../base/shell-safe-name.ts'
+import type { Shares } from '../../node/files/share/shares.ts'
 import { isInside } from '../../node/paths.ts'
-import type { Shares } from '../../node/share/shares.ts'
 import { withheldSharesFile } from '../core/group-storage.ts'
 import type { NodeContext } from '../core/node-context.ts'
 

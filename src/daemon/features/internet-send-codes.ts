@@ -3,8 +3,8 @@ import { CodeReceiverHost } from '../../adapters/libp2p/rendezvous/code-receiver
 import { Rendezvous } from '../../adapters/libp2p/rendezvous/rendezvous.ts'
 import { openSendStream } from '../../adapters/libp2p/send/send-streams.ts'
 import { directTls } from '../../adapters/tls/index.ts'
-import { deriveKey } from '../../node/group/internet-option.ts'
-import type { CodeAnnouncer, CodeRendezvous } from '../../node/send/send-ports.ts'
+import type { CodeAnnouncer, CodeRendezvous } from '../../node/features/send/send-ports.ts'
+import { deriveKey } from '../../node/network/group/internet-option.ts'
 import type { Network } from '../core/network.ts'
 import type { NodeContext } from '../core/node-context.ts'
 

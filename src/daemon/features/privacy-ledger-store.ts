@@ -4,7 +4,7 @@ import { diskError } from '../../adapters/files/common/disk-error.ts'
 import { JsonPrivacyLedger } from '../../adapters/files/index.ts'
 import { SqlitePrivacyLedgerStore } from '../../adapters/sqlite/index.ts'
 import { hadStore, writeFormatVersion } from '../../adapters/system/data-format.ts'
-import type { PrivacyLedgerEvidence } from '../../node/share/privacy/ports.ts'
+import type { PrivacyLedgerEvidence } from '../../node/files/share/privacy/ports.ts'
 import { dataPath } from '../../node/stored-state.ts'
 
 /** Creates the store for a data folder's privacy ledger. The caller must hold the folder's lock. */

@@ -7,7 +7,7 @@ import * as z from 'zod'
 import { diskError } from '../../adapters/files/common/disk-error.ts'
 import { JournaledList } from '../../adapters/files/common/journaled-list.ts'
 import { hadStore, writeFormatVersion } from '../../adapters/system/data-format.ts'
-import { type ReshareRule, type ReshareRuleStore, ruleKey } from '../../node/placement/reshare-rules.ts'
+import { type ReshareRule, type ReshareRuleStore, ruleKey } from '../../node/files/placement/reshare-rules.ts'
 import { dataPath } from '../../node/stored-state.ts'
 
 const TEXT = z.string().optional()

@@ -1,5 +1,5 @@
-import { AudienceNotices } from '../../node/restricted/audience-notices.ts'
-import { ListingResponder } from '../../node/restricted/listing-responder.ts'
+import { AudienceNotices } from '../../node/network/restricted/audience-notices.ts'
+import { ListingResponder } from '../../node/network/restricted/listing-responder.ts'
 import type { Feature } from '../core/feature.ts'
 import type { FeatureBase } from './downloads.ts'
 

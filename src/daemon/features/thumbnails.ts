@@ -5,9 +5,9 @@
 import { DiskThumbnailCache, mimeType, ThumbnailProcess } from '../../adapters/files/index.ts'
 import { stoppingError } from '../../node/api/errors.ts'
 import { pickApiMethods } from '../../node/api/methods.ts'
-import { ThumbnailMaker } from '../../node/thumbnails/thumbnail-maker.ts'
-import { ThumbnailQueue } from '../../node/thumbnails/thumbnail-queue.ts'
-import { type ThumbnailPorts, Thumbnails } from '../../node/thumbnails/thumbnails.ts'
+import { ThumbnailMaker } from '../../node/features/thumbnails/thumbnail-maker.ts'
+import { ThumbnailQueue } from '../../node/features/thumbnails/thumbnail-queue.ts'
+import { type ThumbnailPorts, Thumbnails } from '../../node/features/thumbnails/thumbnails.ts'
 import type { Core } from '../core/core.ts'
 import type { Feature } from '../core/feature.ts'
 

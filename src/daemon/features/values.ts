@@ -5,9 +5,9 @@
 import { JsonValueStore } from '../../adapters/files/index.ts'
 import { Ed25519Signer } from '../../adapters/libp2p/announce/statement-signer.ts'
 import { Libp2pAggregateLinks } from '../../adapters/libp2p/values/aggregate-links.ts'
+import { Aggregates, builtInSummary } from '../../node/features/values/aggregates.ts'
+import { NamedValues } from '../../node/features/values/named-values.ts'
 import { refuseSecrets } from '../../node/secrets.ts'
-import { Aggregates, builtInSummary } from '../../node/values/aggregates.ts'
-import { NamedValues } from '../../node/values/named-values.ts'
 import type { Feature } from '../core/feature.ts'
 import type { FeatureBase } from './downloads.ts'
 

@@ -5,7 +5,7 @@ import { mkdir, mkdtemp, realpath, rm, stat, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { fileMetadataOf } from '../../../src/adapters/files/share/file-metadata.ts'
-import type { FileMetadata } from '../../../src/node/share/share-ports.ts'
+import type { FileMetadata } from '../../../src/node/files/share/share-ports.ts'
 
 export interface TemporaryFolder extends AsyncDisposable {
   path: string

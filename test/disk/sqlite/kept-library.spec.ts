@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { SqliteEntryStore } from '../../../src/adapters/sqlite/index.ts'
-import { OfflineMemberLibrary } from '../../../src/node/library/offline-member-library.ts'
+import { OfflineMemberLibrary } from '../../../src/node/network/library/offline-member-library.ts'
 import type { FolderPageItem } from '../../../src/wire/list-message.ts'
 import { entry, peer } from '../../unit/catalog/fixtures.ts'
 import { temporaryFolder } from '../files/temporary.ts'

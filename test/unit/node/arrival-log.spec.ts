@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import type { Arrival, Download, Follow, ReceiveEvent } from '../../../src/node/api/api.ts'
-import { ARRIVAL_MERGE_WINDOW_MS, ArrivalLog, MAX_ARRIVALS } from '../../../src/node/arrival-log.ts'
+import { ARRIVAL_MERGE_WINDOW_MS, ArrivalLog, MAX_ARRIVALS } from '../../../src/node/features/arrival-log.ts'
 import { completeClock } from '../../../src/node/timing/system-clock.ts'
 
 describe('the log of recently received files', () => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
-import { AcceptedSenders } from '../../../src/node/send/accepted-senders.ts'
-import { IncomingOffers } from '../../../src/node/send/incoming-offers.ts'
+import { AcceptedSenders } from '../../../src/node/features/send/accepted-senders.ts'
+import { IncomingOffers } from '../../../src/node/features/send/incoming-offers.ts'
 import { ManualClock } from '../../support/manual-clock.ts'
 
 describe('Unanswered transfer offers', () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import type { GroupMember } from '../../../src/node/api/api.ts'
-import { resolveMember } from '../../../src/node/group/named-member.ts'
+import { resolveMember } from '../../../src/node/network/group/named-member.ts'
 
 function member(id: string, label: string | null, peerId: string, nickname: string | null): GroupMember {
   return { id, label, isRemoved: false, devices: [{ peerId, nickname, isConnected: true, isOnline: true }] }

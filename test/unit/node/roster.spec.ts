@@ -1,7 +1,11 @@
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
-import { internetConsent, stateAfterInvitation, supersedes } from '../../../src/node/group/internet-option.ts'
-import { MAX_HOPS, MAX_ROSTER_SIZE, Roster } from '../../../src/node/group/roster.ts'
+import {
+  internetConsent,
+  stateAfterInvitation,
+  supersedes
+} from '../../../src/node/network/group/internet-option.ts'
+import { MAX_HOPS, MAX_ROSTER_SIZE, Roster } from '../../../src/node/network/group/roster.ts'
 
 const NAMES = ['a', 'b', 'c', 'd', 'e', 'f', 'g']
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { stableAttributesOfFsType } from '../../../src/adapters/os/disks.ts'
-import { fileStampOf } from '../../../src/node/local-content/file-stamp.ts'
+import { fileStampOf } from '../../../src/node/network/local-content/file-stamp.ts'
 
 const FILE = { absolute: '/a', size: 5, mtimeNs: 6n, inode: 7n, birthtimeNs: 8n }
 

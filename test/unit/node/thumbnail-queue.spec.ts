@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { ThumbnailQueue } from '../../../src/node/thumbnails/thumbnail-queue.ts'
+import { ThumbnailQueue } from '../../../src/node/features/thumbnails/thumbnail-queue.ts'
 import { sleep } from '../../../src/node/timing/timers.ts'
 import { ManualClock } from '../../support/manual-clock.ts'
 

@@ -4,8 +4,8 @@
 import * as z from 'zod'
 import { type Block, blockSchema } from '../../../node/api/access-shapes.ts'
 import { NodeError } from '../../../node/api/errors.ts'
-import type { SavedTrust } from '../../../node/peers/lan-trust.ts'
-import { parseSubnet } from '../../../node/peers/subnet.ts'
+import type { SavedTrust } from '../../../node/network/peers/lan-trust.ts'
+import { parseSubnet } from '../../../node/network/peers/subnet.ts'
 import { JsonFile, type StateFileOptions } from './state-files.ts'
 
 const BLOCKS = z.array(

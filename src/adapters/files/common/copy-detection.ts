@@ -8,7 +8,7 @@
  */
 import { mkdirSync, readFileSync, rmSync, type Stats, statSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import type { DataFolderCopy } from '../../../node/share/privacy/ports.ts'
+import type { DataFolderCopy } from '../../../node/files/share/privacy/ports.ts'
 import { dataPath } from '../../../node/stored-state.ts'
 import { renameFileSync } from '../../os/rename.ts'
 

@@ -4,7 +4,7 @@
 import { readFile, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import * as z from 'zod'
-import type { FolderNodes, FolderStore } from '../../../node/local-content/ports.ts'
+import type { FolderNodes, FolderStore } from '../../../node/network/local-content/ports.ts'
 import { writeAtomically } from '../../os/atomic-write.ts'
 import { diskError, isMissing } from './disk-error.ts'
 import { ensureFolderDurably } from './sync-folder.ts'

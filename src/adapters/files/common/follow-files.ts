@@ -4,9 +4,9 @@
 
 import { existsSync } from 'node:fs'
 import * as z from 'zod'
-import type { FollowStore, SavedFollow } from '../../../node/follow/ports.ts'
-import type { SavedHistory } from '../../../node/follow/share-history-log.ts'
-import type { SavedRecovery } from '../../../node/follow/share-recoveries.ts'
+import type { FollowStore, SavedFollow } from '../../../node/features/follow/ports.ts'
+import type { SavedHistory } from '../../../node/features/follow/share-history-log.ts'
+import type { SavedRecovery } from '../../../node/features/follow/share-recoveries.ts'
 import { dataPath } from '../../../node/stored-state.ts'
 import { JsonFile, JsonList, SeqFile, type StateFileOptions } from './state-files.ts'
 

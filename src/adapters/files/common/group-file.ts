@@ -4,7 +4,7 @@
 import { readFile } from 'node:fs/promises'
 import * as z from 'zod'
 import { NodeError } from '../../../node/api/errors.ts'
-import type { GroupState } from '../../../node/group/group-ports.ts'
+import type { GroupState } from '../../../node/network/group/group-ports.ts'
 import { diskError, isMissing } from './disk-error.ts'
 import { JsonFile } from './state-files.ts'
 

@@ -2,7 +2,7 @@
  * `group-folders.json`: the group folders that this node has joined, now or earlier.
  */
 import * as z from 'zod'
-import type { SavedGroupFolder } from '../../../node/group-folders/folder-ports.ts'
+import type { SavedGroupFolder } from '../../../node/features/group-folders/folder-ports.ts'
 import { JsonList, type StateFileOptions } from './state-files.ts'
 
 export const GROUP_FOLDER_SCHEMA = z.object({

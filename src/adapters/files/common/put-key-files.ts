@@ -6,7 +6,7 @@
 import { mkdir, readFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import * as z from 'zod'
-import type { PutKey, PutKeyStore } from '../../../node/replicas/encrypted-copies.ts'
+import type { PutKey, PutKeyStore } from '../../../node/features/replicas/encrypted-copies.ts'
 import { quarantineFile, writeAtomically } from '../../os/atomic-write.ts'
 import { DataFolderGuard } from '../../os/data-folder-guard.ts'
 import { diskError, isMissing } from './disk-error.ts'

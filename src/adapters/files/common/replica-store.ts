@@ -3,8 +3,8 @@
  * `replica-drops.json`.
  */
 import * as z from 'zod'
-import type { ListStore, ReplicatedFileStore } from '../../../node/replicas/ports.ts'
-import type { Tombstone } from '../../../node/replicas/tombstones.ts'
+import type { ListStore, ReplicatedFileStore } from '../../../node/features/replicas/ports.ts'
+import type { Tombstone } from '../../../node/features/replicas/tombstones.ts'
 import { type ReplicatedFile, replicaOrderKeyOf } from '../../../replicas/index.ts'
 import { JournaledList } from './journaled-list.ts'
 import type { StateFileOptions } from './state-files.ts'

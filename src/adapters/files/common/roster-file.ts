@@ -2,7 +2,7 @@
  * Stores the member records and catalog heads of a group's devices. Other members resend them if they are lost.
  */
 import * as z from 'zod'
-import type { RosterEntry } from '../../../node/group/roster.ts'
+import type { RosterEntry } from '../../../node/network/group/roster.ts'
 import { base64Bytes } from './group-file.ts'
 import { JsonFile, type StateFileOptions } from './state-files.ts'
 

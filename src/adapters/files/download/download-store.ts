@@ -10,8 +10,8 @@ import type {
   DownloadData,
   DownloadStore as DownloadStorePort,
   SavedDownload
-} from '../../../node/download/download-ports.ts'
-import type { DownloadRecord } from '../../../node/download/download-record.ts'
+} from '../../../node/files/download/download-ports.ts'
+import type { DownloadRecord } from '../../../node/files/download/download-record.ts'
 import { KeyedTaskQueue } from '../../../node/timing/keyed-task-queue.ts'
 import { quarantineFile, TEMPORARY_SUFFIX, writeAtomically } from '../../os/atomic-write.ts'
 import { renameFile } from '../../os/rename.ts'

@@ -4,7 +4,7 @@
 
 import { basename, dirname, join } from 'node:path'
 import { numberedName } from '../../../content/safe-name.ts'
-import type { IncomingFolders } from '../../../node/receive/incoming-files.ts'
+import type { IncomingFolders } from '../../../node/features/receive/incoming-files.ts'
 import { KeyedTaskQueue } from '../../../node/timing/keyed-task-queue.ts'
 import { retryWhileFileInUse } from '../../os/rename.ts'
 import {

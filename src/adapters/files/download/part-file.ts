@@ -12,7 +12,7 @@ import type {
   FinalizeResult,
   OverwritePolicy,
   StrayPartsOptions
-} from '../../../node/download/download-ports.ts'
+} from '../../../node/files/download/download-ports.ts'
 import type { FileAttributes } from '../../../wire/file-message.ts'
 import { BLOCK_BYTES, MAX_NAME_BYTES } from '../../../wire/limits.ts'
 import type { DiskGate } from '../../os/disk-gate.ts'

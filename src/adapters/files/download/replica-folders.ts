@@ -4,7 +4,7 @@
 import type { Dirent } from 'node:fs'
 import { readdir, readFile, rm, rmdir } from 'node:fs/promises'
 import { dirname, join, relative, sep } from 'node:path'
-import { type ReplicaFolders, replicaId } from '../../../node/replicas/stored-replica.ts'
+import { type ReplicaFolders, replicaId } from '../../../node/features/replicas/stored-replica.ts'
 import type { ReplicaOrderKey } from '../../../wire/replica-message.ts'
 import { TEMPORARY_SUFFIX, writeAtomically } from '../../os/atomic-write.ts'
 import { diskError, errorCode, isMissing } from '../common/disk-error.ts'

@@ -3,7 +3,7 @@
  */
 import { rm } from 'node:fs/promises'
 import * as z from 'zod'
-import type { LegacyCidList, RestrictedCid } from '../../../node/restricted/ports.ts'
+import type { LegacyCidList, RestrictedCid } from '../../../node/network/restricted/ports.ts'
 import { JournaledList } from '../common/journaled-list.ts'
 import type { StateFileOptions } from '../common/state-files.ts'
 

@@ -2,7 +2,7 @@
  * The stored form of a download's record.
  */
 import * as z from 'zod'
-import type { DownloadRecord } from '../../../node/download/download-record.ts'
+import type { DownloadRecord } from '../../../node/files/download/download-record.ts'
 
 const PATHS = z.array(z.string())
 const SOURCE = z.object({ peerId: z.string(), bytes: z.number(), rate: z.number(), state: z.string() })

@@ -18,7 +18,7 @@ import type {
   FileReader,
   LocalFile,
   StaleFileListener
-} from '../../../node/local-content/ports.ts'
+} from '../../../node/network/local-content/ports.ts'
 import { runInSlices } from '../../../node/timing/run-in-slices.ts'
 import type { ServedFile } from '../../../swarm/ports.ts'
 import type { FileAttributes } from '../../../wire/file-message.ts'

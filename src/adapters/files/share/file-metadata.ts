@@ -3,7 +3,7 @@
  */
 
 import { type BigIntStats, constants, openSync, readSync } from 'node:fs'
-import type { FileMetadata, RootMetadata } from '../../../node/share/share-ports.ts'
+import type { FileMetadata, RootMetadata } from '../../../node/files/share/share-ports.ts'
 import type { FileAttributes } from '../../../wire/file-message.ts'
 import { stableAttributesOf } from '../../os/disks.ts'
 import { READ_FLAGS } from '../common/read-flags.ts'

@@ -8,7 +8,7 @@
 import { availableParallelism } from 'node:os'
 import { blockCount, ContentError } from '../../../content/index.ts'
 import { NodeError } from '../../../node/api/errors.ts'
-import type { FileHasher, FileMetadata, HashOptions } from '../../../node/share/share-ports.ts'
+import type { FileHasher, FileMetadata, HashOptions } from '../../../node/files/share/share-ports.ts'
 import { systemClock } from '../../../node/timing/system-clock.ts'
 import { sleep } from '../../../node/timing/timers.ts'
 import { BLOCK_BYTES, HASH_BYTES } from '../../../wire/limits.ts'

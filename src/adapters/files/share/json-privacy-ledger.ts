@@ -4,8 +4,8 @@
  */
 import { existsSync, readFileSync, rmSync, statSync } from 'node:fs'
 import * as z from 'zod'
-import type { LegacyPrivacyLedger, PrivateFile } from '../../../node/share/privacy/ports.ts'
-import { privatePathKey } from '../../../node/share/privacy/private-paths.ts'
+import type { LegacyPrivacyLedger, PrivateFile } from '../../../node/files/share/privacy/ports.ts'
+import { privatePathKey } from '../../../node/files/share/privacy/private-paths.ts'
 import { dataPath } from '../../../node/stored-state.ts'
 import { quarantineFile, syncFolder } from '../../os/atomic-write.ts'
 import { DataLossMarker } from '../common/data-loss-marker.ts'

@@ -5,8 +5,8 @@
 
 import { lstat as lstatWithCallback } from 'node:fs'
 import { promisify } from 'node:util'
-import { isSameFileVersion } from '../../../node/share/share-files.ts'
-import type { FileMetadata } from '../../../node/share/share-ports.ts'
+import { isSameFileVersion } from '../../../node/files/share/share-files.ts'
+import type { FileMetadata } from '../../../node/files/share/share-ports.ts'
 import { diskGateOfRealPath } from '../../os/disks.ts'
 import { limitHeapGrowth } from '../../os/heap.ts'
 import { readdir } from '../../os/user-fs.ts'

@@ -3,7 +3,7 @@
  */
 import { dirname } from 'node:path'
 import * as z from 'zod'
-import type { AudienceGrant, SavedShare, ShareStore } from '../../../node/share/share-ports.ts'
+import type { AudienceGrant, SavedShare, ShareStore } from '../../../node/files/share/share-ports.ts'
 import { dataPath } from '../../../node/stored-state.ts'
 import { JournaledList } from '../common/journaled-list.ts'
 import { JsonFile, type StateFileOptions } from '../common/state-files.ts'

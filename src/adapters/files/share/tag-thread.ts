@@ -4,7 +4,7 @@
  */
 import { abortable } from '../../../base/abort.ts'
 import { Counters } from '../../../base/counters.ts'
-import type { MusicFile, TagReader } from '../../../node/share/tags/ports.ts'
+import type { MusicFile, TagReader } from '../../../node/files/share/tags/ports.ts'
 import type { MusicMetadata } from '../../../wire/tags.ts'
 import type { DiskGate } from '../../os/disk-gate.ts'
 import { diskGateOfRealPath } from '../../os/disks.ts'

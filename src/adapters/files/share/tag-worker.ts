@@ -4,7 +4,7 @@
 import { isUtf8 } from 'node:buffer'
 import { closeSync, fstatSync } from 'node:fs'
 import { type IAudioMetadata, parseBlob } from 'music-metadata'
-import type { MusicFile } from '../../../node/share/tags/ports.ts'
+import type { MusicFile } from '../../../node/files/share/tags/ports.ts'
 import { MAX_TAG_BYTES } from '../../../wire/limits.ts'
 import { ARTIST_SEPARATOR, audioPropertiesOf, type MusicMetadata } from '../../../wire/tags.ts'
 import { serveRequests } from '../../os/request-thread.ts'

@@ -7,7 +7,7 @@
  */
 
 import { basename, dirname, join, sep } from 'node:path'
-import type { ShareWatch, ShareWatcher } from '../../../node/share/share-ports.ts'
+import type { ShareWatch, ShareWatcher } from '../../../node/files/share/share-ports.ts'
 import { forEachLimit } from '../../../node/timing/for-each-limit.ts'
 import { isHungDiskError } from '../../os/disk-gate.ts'
 import { diskGateOf } from '../../os/disks.ts'

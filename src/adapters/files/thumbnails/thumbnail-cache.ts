@@ -3,8 +3,8 @@
  */
 import { mkdir, readdir, readFile, rm, stat, statfs } from 'node:fs/promises'
 import { join } from 'node:path'
-import { DISK_RESERVE_BYTES } from '../../../node/download/disk-full.ts'
-import type { ThumbnailCache } from '../../../node/thumbnails/ports.ts'
+import type { ThumbnailCache } from '../../../node/features/thumbnails/ports.ts'
+import { DISK_RESERVE_BYTES } from '../../../node/files/download/disk-full.ts'
 import type { ThumbnailSize } from '../../../wire/thumbnail-message.ts'
 import { writeAtomically } from '../../os/atomic-write.ts'
 import { freeBytes } from '../../os/free-space.ts'

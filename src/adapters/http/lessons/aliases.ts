@@ -20,9 +20,9 @@ import {
   shareBodySchema
 } from '../../../node/api/requests.ts'
 import type { NamedFile } from '../../../node/api/search-shapes.ts'
-import { findFilesByName } from '../../../node/named-files.ts'
+import { findFilesByName } from '../../../node/files/named-files.ts'
+import { HIDDEN_LIST_TERMINAL_ID } from '../../../node/network/search/listed-rows.ts'
 import { isInside } from '../../../node/paths.ts'
-import { HIDDEN_LIST_TERMINAL_ID } from '../../../node/search/listed-rows.ts'
 import { parseQueryOrTarget } from '../../../typed/parse-target.ts'
 import type { ListedEntry } from '../../../wire/entry.ts'
 import { checkRole, hasMinimumRole } from '../accounts/rights.ts'

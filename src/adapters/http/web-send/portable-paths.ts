@@ -2,8 +2,8 @@
  * Gives archive entries the same portable names as a folder download would, so that no platform loses a file on extraction.
  */
 import { numberedName, safeName } from '../../../content/safe-name.ts'
-import { withLocalNames } from '../../../node/download/jobs/folder-listing.ts'
-import type { WebSendItem } from '../../../node/send/send-ports.ts'
+import type { WebSendItem } from '../../../node/features/send/send-ports.ts'
+import { withLocalNames } from '../../../node/files/download/jobs/folder-listing.ts'
 
 /** A file or folder under its original name. */
 interface Branch {

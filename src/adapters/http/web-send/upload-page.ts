@@ -3,7 +3,7 @@
  */
 
 import { UPLOAD_STRINGS } from '../../../node/api/upload-strings.ts'
-import { EXPIRY_GRACE_MS, type UploadAudience } from '../../../node/receive/receive-ports.ts'
+import { EXPIRY_GRACE_MS, type UploadAudience } from '../../../node/features/receive/receive-ports.ts'
 import { readWebUiFile } from '../page/page-files.ts'
 import {
   BASE_STYLE,

@@ -2,8 +2,8 @@
  * The routes of `send --web`: a landing page, and the file or archive that is being sent.
  */
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
-import type { WebSend, WebSendContent, WebSendServer } from '../../../node/send/send-ports.ts'
-import type { BrowserUploadMeter } from '../../../node/upload/browser-upload-meter.ts'
+import type { WebSend, WebSendContent, WebSendServer } from '../../../node/features/send/send-ports.ts'
+import type { BrowserUploadMeter } from '../../../node/network/upload/browser-upload-meter.ts'
 import { sendContent } from '../content.ts'
 import { LANDING_PAGE_CSP, landingPage } from './landing-page.ts'
 import { listenOnSecretPath } from './secret-listener.ts'

@@ -7,7 +7,7 @@ import { setMostRecent } from '../../../base/set-most-recent.ts'
 import type { Content, GuestApi } from '../../../node/api/api.ts'
 import { NodeError } from '../../../node/api/errors.ts'
 import type { SelectedFile, Selection } from '../../../node/api/listing-shapes.ts'
-import type { WebSendItem } from '../../../node/send/send-ports.ts'
+import type { WebSendItem } from '../../../node/features/send/send-ports.ts'
 import { BLOCK_BYTES } from '../../../wire/limits.ts'
 import { zipOf } from './zip.ts'
 

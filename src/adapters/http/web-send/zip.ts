@@ -5,7 +5,7 @@
 import { createHash } from 'node:crypto'
 import { constants } from 'node:fs'
 import { crc32 } from 'node:zlib'
-import type { WebSendContent, WebSendItem } from '../../../node/send/send-ports.ts'
+import type { WebSendContent, WebSendItem } from '../../../node/features/send/send-ports.ts'
 import { runInSlices } from '../../../node/timing/run-in-slices.ts'
 import type { ByteRange } from '../byte-range.ts'
 import { withPortablePaths } from './portable-paths.ts'

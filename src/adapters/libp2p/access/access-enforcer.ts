@@ -10,8 +10,8 @@ import type {
   MultiaddrConnection,
   StreamMiddleware
 } from '@libp2p/interface'
-import type { AccessPolicy } from '../../../node/peers/access.ts'
-import { inSubnets } from '../../../node/peers/subnet.ts'
+import type { AccessPolicy } from '../../../node/network/peers/access.ts'
+import { inSubnets } from '../../../node/network/peers/subnet.ts'
 import { isOwnProtocol } from '../../../wire/protocol-ids.ts'
 import { ipOf } from '../host/addresses.ts'
 import { HostService } from '../host-service.ts'

@@ -3,9 +3,9 @@
  */
 import type { Connection } from '@libp2p/interface'
 import { backoffMs } from '../../../base/backoff.ts'
-import type { ConnectionOrigin } from '../../../node/peers/access.ts'
-import type { LocalNetwork } from '../../../node/peers/lan-trust.ts'
-import { inSubnets, parseSubnet } from '../../../node/peers/subnet.ts'
+import type { ConnectionOrigin } from '../../../node/network/peers/access.ts'
+import type { LocalNetwork } from '../../../node/network/peers/lan-trust.ts'
+import { inSubnets, parseSubnet } from '../../../node/network/peers/subnet.ts'
 import {
   hidesPeerLocation,
   type InterfaceAddress,

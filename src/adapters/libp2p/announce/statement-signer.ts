@@ -6,8 +6,8 @@ import { promisify } from 'node:util'
 import type { PrivateKey } from '@libp2p/interface'
 import { peerIdFromString } from '@libp2p/peer-id'
 import type { PeerKey } from '../../../base/ports.ts'
-import type { ReceiptSigner } from '../../../node/search/ports.ts'
-import type { StatementSigner } from '../../../node/values/ports.ts'
+import type { StatementSigner } from '../../../node/features/values/ports.ts'
+import type { ReceiptSigner } from '../../../node/network/search/ports.ts'
 
 const verifyAsync = promisify(verify)
 

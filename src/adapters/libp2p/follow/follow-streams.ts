@@ -5,8 +5,8 @@
 import type { Libp2p } from '@libp2p/interface'
 import { peerIdFromString } from '@libp2p/peer-id'
 import type { PeerKey } from '../../../base/ports.ts'
-import { MAX_FOLLOWS } from '../../../node/follow/follows.ts'
-import type { VersionClient } from '../../../node/follow/ports.ts'
+import { MAX_FOLLOWS } from '../../../node/features/follow/follows.ts'
+import type { VersionClient } from '../../../node/features/follow/ports.ts'
 import { WireError } from '../../../wire/errors.ts'
 import type { RetainedCidsPage } from '../../../wire/follow-message.ts'
 import {

@@ -8,7 +8,7 @@ import {
 } from '@libp2p/interface'
 import { byteStream } from '@libp2p/utils'
 import type { PeerKey } from '../../../base/ports.ts'
-import type { Membership, MembershipVerdict } from '../../../node/group/membership.ts'
+import type { Membership, MembershipVerdict } from '../../../node/network/group/membership.ts'
 import { systemClock } from '../../../node/timing/system-clock.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
 import {

@@ -4,7 +4,7 @@
 import { randomBytes } from 'node:crypto'
 import { generateKeyPairFromSeed } from '@libp2p/crypto/keys'
 import { peerIdFromPrivateKey } from '@libp2p/peer-id'
-import type { GroupSigner, StatementKind } from '../../../node/group/group-ports.ts'
+import type { GroupSigner, StatementKind } from '../../../node/network/group/group-ports.ts'
 import { MAX_REMOVAL_LIST_BYTES } from '../../../wire/group-message.ts'
 import { type EnvelopeKind, EnvelopeSigner, openEnvelope } from '../announce/envelope.ts'
 

@@ -4,7 +4,7 @@
 
 import type { Connection, Libp2p } from '@libp2p/interface'
 import type { PeerKey } from '../../../base/ports.ts'
-import type { Membership } from '../../../node/group/membership.ts'
+import type { Membership } from '../../../node/network/group/membership.ts'
 import { systemClock } from '../../../node/timing/system-clock.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
 import {

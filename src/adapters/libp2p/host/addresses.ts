@@ -6,7 +6,7 @@ import { BlockList, isIPv4 } from 'node:net'
 import { type NetworkInterfaceInfo, networkInterfaces } from 'node:os'
 import { type Multiaddr, multiaddr, registry } from '@multiformats/multiaddr'
 import { setMostRecent } from '../../../base/set-most-recent.ts'
-import type { AddressScope } from '../../../node/peers/address-scope.ts'
+import type { AddressScope } from '../../../node/network/peers/address-scope.ts'
 import { brieflyCached } from '../../../node/timing/briefly-cached.ts'
 import { systemClock } from '../../../node/timing/system-clock.ts'
 

@@ -4,7 +4,7 @@
  */
 
 import type { Connection, Libp2p } from '@libp2p/interface'
-import { Liveness } from '../../../node/pacing/liveness.ts'
+import { Liveness } from '../../../node/network/pacing/liveness.ts'
 import { systemClock } from '../../../node/timing/system-clock.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
 import { HostService } from '../host-service.ts'

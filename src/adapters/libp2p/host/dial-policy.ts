@@ -7,8 +7,8 @@ import type { Multiaddr } from '@multiformats/multiaddr'
 import { dnsaddrResolver } from 'libp2p'
 import type { PeerKey } from '../../../base/ports.ts'
 import { setMostRecent } from '../../../base/set-most-recent.ts'
-import type { AccessPolicy } from '../../../node/peers/access.ts'
-import { isInRoutedBlock, RoutedEndpoints } from '../../../node/peers/routed-endpoints.ts'
+import type { AccessPolicy } from '../../../node/network/peers/access.ts'
+import { isInRoutedBlock, RoutedEndpoints } from '../../../node/network/peers/routed-endpoints.ts'
 import {
   dialledIp,
   hidesPeerLocation,

@@ -5,9 +5,13 @@
 import { multiaddr } from '@multiformats/multiaddr'
 import type { Clock } from '../../../base/ports.ts'
 import type { Problem, Reason } from '../../../base/reasons.ts'
-import type { ContactView, HostView } from '../../../node/node-ports.ts'
-import type { HostStatus } from '../../../node/reach/reachability-view.ts'
-import { type DhtRole, DhtRoleRule, ROLE_CHECK_INTERVAL_MS } from '../../../node/word-index/dht-role.ts'
+import type { ContactView, HostView } from '../../../node/network/node-ports.ts'
+import type { HostStatus } from '../../../node/network/reach/reachability-view.ts'
+import {
+  type DhtRole,
+  DhtRoleRule,
+  ROLE_CHECK_INTERVAL_MS
+} from '../../../node/network/word-index/dht-role.ts'
 import { HostService } from '../host-service.ts'
 import { interfaceAddresses, ipOf, isLinkLocal, isPublicDirectAddress, scopeOf } from './addresses.ts'
 import type { HostContacts } from './contacts.ts'

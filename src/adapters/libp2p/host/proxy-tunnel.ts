@@ -8,7 +8,7 @@ import { request as httpsRequest } from 'node:https'
 import { isIP, type Socket } from 'node:net'
 import { unescape as decode } from 'node:querystring'
 import type { TLSSocket } from 'node:tls'
-import { inSubnets, parseSubnet } from '../../../node/peers/subnet.ts'
+import { inSubnets, parseSubnet } from '../../../node/network/peers/subnet.ts'
 import { clientTlsContext, untrustedCertificateError } from './certificates.ts'
 import { ActionableDialError } from './dial-failure.ts'
 

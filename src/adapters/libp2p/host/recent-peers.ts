@@ -6,7 +6,7 @@
  */
 import type { Libp2p, Peer, PeerId } from '@libp2p/interface'
 import type { Multiaddr } from '@multiformats/multiaddr'
-import type { NeighbourRole } from '../../../node/peers/ports.ts'
+import type { NeighbourRole } from '../../../node/network/peers/ports.ts'
 import { endpointOf } from './dial-policy.ts'
 
 type Store = Pick<Libp2p, 'peerStore'>

@@ -8,7 +8,7 @@
 import type { AbortOptions, Libp2p } from '@libp2p/interface'
 import { type Multiaddr, multiaddr } from '@multiformats/multiaddr'
 import type { PeerKey } from '../../../base/ports.ts'
-import { type AddressScope, VISIBLE_SCOPES } from '../../../node/peers/address-scope.ts'
+import { type AddressScope, VISIBLE_SCOPES } from '../../../node/network/peers/address-scope.ts'
 import { MAX_ADDRESS_BYTES } from '../../../wire/limits.ts'
 import { toPeerId } from '../peer-ids.ts'
 import {

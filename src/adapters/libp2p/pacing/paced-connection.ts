@@ -4,8 +4,8 @@
 import type { Connection, Stream, StreamMuxerFactory } from '@libp2p/interface'
 import type { AbstractMessageStream, AbstractStream, SendResult } from '@libp2p/utils'
 import type { Uint8ArrayList } from 'uint8arraylist'
-import type { ConnectionActivity } from '../../../node/pacing/liveness.ts'
-import { SendWindow } from '../../../node/pacing/send-window.ts'
+import type { ConnectionActivity } from '../../../node/network/pacing/liveness.ts'
+import { SendWindow } from '../../../node/network/pacing/send-window.ts'
 
 /**
  * The minimum RTT reported to yamux, in ms. Yamux grows a stream's receive window only when frames are less than four round trips

@@ -5,7 +5,7 @@
 import type { IdentifyResult } from '@libp2p/interface'
 import type { Multiaddr } from '@multiformats/multiaddr'
 import type { Clock, PeerKey } from '../../../base/ports.ts'
-import { quotaWarnings, type ReachabilityStatus } from '../../../node/reach/reachability-view.ts'
+import { quotaWarnings, type ReachabilityStatus } from '../../../node/network/reach/reachability-view.ts'
 import type { DialBackObservation } from '../../../reach/reachability.ts'
 import { RelayQuota } from '../../../reach/relay-quota.ts'
 import { ipOf, isPublicDirectAddress, isWebSocket } from '../host/addresses.ts'

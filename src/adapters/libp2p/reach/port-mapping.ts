@@ -5,7 +5,7 @@
 import { isIPv4 } from 'node:net'
 import type { AddressManager } from '@libp2p/interface-internal'
 import { type Multiaddr, multiaddr } from '@multiformats/multiaddr'
-import type { PortMappingProblem } from '../../../node/reach/reachability-view.ts'
+import type { PortMappingProblem } from '../../../node/network/reach/reachability-view.ts'
 import {
   interfaceAddresses,
   ipOf,

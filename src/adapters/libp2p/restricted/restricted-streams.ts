@@ -6,7 +6,7 @@
 import type { Libp2p, PeerId } from '@libp2p/interface'
 import type { PeerKey } from '../../../base/ports.ts'
 import { setMostRecent } from '../../../base/set-most-recent.ts'
-import type { ListingClient } from '../../../node/restricted/ports.ts'
+import type { ListingClient } from '../../../node/network/restricted/ports.ts'
 import type { Entry } from '../../../wire/entry.ts'
 import { WireError } from '../../../wire/errors.ts'
 import { MAX_RESTRICTED_FRAME_BYTES, MAX_RESTRICTED_PAGE_ENTRIES } from '../../../wire/limits.ts'

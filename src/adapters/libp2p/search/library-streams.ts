@@ -5,7 +5,7 @@
 import type { Connection, Libp2p } from '@libp2p/interface'
 import { Counters } from '../../../base/counters.ts'
 import type { PeerKey } from '../../../base/ports.ts'
-import type { LibraryLinks, LibraryServer } from '../../../node/search/ports.ts'
+import type { LibraryLinks, LibraryServer } from '../../../node/network/search/ports.ts'
 import { systemClock } from '../../../node/timing/system-clock.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
 import { type FindHandlers, type FindResponse, SilenceDetector } from '../../../search/index.ts'

@@ -5,7 +5,7 @@
 import type { Libp2p } from '@libp2p/interface'
 import { peerIdFromString } from '@libp2p/peer-id'
 import type { PeerKey } from '../../../base/ports.ts'
-import type { SendLinks, SendStream } from '../../../node/send/send-ports.ts'
+import type { SendLinks, SendStream } from '../../../node/features/send/send-ports.ts'
 import { systemClock } from '../../../node/timing/system-clock.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
 import { MAX_SEND_FRAME_BYTES } from '../../../wire/limits.ts'

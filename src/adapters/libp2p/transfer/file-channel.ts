@@ -11,7 +11,7 @@ import type {
   RefusedResponse,
   RequestOptions,
   SessionEvents
-} from '../../../node/download/download-ports.ts'
+} from '../../../node/files/download/download-ports.ts'
 import { StallAwareClock } from '../../../node/timing/stall-aware-clock.ts'
 import { SourceError } from '../../../swarm/index.ts'
 import {

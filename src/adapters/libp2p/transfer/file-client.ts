@@ -21,7 +21,7 @@ import type {
   SessionEvents,
   WatchOptions,
   WatchResponse
-} from '../../../node/download/download-ports.ts'
+} from '../../../node/files/download/download-ports.ts'
 import { KeyedTaskQueue } from '../../../node/timing/keyed-task-queue.ts'
 import { systemClock } from '../../../node/timing/system-clock.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'

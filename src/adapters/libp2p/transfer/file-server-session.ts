@@ -7,9 +7,9 @@
 import type { Counters } from '../../../base/counters.ts'
 import type { PeerKey } from '../../../base/ports.ts'
 import { blockLength, ContentError } from '../../../content/index.ts'
+import type { Uploads } from '../../../node/network/upload/uploads.ts'
 import { systemClock } from '../../../node/timing/system-clock.ts'
 import { sleep } from '../../../node/timing/timers.ts'
-import type { Uploads } from '../../../node/upload/uploads.ts'
 import type { ServedFile } from '../../../swarm/index.ts'
 import { WireError } from '../../../wire/errors.ts'
 import {

@@ -4,8 +4,8 @@
 
 import { Counters } from '../../../base/counters.ts'
 import type { PeerKey } from '../../../base/ports.ts'
-import type { PieceLogSource } from '../../../node/download/sources/piece-log.ts'
-import type { Uploads } from '../../../node/upload/uploads.ts'
+import type { PieceLogSource } from '../../../node/files/download/sources/piece-log.ts'
+import type { Uploads } from '../../../node/network/upload/uploads.ts'
 import type { BlockSource, ServedFile } from '../../../swarm/index.ts'
 import type { KnownSource } from '../../../wire/file-message.ts'
 import { MAX_CONTROL_FRAME_BYTES, MAX_SOURCES } from '../../../wire/limits.ts'

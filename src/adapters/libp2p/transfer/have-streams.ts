@@ -3,8 +3,8 @@
  * own, because on a file stream they would wait behind blocks.
  */
 
-import type { WatchOptions, WatchResponse } from '../../../node/download/download-ports.ts'
-import type { FollowedPieceLog } from '../../../node/download/sources/piece-log.ts'
+import type { WatchOptions, WatchResponse } from '../../../node/files/download/download-ports.ts'
+import type { FollowedPieceLog } from '../../../node/files/download/sources/piece-log.ts'
 import { systemClock } from '../../../node/timing/system-clock.ts'
 import { sleep } from '../../../node/timing/timers.ts'
 import { WireError } from '../../../wire/errors.ts'

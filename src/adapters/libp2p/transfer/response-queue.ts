@@ -7,9 +7,9 @@
 
 import { abortable } from '../../../base/abort.ts'
 import type { PeerKey } from '../../../base/ports.ts'
+import type { Uploads } from '../../../node/network/upload/uploads.ts'
 import { systemClock } from '../../../node/timing/system-clock.ts'
 import { sleep } from '../../../node/timing/timers.ts'
-import type { Uploads } from '../../../node/upload/uploads.ts'
 import { BLOCK_BYTES } from '../../../wire/limits.ts'
 import { pacedConnectionOf } from '../pacing/paced-connection.ts'
 import type { FrameStream } from '../streams.ts'

@@ -5,7 +5,7 @@
 import type { Connection, IdentifyResult, Libp2p, Peer, PeerUpdate } from '@libp2p/interface'
 import { Counters } from '../../../base/counters.ts'
 import type { PeerKey } from '../../../base/ports.ts'
-import type { IndexLinks, IndexReply, IndexServer } from '../../../node/word-index/ports.ts'
+import type { IndexLinks, IndexReply, IndexServer } from '../../../node/network/word-index/ports.ts'
 import {
   type AddressedPeer,
   decodeIndexMessage,

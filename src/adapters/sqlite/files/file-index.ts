@@ -12,9 +12,9 @@ import type {
   NewRow,
   PageBuildRequest,
   SectionKey
-} from '../../../node/library/ports.ts'
-import { fileStampOf } from '../../../node/local-content/file-stamp.ts'
-import type { BlockLocation, FileMetadata } from '../../../node/local-content/ports.ts'
+} from '../../../node/network/library/ports.ts'
+import { fileStampOf } from '../../../node/network/local-content/file-stamp.ts'
+import type { BlockLocation, FileMetadata } from '../../../node/network/local-content/ports.ts'
 import type { Entry, EntryKey } from '../../../wire/entry.ts'
 import { BLOCK_BYTES, HASH_BYTES } from '../../../wire/limits.ts'
 import type { MusicMetadata } from '../../../wire/tags.ts'

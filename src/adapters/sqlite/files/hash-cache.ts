@@ -2,9 +2,9 @@
  * Caches the hashes of files that have no row in the `file` table, and the block digests of all files.
  */
 
-import type { HashedFile } from '../../../node/library/ports.ts'
-import { fileStampOf } from '../../../node/local-content/file-stamp.ts'
-import type { FileMetadata } from '../../../node/local-content/ports.ts'
+import type { HashedFile } from '../../../node/network/library/ports.ts'
+import { fileStampOf } from '../../../node/network/local-content/file-stamp.ts'
+import type { FileMetadata } from '../../../node/network/local-content/ports.ts'
 import { HASH_BYTES } from '../../../wire/limits.ts'
 import type { DatabaseFile } from '../database-file.ts'
 import { cidKeyOf, first48Bits } from './schema.ts'

@@ -11,7 +11,13 @@ import {
   shardAt,
   shardPath
 } from '../../../content/index.ts'
-import type { FileRow, FolderMatch, FolderRow, IndexSection, RowSearch } from '../../../node/library/ports.ts'
+import type {
+  FileRow,
+  FolderMatch,
+  FolderRow,
+  IndexSection,
+  RowSearch
+} from '../../../node/network/library/ports.ts'
 import { entriesIn } from './folder-nodes.ts'
 import { IndexStorage, type StorageOptions } from './index-storage.ts'
 import { searchRows } from './row-search.ts'

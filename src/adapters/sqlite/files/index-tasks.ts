@@ -1,7 +1,7 @@
 /**
  * The tasks that modify the file index. A task is one transaction, and runs in the worker thread or inline.
  */
-import type { NewRow, PageBuildRequest, SectionKey } from '../../../node/library/ports.ts'
+import type { NewRow, PageBuildRequest, SectionKey } from '../../../node/network/library/ports.ts'
 import type { Entry, EntryKey } from '../../../wire/entry.ts'
 import type { MusicMetadata } from '../../../wire/tags.ts'
 import type { DatabaseFile } from '../database-file.ts'

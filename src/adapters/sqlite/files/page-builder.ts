@@ -1,7 +1,7 @@
 /**
  * Builds the catalog pages whose rows have changed. A page is a range of the index on key and rank: src/wire/SPEC.md, "Pages".
  */
-import type { PageBuildRequest } from '../../../node/library/ports.ts'
+import type { PageBuildRequest } from '../../../node/network/library/ports.ts'
 import type { Entry } from '../../../wire/entry.ts'
 import { MAX_PAGE_ENTRIES } from '../../../wire/limits.ts'
 import { encodePage, pageHash } from '../../../wire/page.ts'

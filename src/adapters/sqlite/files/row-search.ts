@@ -4,7 +4,7 @@
  * about excluded sections.
  */
 import type { IdRange } from '../../../catalog/index.ts'
-import type { RowSearch } from '../../../node/library/ports.ts'
+import type { RowSearch } from '../../../node/network/library/ports.ts'
 import type { DatabaseFile } from '../database-file.ts'
 import { indexFtsQuery } from './index-words.ts'
 import { cidKeyOf, rowIdRangeOf, sectionOf, WITHHELD_ENTRY_RANK } from './schema.ts'

@@ -3,7 +3,7 @@
  */
 import { dirname, relative, sep } from 'node:path'
 import { MultiMap } from '../../../base/multi-map.ts'
-import type { IndexSection } from '../../../node/library/ports.ts'
+import type { IndexSection } from '../../../node/network/library/ports.ts'
 import type { DatabaseFile } from '../database-file.ts'
 
 const SELECT = `select s.*, d.cid from section s left join folder d on d.section = s.number and d.path = ''`

@@ -2,9 +2,9 @@
  * A row of the table `file`. Its derived values are computed only when they are needed.
  */
 import { sep } from 'node:path'
-import type { FileRow, SectionKey, WithholdReason } from '../../../node/library/ports.ts'
-import { fileStampOf } from '../../../node/local-content/file-stamp.ts'
-import type { FileMetadata } from '../../../node/local-content/ports.ts'
+import type { FileRow, SectionKey, WithholdReason } from '../../../node/network/library/ports.ts'
+import { fileStampOf } from '../../../node/network/local-content/file-stamp.ts'
+import type { FileMetadata } from '../../../node/network/local-content/ports.ts'
 import type { Entry } from '../../../wire/entry.ts'
 import type { MusicMetadata } from '../../../wire/tags.ts'
 import { joinPath, unescapeName } from './schema.ts'

@@ -9,7 +9,7 @@ import {
   JsonValueStore,
   SeqFile
 } from '../../../../src/adapters/files/index.ts'
-import type { SavedShare } from '../../../../src/node/share/share-ports.ts'
+import type { SavedShare } from '../../../../src/node/files/share/share-ports.ts'
 import { IS_WINDOWS } from '../../../support/platform.ts'
 import { temporaryFolder } from '../temporary.ts'
 

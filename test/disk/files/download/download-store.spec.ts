@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { readdir } from 'node:fs/promises'
 import { DiskDownloadStore } from '../../../../src/adapters/files/index.ts'
-import type { DownloadRecord } from '../../../../src/node/download/download-record.ts'
-import { newRecord } from '../../../../src/node/download/download-record.ts'
+import type { DownloadRecord } from '../../../../src/node/files/download/download-record.ts'
+import { newRecord } from '../../../../src/node/files/download/download-record.ts'
 import { temporaryFolder } from '../temporary.ts'
 
 function record(id: string, name: string): DownloadRecord {

@@ -6,7 +6,7 @@ import { join, parse, sep } from 'node:path'
 import { mock } from 'node:test'
 import { ensureFolderDurably } from '../../../../src/adapters/files/common/sync-folder.ts'
 import { diskPartFiles } from '../../../../src/adapters/files/index.ts'
-import { destinationOf } from '../../../../src/node/download/destination.ts'
+import { destinationOf } from '../../../../src/node/files/download/destination.ts'
 import { CID } from '../../../support/api-samples.ts'
 
 const { root } = parse(tmpdir())

@@ -4,7 +4,7 @@ import { mkdir } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { Scanner } from '../../../../src/adapters/files/index.ts'
 import type { HiddenFileLister } from '../../../../src/adapters/files/share/hidden-files.ts'
-import type { ScanOptions } from '../../../../src/node/share/share-ports.ts'
+import type { ScanOptions } from '../../../../src/node/files/share/share-ports.ts'
 import { IS_WINDOWS } from '../../../support/platform.ts'
 import { type TemporaryFolder, temporaryFolder } from '../temporary.ts'
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { HeadVerifier, RemoteCatalogs } from '../../../../src/catalog/index.ts'
-import { AnnouncementReceiver } from '../../../../src/node/announce/announcement-receiver.ts'
+import { AnnouncementReceiver } from '../../../../src/node/network/announce/announcement-receiver.ts'
 import { completeClock } from '../../../../src/node/timing/system-clock.ts'
 import { decodeAnnouncement, encodeAnnouncement } from '../../../../src/wire/announcement.ts'
 import { MemoryEntryStore } from '../../../support/memory-entry-store.ts'

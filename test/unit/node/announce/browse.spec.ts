@@ -1,7 +1,12 @@
 import assert from 'node:assert/strict'
 import { type CatalogLinks, HeadVerifier, RemoteCatalogs } from '../../../../src/catalog/index.ts'
-import { browse, type PageReader, readPages, sortByPath } from '../../../../src/node/announce/browse.ts'
-import { CatalogResponder } from '../../../../src/node/announce/catalog-responder.ts'
+import {
+  browse,
+  type PageReader,
+  readPages,
+  sortByPath
+} from '../../../../src/node/network/announce/browse.ts'
+import { CatalogResponder } from '../../../../src/node/network/announce/catalog-responder.ts'
 import { completeClock } from '../../../../src/node/timing/system-clock.ts'
 import type { CatalogMessage } from '../../../../src/wire/catalog-message.ts'
 import { encodePage, pageHash } from '../../../../src/wire/page.ts'

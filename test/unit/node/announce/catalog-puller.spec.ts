@@ -8,8 +8,8 @@ import {
   RemoteCatalogs
 } from '../../../../src/catalog/index.ts'
 import type { RemoteCatalogsInit } from '../../../../src/catalog/remote-catalogs.ts'
-import { CatalogPuller } from '../../../../src/node/announce/catalog-puller.ts'
-import { CatalogResponder } from '../../../../src/node/announce/catalog-responder.ts'
+import { CatalogPuller } from '../../../../src/node/network/announce/catalog-puller.ts'
+import { CatalogResponder } from '../../../../src/node/network/announce/catalog-responder.ts'
 import { completeClock } from '../../../../src/node/timing/system-clock.ts'
 import { eventually } from '../../../../src/testnet/eventually.ts'
 import type { CatalogMessage } from '../../../../src/wire/catalog-message.ts'

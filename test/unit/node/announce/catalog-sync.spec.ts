@@ -5,7 +5,7 @@ import {
   type CatalogSyncInit,
   HEAD_TTL_S,
   REFRESH_MS
-} from '../../../../src/node/announce/catalog-sync.ts'
+} from '../../../../src/node/network/announce/catalog-sync.ts'
 import { decodeAnnouncement } from '../../../../src/wire/announcement.ts'
 import { decodeHead } from '../../../../src/wire/head.ts'
 import type { ListingState } from '../../../../src/wire/listing.ts'

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import type { OwnCatalog, RemoteCatalogs } from '../../../../src/catalog/index.ts'
-import { HeadPusher } from '../../../../src/node/announce/head-pusher.ts'
+import { HeadPusher } from '../../../../src/node/network/announce/head-pusher.ts'
 import type { CatalogMessage } from '../../../../src/wire/catalog-message.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
 

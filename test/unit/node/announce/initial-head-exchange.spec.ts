@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { InitialHeadExchange } from '../../../../src/node/announce/initial-head-exchange.ts'
+import { InitialHeadExchange } from '../../../../src/node/network/announce/initial-head-exchange.ts'
 
 describe('InitialHeadExchange (a head is the signed summary of a catalog)', () => {
   it('waits at most 30 seconds for the first neighbour to finish sending its catalog heads', () => {

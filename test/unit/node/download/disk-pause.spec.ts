@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { DiskPause } from '../../../../src/node/download/disk-pause.ts'
+import { DiskPause } from '../../../../src/node/files/download/disk-pause.ts'
 
 const FULL = { id: 1, freeBytes: 99 }
 const WITH_SPACE = { id: 1, freeBytes: 100 }

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { DiskSpace } from '../../../../src/node/download/scheduling/disk-space.ts'
+import { DiskSpace } from '../../../../src/node/files/download/scheduling/disk-space.ts'
 
 describe('DiskSpace', () => {
   it('reuses a recent measurement, unless that measurement found the disk full', async () => {

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
 import { decodeRecord, encodeRecord } from '../../../../src/adapters/files/download/saved-record.ts'
-import { DownloadItem } from '../../../../src/node/download/download-item.ts'
-import type { DownloadsOptions } from '../../../../src/node/download/download-ports.ts'
-import { DownloadView } from '../../../../src/node/download/download-view.ts'
-import { diskErrorOf } from '../../../../src/node/download/wait-for-download.ts'
+import { DownloadItem } from '../../../../src/node/files/download/download-item.ts'
+import type { DownloadsOptions } from '../../../../src/node/files/download/download-ports.ts'
+import { DownloadView } from '../../../../src/node/files/download/download-view.ts'
+import { diskErrorOf } from '../../../../src/node/files/download/wait-for-download.ts'
 import { CID } from '../../../support/api-samples.ts'
 
 /** Returns a download loaded from a stored record with these fields. */

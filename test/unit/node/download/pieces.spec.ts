@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { Bitset } from '../../../../src/base/bitset.ts'
-import { progressMapOf } from '../../../../src/node/download/pieces.ts'
+import { progressMapOf } from '../../../../src/node/files/download/pieces.ts'
 
 const flags = (blocks: number, present: readonly number[]): Uint8Array => {
   const set = new Bitset(blocks)

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { RecentRate } from '../../../../src/node/download/recent-rate.ts'
+import { RecentRate } from '../../../../src/node/files/download/recent-rate.ts'
 
 describe('RecentRate', () => {
   it('ignores the wait for the first bytes', () => {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { generateKeyPair } from '@libp2p/crypto/keys'
 import { EnvelopeSigner, FOLDER_VERSION_ENVELOPE } from '../../../../src/adapters/libp2p/announce/envelope.ts'
-import { collapseUnreadablePaths, pathHash } from '../../../../src/node/downloaded-files/marks.ts'
-import { FolderVersionServer } from '../../../../src/node/follow/folder-version-server.ts'
+import { FolderVersionServer } from '../../../../src/node/features/follow/folder-version-server.ts'
+import { collapseUnreadablePaths, pathHash } from '../../../../src/node/files/downloaded-files/marks.ts'
 import { completeClock } from '../../../../src/node/timing/system-clock.ts'
 import {
   decodeFollowMessage,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
-import { Follower, type FollowerPorts } from '../../../../src/node/follow/follower.ts'
-import type { SavedFollow } from '../../../../src/node/follow/ports.ts'
-import type { SignedVersion } from '../../../../src/node/follow/version-rules.ts'
+import { Follower, type FollowerPorts } from '../../../../src/node/features/follow/follower.ts'
+import type { SavedFollow } from '../../../../src/node/features/follow/ports.ts'
+import type { SignedVersion } from '../../../../src/node/features/follow/version-rules.ts'
 import { ChangeSignal } from '../../../../src/node/timing/change-signal.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
-import { continuesHistory, FIRST_RUN_ID } from '../../../../src/node/follow/history.ts'
-import { type SavedHistory, ShareHistoryLog } from '../../../../src/node/follow/share-history-log.ts'
+import { continuesHistory, FIRST_RUN_ID } from '../../../../src/node/features/follow/history.ts'
+import { type SavedHistory, ShareHistoryLog } from '../../../../src/node/features/follow/share-history-log.ts'
 import type { FolderVersion, RunCheckpoint } from '../../../../src/wire/follow-message.ts'
 
 describe('ShareHistoryLog', () => {

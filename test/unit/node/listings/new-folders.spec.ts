@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { NewFolders } from '../../../../src/node/listings/new-folders.ts'
+import { NewFolders } from '../../../../src/node/files/listings/new-folders.ts'
 import type { FolderPage, FolderPageItem } from '../../../../src/wire/list-message.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { PeerFolders } from '../../../../src/node/listings/peer-folders.ts'
+import { PeerFolders } from '../../../../src/node/files/listings/peer-folders.ts'
 import { systemClock } from '../../../../src/node/timing/system-clock.ts'
 import type { LibraryMessage } from '../../../../src/wire/library-message.ts'
 

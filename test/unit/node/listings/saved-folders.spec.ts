@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { SavedFolders } from '../../../../src/node/listings/saved-folders.ts'
+import { SavedFolders } from '../../../../src/node/files/listings/saved-folders.ts'
 
 describe('the saved state of a folder', () => {
   const folder = { peerId: 'ana', path: 'Work/notes', share: '0000000a' }

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { Liveness } from '../../../../src/node/pacing/liveness.ts'
+import { Liveness } from '../../../../src/node/network/pacing/liveness.ts'
 
 /** Returns the second at which each kind of verdict first occurs, on a connection whose pings get no response. */
 function verdicts(

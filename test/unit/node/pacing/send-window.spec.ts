@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { SendWindow } from '../../../../src/node/pacing/send-window.ts'
+import { SendWindow } from '../../../../src/node/network/pacing/send-window.ts'
 
 /** Sends continuously for 60 s over a link with an unlimited queue. Returns measurements of the last 30 s. */
 function saturate(rateAt: (now: number) => number, rttAt: (now: number) => number) {

@@ -3,7 +3,7 @@ import {
   linkRefusalReason,
   outboundLinkWins,
   SIMULTANEOUS_OPEN_MS
-} from '../../../../src/node/peers/link-rules.ts'
+} from '../../../../src/node/network/peers/link-rules.ts'
 
 describe('the policy for links (long-lived query streams) to neighbours', () => {
   const state = { isStruckOut: false, isNeighbour: false, neighbours: 0, maxNeighbours: 2 }

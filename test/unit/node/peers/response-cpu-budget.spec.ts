@@ -3,7 +3,7 @@ import {
   NEIGHBOUR_RESPONSE_CPU_RATE,
   RESPONSE_CPU_RATE,
   ResponseCpuBudget
-} from '../../../../src/node/peers/response-cpu-budget.ts'
+} from '../../../../src/node/network/peers/response-cpu-budget.ts'
 
 const { burst, perSecond } = NEIGHBOUR_RESPONSE_CPU_RATE
 

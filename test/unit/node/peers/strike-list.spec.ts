@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { BAN_MS, StrikeList } from '../../../../src/node/peers/strike-list.ts'
+import { BAN_MS, StrikeList } from '../../../../src/node/network/peers/strike-list.ts'
 
 describe('StrikeList (a strike is a recorded protocol violation)', () => {
   it('bans a peer for ten minutes at the third strike', () => {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { containsSubnet, inSubnets, parseSubnet } from '../../../../src/node/peers/subnet.ts'
+import { containsSubnet, inSubnets, parseSubnet } from '../../../../src/node/network/peers/subnet.ts'
 
 describe('subnets', () => {
   it('have one canonical form', () => {

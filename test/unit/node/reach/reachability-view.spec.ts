@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
 import type { Status } from '../../../../src/node/api/api.ts'
-import { networkChecks } from '../../../../src/node/reach/network-checks.ts'
+import { networkChecks } from '../../../../src/node/network/reach/network-checks.ts'
 import {
   quotaWarnings,
   type ReachabilityStatus,
   reachabilityView
-} from '../../../../src/node/reach/reachability-view.ts'
+} from '../../../../src/node/network/reach/reachability-view.ts'
 import { RelayQuota } from '../../../../src/reach/relay-quota.ts'
 
 const NOW = 10 * 60_000

@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict'
 import { createCtrCipher, formatEncryptedLink } from '../../../../src/encryption/index.ts'
 import type { Content } from '../../../../src/node/api/api.ts'
-import { EncryptedFiles, type EncryptedFilesPorts } from '../../../../src/node/requests/encrypted-files.ts'
+import {
+  EncryptedFiles,
+  type EncryptedFilesPorts
+} from '../../../../src/node/files/requests/encrypted-files.ts'
 import { CID_TEXT } from '../../wire/samples.ts'
 
 describe('an encrypted file', () => {

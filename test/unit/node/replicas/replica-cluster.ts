@@ -8,9 +8,12 @@ import type {
   ReplicaOrderSigner,
   ReplicaServer,
   ReplicatedFileStore
-} from '../../../../src/node/replicas/ports.ts'
-import { ReplicaService, type ReplicaServicePorts } from '../../../../src/node/replicas/replica-service.ts'
-import type { ReplicaFiles } from '../../../../src/node/replicas/replica-storage.ts'
+} from '../../../../src/node/features/replicas/ports.ts'
+import {
+  ReplicaService,
+  type ReplicaServicePorts
+} from '../../../../src/node/features/replicas/replica-service.ts'
+import type { ReplicaFiles } from '../../../../src/node/features/replicas/replica-storage.ts'
 import { systemClock } from '../../../../src/node/timing/system-clock.ts'
 import { type ReplicatedFile, replicaOrderKeyOf } from '../../../../src/replicas/index.ts'
 import { eventually } from '../../../../src/testnet/eventually.ts'

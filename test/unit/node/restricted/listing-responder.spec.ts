@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
-import { ResponseCpuBudget } from '../../../../src/node/peers/response-cpu-budget.ts'
-import { ListingResponder } from '../../../../src/node/restricted/listing-responder.ts'
+import { ResponseCpuBudget } from '../../../../src/node/network/peers/response-cpu-budget.ts'
+import { ListingResponder } from '../../../../src/node/network/restricted/listing-responder.ts'
 import { completeClock } from '../../../../src/node/timing/system-clock.ts'
 import type { Entry } from '../../../../src/wire/entry.ts'
 import { entry } from '../../catalog/fixtures.ts'

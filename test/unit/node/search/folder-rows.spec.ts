@@ -5,9 +5,9 @@ import {
   candidateFolders,
   describedByHits,
   locateHits
-} from '../../../../src/node/results/candidate-folders.ts'
-import { folderResults } from '../../../../src/node/results/folder-results.ts'
-import { hitFolderRows } from '../../../../src/node/search/folder-rows.ts'
+} from '../../../../src/node/files/results/candidate-folders.ts'
+import { folderResults } from '../../../../src/node/files/results/folder-results.ts'
+import { hitFolderRows } from '../../../../src/node/network/search/folder-rows.ts'
 
 function foldersShown(text: string, paths: string[]): string[] {
   const hits = paths.map(

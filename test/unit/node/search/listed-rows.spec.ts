@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { MAX_LISTED_ROWS } from '../../../../src/node/api/limits.ts'
-import type { ResultRowStore, SavedResultRow } from '../../../../src/node/node-ports.ts'
-import { ListedRows } from '../../../../src/node/search/listed-rows.ts'
+import type { ResultRowStore, SavedResultRow } from '../../../../src/node/network/node-ports.ts'
+import { ListedRows } from '../../../../src/node/network/search/listed-rows.ts'
 
 const row = (name: string): SavedResultRow => ({ cid: `cid of ${name}`, name, size: 1 })
 

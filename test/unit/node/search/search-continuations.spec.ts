@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { seededRandom } from '../../../../src/base/random.ts'
-import { SearchContinuations } from '../../../../src/node/search/search-continuations.ts'
+import { SearchContinuations } from '../../../../src/node/network/search/search-continuations.ts'
 import { SearchProgress } from '../../../../src/search/index.ts'
 
 /** Returns a search state with `rows` rows, which counts as about 12 MB per 100,000 rows. */

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { linkToCidQuery } from '../../../../src/node/search/search-request.ts'
+import { linkToCidQuery } from '../../../../src/node/network/search/search-request.ts'
 
 const CID = 'bafkreihdwdcefgh4dqkjv67uzcmw7ojee6xedzdetojuzjevtenxquvyku'
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { parseQuery } from '../../../../src/catalog/index.ts'
-import { MATCHES_PER_STEP, UnlistedMatches } from '../../../../src/node/search/unlisted-matches.ts'
+import { MATCHES_PER_STEP, UnlistedMatches } from '../../../../src/node/network/search/unlisted-matches.ts'
 import { systemClock } from '../../../../src/node/timing/system-clock.ts'
 import { StoreSearch } from '../../../../src/search/index.ts'
 import type { Entry } from '../../../../src/wire/entry.ts'

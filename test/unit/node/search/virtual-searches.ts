@@ -8,13 +8,16 @@ import type { PeerKey } from '../../../../src/base/ports.ts'
 import { seededRandom } from '../../../../src/base/random.ts'
 import type { KnownProvider } from '../../../../src/catalog/index.ts'
 import type { Hit, SearchEvent, SearchQuery } from '../../../../src/node/api/api.ts'
-import { ResponseCpuBudget, type ResponseKind } from '../../../../src/node/peers/response-cpu-budget.ts'
-import type { LibraryLinks, LibraryServer, SearchLinks } from '../../../../src/node/search/ports.ts'
+import {
+  ResponseCpuBudget,
+  type ResponseKind
+} from '../../../../src/node/network/peers/response-cpu-budget.ts'
+import type { LibraryLinks, LibraryServer, SearchLinks } from '../../../../src/node/network/search/ports.ts'
 import {
   type InternalSearchOptions,
   Searches,
   type SearchesOptions
-} from '../../../../src/node/search/searches.ts'
+} from '../../../../src/node/network/search/searches.ts'
 import { systemClock } from '../../../../src/node/timing/system-clock.ts'
 import type { FindResponse, ProvidersToSearch, SearchDoneEvent } from '../../../../src/search/index.ts'
 import { EventHeap } from '../../../../src/sim/event-heap.ts'

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { AcceptedSenders, MAX_DAILY_BYTES } from '../../../../src/node/send/accepted-senders.ts'
+import { AcceptedSenders, MAX_DAILY_BYTES } from '../../../../src/node/features/send/accepted-senders.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
 
 describe('AcceptedSenders', () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
-import { ShareFiles } from '../../../../src/node/share/share-files.ts'
-import type { SavedShare } from '../../../../src/node/share/share-ports.ts'
+import { ShareFiles } from '../../../../src/node/files/share/share-files.ts'
+import type { SavedShare } from '../../../../src/node/files/share/share-ports.ts'
 
 describe('ShareFiles', () => {
   it('lists a repeated file error once, and removes it when the errors of its folder or of the whole share are cleared', () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import type { ProviderEntry } from '../../../../src/catalog/index.ts'
-import { knownSources, type SourceInfo } from '../../../../src/node/upload/known-sources.ts'
+import { knownSources, type SourceInfo } from '../../../../src/node/network/upload/known-sources.ts'
 import type { ServedFile } from '../../../../src/swarm/index.ts'
 
 const FILE = {} as ServedFile

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import { Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
+import { browserUploadMeter } from '../../../../src/node/network/upload/browser-upload-meter.ts'
+import { MAX_HISTORY_ROWS, UploadLog } from '../../../../src/node/network/upload/upload-log.ts'
+import { Uploads } from '../../../../src/node/network/upload/uploads.ts'
 import { systemClock as clock } from '../../../../src/node/timing/system-clock.ts'
-import { browserUploadMeter } from '../../../../src/node/upload/browser-upload-meter.ts'
-import { MAX_HISTORY_ROWS, UploadLog } from '../../../../src/node/upload/upload-log.ts'
-import { Uploads } from '../../../../src/node/upload/uploads.ts'
 import { VirtualTime } from '../../../../src/testnet/time/virtual-time.ts'
 
 describe('UploadLog', () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
+import { Uploads } from '../../../../src/node/network/upload/uploads.ts'
 import { completeClock } from '../../../../src/node/timing/system-clock.ts'
-import { Uploads } from '../../../../src/node/upload/uploads.ts'
 
 const MIB = 1024 * 1024
 const file = { root: 'bafy', name: 'a.txt', size: 100 }

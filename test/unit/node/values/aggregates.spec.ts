@@ -4,9 +4,13 @@ import { parseDecimal } from '../../../../src/base/decimal.ts'
 import { seededRandom } from '../../../../src/base/random.ts'
 import type { AggregateRequest } from '../../../../src/node/api/api.ts'
 import { NodeError } from '../../../../src/node/api/errors.ts'
+import {
+  Aggregates,
+  builtInSummary,
+  MAX_RUNNING_AGGREGATES
+} from '../../../../src/node/features/values/aggregates.ts'
+import type { AggregateLinks } from '../../../../src/node/features/values/ports.ts'
 import { completeClock } from '../../../../src/node/timing/system-clock.ts'
-import { Aggregates, builtInSummary, MAX_RUNNING_AGGREGATES } from '../../../../src/node/values/aggregates.ts'
-import type { AggregateLinks } from '../../../../src/node/values/ports.ts'
 import {
   type AggregateMessage,
   decodeAggregateMessage,

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { formatDecimal } from '../../../../src/base/decimal.ts'
 import type { NamedValue } from '../../../../src/node/api/api.ts'
 import { NodeError } from '../../../../src/node/api/errors.ts'
-import { checkValueName, NamedValues } from '../../../../src/node/values/named-values.ts'
+import { checkValueName, NamedValues } from '../../../../src/node/features/values/named-values.ts'
 
 class MemoryStore {
   saved: NamedValue[] = []

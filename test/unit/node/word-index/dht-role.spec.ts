@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { DhtRoleRule } from '../../../../src/node/word-index/dht-role.ts'
+import { DhtRoleRule } from '../../../../src/node/network/word-index/dht-role.ts'
 
 const LAN = { hasPublicAddress: false, knowsPublicPeer: false }
 const NATTED = { hasPublicAddress: false, knowsPublicPeer: true }

@@ -5,9 +5,9 @@
 import { setImmediate as turn } from 'node:timers/promises'
 import { seededRandom } from '../../../../src/base/random.ts'
 import { matches, parseQuery } from '../../../../src/catalog/index.ts'
-import { ResponseCpuBudget } from '../../../../src/node/peers/response-cpu-budget.ts'
-import type { IndexLinks, IndexReply, IndexServer } from '../../../../src/node/word-index/ports.ts'
-import { WordIndex } from '../../../../src/node/word-index/word-index.ts'
+import { ResponseCpuBudget } from '../../../../src/node/network/peers/response-cpu-budget.ts'
+import type { IndexLinks, IndexReply, IndexServer } from '../../../../src/node/network/word-index/ports.ts'
+import { WordIndex } from '../../../../src/node/network/word-index/word-index.ts'
 import type { LookupHandlers } from '../../../../src/search/index.ts'
 import type { Entry } from '../../../../src/wire/entry.ts'
 import {

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
 import { cidText, parseCid, sha256 } from '../../../../src/content/index.ts'
-import { ProviderFinder } from '../../../../src/node/download/sources/provider-finder.ts'
+import { ProviderFinder } from '../../../../src/node/files/download/sources/provider-finder.ts'
+import type { ContentRouting } from '../../../../src/node/network/word-index/ports.ts'
+import { ProviderRecords } from '../../../../src/node/network/word-index/provider-records.ts'
 import { systemClock } from '../../../../src/node/timing/system-clock.ts'
-import type { ContentRouting } from '../../../../src/node/word-index/ports.ts'
-import { ProviderRecords } from '../../../../src/node/word-index/provider-records.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
 
 const cidOf = (name: string, codec: 'raw' | 'dag-pb' = 'raw'): string =>

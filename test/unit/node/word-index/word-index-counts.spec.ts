@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { NEIGHBOUR_RESPONSE_CPU_RATE } from '../../../../src/node/peers/response-cpu-budget.ts'
+import { NEIGHBOUR_RESPONSE_CPU_RATE } from '../../../../src/node/network/peers/response-cpu-budget.ts'
 import { wordKey } from '../../../../src/search/word-index/index.ts'
 import type { IndexMessage } from '../../../../src/wire/index-message.ts'
 import { peerId } from '../../search/flood/virtual-network.ts'

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { parseQuery } from '../../../../src/catalog/index.ts'
-import type { WordIndex } from '../../../../src/node/word-index/word-index.ts'
+import type { WordIndex } from '../../../../src/node/network/word-index/word-index.ts'
 import { wordKey } from '../../../../src/search/word-index/index.ts'
 import { cidOf } from '../../catalog/fixtures.ts'
 import { peerId } from '../../search/flood/virtual-network.ts'

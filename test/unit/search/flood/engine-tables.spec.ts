@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { StrikeList } from '../../../../src/node/peers/strike-list.ts'
+import { StrikeList } from '../../../../src/node/network/peers/strike-list.ts'
 import {
   DEPARTED_PEER_TTL_MS,
   FLOOD_LIMITS,

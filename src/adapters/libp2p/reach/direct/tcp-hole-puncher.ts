@@ -6,7 +6,7 @@
 import type { Connection, Libp2p } from '@libp2p/interface'
 import { abortable } from '../../../../base/abort.ts'
 import type { Clock, PeerKey } from '../../../../base/ports.ts'
-import type { SymmetricNatPeer } from '../../../../node/reach/reachability-view.ts'
+import type { SymmetricNatPeer } from '../../../../node/network/reach/reachability-view.ts'
 import { KeyedTaskQueue } from '../../../../node/timing/keyed-task-queue.ts'
 import { systemClock } from '../../../../node/timing/system-clock.ts'
 import { timeLimit } from '../../../../node/timing/time-limit.ts'

@@ -2,7 +2,7 @@
  * Keeps a port mapped at the router: requests and renews the mapping, and records the reason if that fails.
  */
 import { isIPv4 } from 'node:net'
-import type { PortMappingProblem } from '../../../../node/reach/reachability-view.ts'
+import type { PortMappingProblem } from '../../../../node/network/reach/reachability-view.ts'
 import { systemClock } from '../../../../node/timing/system-clock.ts'
 import { timeLimit } from '../../../../node/timing/time-limit.ts'
 import { scopeOfIp } from '../../host/addresses.ts'

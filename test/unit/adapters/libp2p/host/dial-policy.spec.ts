@@ -5,7 +5,7 @@ import { multiaddr } from '@multiformats/multiaddr'
 import fc from 'fast-check'
 import { isPublicOrAttached } from '../../../../../src/adapters/libp2p/host/addresses.ts'
 import { DialPolicy } from '../../../../../src/adapters/libp2p/host/dial-policy.ts'
-import type { AccessPolicy } from '../../../../../src/node/peers/access.ts'
+import type { AccessPolicy } from '../../../../../src/node/network/peers/access.ts'
 
 const PEER = '12D3KooWSahP5pFRCEfaziPEba7urXGeif6T1y8jmodzdFUvzBHj'
 const NAME = multiaddr(`/dnsaddr/friends.example/p2p/${PEER}`)

@@ -5,8 +5,8 @@ import { FileServerSession } from '../../../../../src/adapters/libp2p/transfer/f
 import { InnerNodeCache } from '../../../../../src/adapters/libp2p/transfer/inner-node-cache.ts'
 import { Counters } from '../../../../../src/base/counters.ts'
 import { ContentError } from '../../../../../src/content/index.ts'
+import { Uploads } from '../../../../../src/node/network/upload/uploads.ts'
 import { systemClock } from '../../../../../src/node/timing/system-clock.ts'
-import { Uploads } from '../../../../../src/node/upload/uploads.ts'
 import type { ServedFile } from '../../../../../src/swarm/index.ts'
 import {
   decodeFileMessage,

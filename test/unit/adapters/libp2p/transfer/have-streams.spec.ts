@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { encodeFrame, FrameStream } from '../../../../../src/adapters/libp2p/streams.ts'
 import { reportPieces, watchPieces } from '../../../../../src/adapters/libp2p/transfer/have-streams.ts'
-import { PieceLog } from '../../../../../src/node/download/sources/piece-log.ts'
+import { PieceLog } from '../../../../../src/node/files/download/sources/piece-log.ts'
 import { encodeFileMessage, type FileMessage, type PieceRun } from '../../../../../src/wire/file-message.ts'
 import * as pb from '../../../../../src/wire/generated/file.js'
 import { closePairs, MAX_FRAME_BYTES, pair } from '../stream-pair.ts'

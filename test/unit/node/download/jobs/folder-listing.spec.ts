@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { numberedName, safeName } from '../../../../../src/adapters/files/index.ts'
 import { parseCid } from '../../../../../src/content/index.ts'
-import { type LocalVersion, listFolder } from '../../../../../src/node/download/jobs/folder-listing.ts'
-import { newRow } from '../../../../../src/node/downloaded-files/downloaded-file-index.ts'
+import { type LocalVersion, listFolder } from '../../../../../src/node/files/download/jobs/folder-listing.ts'
+import { newRow } from '../../../../../src/node/files/downloaded-files/downloaded-file-index.ts'
 
 const ROOT = 'bafybeihdwdcefgh4dqkjv67uzcmw7ojee6xedzdetojuzjevtenxquvyku'
 const { digest } = parseCid(ROOT)

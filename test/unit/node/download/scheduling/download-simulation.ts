@@ -8,13 +8,13 @@ import {
   type Permit,
   RequestGate,
   type RequestGateHandle
-} from '../../../../../src/node/download/scheduling/request-gate.ts'
-import { type Schedule, schedule } from '../../../../../src/node/download/scheduling/scheduler.ts'
+} from '../../../../../src/node/files/download/scheduling/request-gate.ts'
+import { type Schedule, schedule } from '../../../../../src/node/files/download/scheduling/scheduler.ts'
 import type {
   DownloadKind,
   DownloadSnapshot,
   SchedulerInput
-} from '../../../../../src/node/download/scheduling/scheduler-types.ts'
+} from '../../../../../src/node/files/download/scheduling/scheduler-types.ts'
 import { BLOCK_BYTES } from '../../../../../src/wire/limits.ts'
 
 export const STEP_MS = 1_000

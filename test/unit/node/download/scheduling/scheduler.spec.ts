@@ -2,11 +2,11 @@ import assert from 'node:assert/strict'
 import { join, sep } from 'node:path'
 import fc from 'fast-check'
 import { seededRandom } from '../../../../../src/base/random.ts'
-import { type Schedule, schedule } from '../../../../../src/node/download/scheduling/scheduler.ts'
+import { type Schedule, schedule } from '../../../../../src/node/files/download/scheduling/scheduler.ts'
 import type {
   DownloadSnapshot,
   SchedulerInput
-} from '../../../../../src/node/download/scheduling/scheduler-types.ts'
+} from '../../../../../src/node/files/download/scheduling/scheduler-types.ts'
 import { DownloadSimulation } from './download-simulation.ts'
 
 function download(id: string, sources: string, more: Partial<DownloadSnapshot> = {}): DownloadSnapshot {

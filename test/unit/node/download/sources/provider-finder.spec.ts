@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import type { Hit, SearchEvent } from '../../../../../src/node/api/api.ts'
-import { ProviderFinder } from '../../../../../src/node/download/sources/provider-finder.ts'
+import { ProviderFinder } from '../../../../../src/node/files/download/sources/provider-finder.ts'
 import { systemClock } from '../../../../../src/node/timing/system-clock.ts'
 import { aHit, CID } from '../../../../support/api-samples.ts'
 import { MemoryEntryStore } from '../../../../support/memory-entry-store.ts'

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
-import type { BlockSession, HaveResponse } from '../../../../../src/node/download/download-ports.ts'
-import { ProviderProbe } from '../../../../../src/node/download/sources/provider-probe.ts'
+import type { BlockSession, HaveResponse } from '../../../../../src/node/files/download/download-ports.ts'
+import { ProviderProbe } from '../../../../../src/node/files/download/sources/provider-probe.ts'
 import { completeClock } from '../../../../../src/node/timing/system-clock.ts'
 import { ManualClock } from '../../../../support/manual-clock.ts'
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { SourceRetries } from '../../../../../src/node/download/sources/source-retries.ts'
+import { SourceRetries } from '../../../../../src/node/files/download/sources/source-retries.ts'
 
 describe('SourceRetries', () => {
   it('retries a source peer that has delivered data, with exponential backoff from 250 ms to 30 s', () => {

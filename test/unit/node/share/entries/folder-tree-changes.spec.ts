@@ -11,7 +11,7 @@ import {
   type ShardRule,
   sha256
 } from '../../../../../src/content/index.ts'
-import { FolderTree } from '../../../../../src/node/share/entries/folder-tree.ts'
+import { FolderTree } from '../../../../../src/node/files/share/entries/folder-tree.ts'
 import type { ServedFile } from '../../../../../src/swarm/index.ts'
 import { importTree } from '../../../content/importer.ts'
 

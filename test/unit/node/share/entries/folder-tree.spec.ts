@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { mock } from 'node:test'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { buildDirectory, cidText, sha256 } from '../../../../../src/content/index.ts'
-import { FolderTree } from '../../../../../src/node/share/entries/folder-tree.ts'
+import { FolderTree } from '../../../../../src/node/files/share/entries/folder-tree.ts'
 
 const CID = 'bafkreigh2akiscaildcqabsyg3dfr6chu3fgpregiymsck7e7aqa4s52zy'
 /** A file that contains `x` and a newline. */

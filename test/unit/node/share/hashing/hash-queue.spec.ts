@@ -5,8 +5,8 @@ import {
   type HashOutcome,
   HashQueue,
   type HashQueuePorts
-} from '../../../../../src/node/share/hashing/hash-queue.ts'
-import type { FileMetadata } from '../../../../../src/node/share/share-ports.ts'
+} from '../../../../../src/node/files/share/hashing/hash-queue.ts'
+import type { FileMetadata } from '../../../../../src/node/files/share/share-ports.ts'
 import { completeClock, systemClock } from '../../../../../src/node/timing/system-clock.ts'
 
 const digests = new Uint8Array(32)

@@ -1,0 +1,303 @@
+/**
+ * Finds the index rows that a follow starts from: rows migrated from an older p2pnode version, rows of earlier downloads of the
+ * folder or its parts, or rows rebuilt by hashing after the index was lost.
+ */
+
+import { basename, dirname, join, posix, relative, sep } from 'node:path'
+import { setImmediate as yieldTurn } from 'node:timers/promises'
+import { folderIdentityOf } from '../../files/download/download-record.ts'
+import type { Downloads } from '../../files/download/downloads.ts'
+import { findDownloadToReplace } from '../../files/download/owners.ts'
+import { entriesIn } from '../../files/download/saving/local-changes.ts'
+import { hasOtherDate, inspectPath, isIntact } from '../../files/download/saving/on-disk.ts'
+import {
+  findSavedParts,
+  type SavedPartPorts,
+  type SavedTarget
+} from '../../files/download/saving/saved-parts.ts'
+import { type TakeOverPorts, takeOverFiles } from '../../files/download/saving/take-over.ts'
+import {
+  type DownloadedFileRow,
+  isFolderRow,
+  LOST_IN_RESTORE_NOTE,
+  type LocalCopy,
+  newRow,
+  RECREATED_NOTE,
+  savedPathOf,
+  UNKNOWN_SHARE
+} from '../../files/downloaded-files/downloaded-file-index.ts'
+import { hasMoved } from '../../files/downloaded-files/moved-files.ts'
+import { compareLocations, originFrom } from '../../files/placement/origin.ts'
+import { FolderTree } from '../../files/share/entries/folder-tree.ts'
+import { forEachLimit } from '../../timing/for-each-limit.ts'
+import type { SavedFollow } from './ports.ts'
+import type { TreeBackup } from './tree-backup.ts'
+import type { SignedVersion } from './version-rules.ts'
+
+const CONCURRENT_FILES = 32
+
+export interface ClaimPorts extends TakeOverPorts {
+  downloads: Pick<Downloads, 'recordsByDestination'>
+}
+
+/** @returns the local copy that now belongs to the follow @throws NodeError `disk`, or the reason of `signal` */
+export async function claimCopy(
+  saved: SavedFollow,
+  version: SignedVersion,
+  ports: ClaimPorts & { backup: TreeBackup },
+  signal: AbortSignal
+): Promise<LocalCopy> {
+  const { placed, files } = ports
+  const identity = folderIdentityOf({ from: version.signer, folder: version })
+  const isSame = (copy: LocalCopy): boolean =>
+    copy.isFolder &&
+    (copy.identity === identity || copy.cid === version.root || (saved.cid !== '' && copy.cid === saved.cid))
+  const atPath = placed.copies({ target: saved.path })
+  // A local copy of another share by the same author is at this path only if the user chose the path explicitly.
+  const isEnded = (copy: LocalCopy): boolean => isFormerFollow(copy, identity)
+  const earlier = saved.isNew
+    ? (atPath.findLast(isSame) ?? atPath.findLast(isEnded))
+    : legacyCopy(saved, ports)
+  const exists = (await files.stat(saved.path))?.isFolder === true
+  const target = followedAt(saved.path, { identity, name: saved.name })
+  const parts = saved.isNew && exists ? await findSavedParts(target, ports) : []
+  const whole = parts.findLast(({ relation }) => relation === 'same')?.copy
+  const isReused = earlier?.root === saved.path && placed.totals(earlier.id).written > 0
+  const id = isReused ? earlier.id : `follow-${saved.id}`
+  const unlisted = saved.isNew ? [] : [...unlistedRows(saved, id, ports)]
+
+  if (!isReused) {
+    // A moved folder may come from a new share of its author, which no reshare rule matches.
+    const wasUnshared =
+      whole?.share !== undefined &&
+      !saved.groupFolder &&
+      !ports.reshares.isPublic(whole) &&
+      !ports.reshares.usesCopy(whole)
+    const isUnknown = saved.isNew ? saved.isUnshared || wasUnshared : earlier === undefined
+    const inherited = saved.isNew ? undefined : earlier?.share
+    const share = isUnknown ? { id: UNKNOWN_SHARE, real: saved.path } : inherited
+    placed.drop(id)
+    placed.create({ id, target: saved.path, root: saved.path, isFolder: true, identity, share })
+  }
+  const copy = placed.localCopy(id) as LocalCopy
+  await takeOverFiles({ copy, target, parts }, ports, signal)
+
+  // Clears the `pending` and `waiting` states in the index: the first update checks every selected file anyway, and a file that
+  // `only` excludes would stay pending forever.
+  const rows = placed
+    .rowsWithState(id, ['pending', 'waiting'])
+    .map((row): DownloadedFileRow => ({ ...row, state: null }))
+  if (exists && saved.isNew && saved.adoption !== undefined)
+    for (const row of await recreatedRows(copy, ports, signal))
+      rows.push({ ...row, adoption: row.adoption ?? saved.adoption })
+
+  if (!isReused && exists) {
+    const other = placed.copies().findLast(each => saved.isNew && each.follow !== undefined && isSame(each))
+    const known = whole === undefined ? await recognisedRows(saved, { version, other }, ports, signal) : []
+    for (const row of known.filter(({ source }) => placed.row(id, source) === undefined)) rows.push(row)
+    if (saved.groupFolder !== undefined)
+      for await (const row of unknownFileRows(saved.path, [...known, ...placed.rows(id)], ports, signal))
+        rows.push(row)
+  }
+
+  const isAdopting = saved.isNew === true || (!isReused && saved.applied === version.root)
+  const follow = { id: saved.id, cid: '', marks: [], keepsDeleted: saved.keepDeleted === true, isAdopting }
+  const change = { copy: { follow, identity, hasFinished: false }, rows: [...rows, ...unlisted] }
+  placed.write(id, { ...change, isDurable: true })
+  return copy
+}
+
+/**
+ * Returns rows for the files that no download has saved here, but that match an earlier version from the author. They are outdated,
+ * not edited.
+ *
+ * @param other - a follow of the same folder at another path
+ */
+async function recognisedRows(
+  saved: SavedFollow,
+  { version, other }: { version: SignedVersion; other: LocalCopy | undefined },
+  ports: ClaimPorts & { backup: TreeBackup },
+  signal: AbortSignal
+): Promise<DownloadedFileRow[]> {
+  let rows = await verifiedRows(saved, version, ports, signal)
+  if (rows.length === 0)
+    rows = other ? await equalRows(other, saved.path, ports, signal) : await ports.backup.rows(signal)
+
+  return rows.map(row => ({
+    ...row,
+    ...(!isFolderRow(row) && { adoption: saved.adoption }),
+    wanted: null,
+    state: row.state === 'kept' ? 'kept' : null
+  }))
+}
+
+/**
+ * Yields index rows in the state `kept` for the unknown files in a group member's subfolder. The member may once have published
+ * such a file, so it is retained, and never presented as the user's own.
+ */
+async function* unknownFileRows(
+  root: string,
+  known: readonly DownloadedFileRow[],
+  ports: ClaimPorts,
+  signal: AbortSignal
+): AsyncGenerator<DownloadedFileRow> {
+  const explained = new Set(known.flatMap(row => [row.source, row.path, savedPathOf(row)]))
+  for await (const { path, isFolder } of entriesIn(root, '', ports)) {
+    signal.throwIfAborted()
+    if (!isFolder && !explained.has(path) && !/(^|\/)\./.test(path))
+      yield { ...newRow(path.normalize(), path), state: 'kept', note: LOST_IN_RESTORE_NOTE }
+  }
+}
+
+/** Returns the rows whose file has another date than the one that the download wrote, because the user has put it there. */
+async function recreatedRows(
+  { id, root }: LocalCopy,
+  { placed, files, onError }: ClaimPorts,
+  signal: AbortSignal
+): Promise<DownloadedFileRow[]> {
+  const recreated: DownloadedFileRow[] = []
+  await forEachLimit([...placed.rows(id)], CONCURRENT_FILES, async row => {
+    signal.throwIfAborted()
+    const stamp = row.written?.stamp
+    const stats = stamp ? await files.lstat(join(root, savedPathOf(row))).catch(onError) : undefined
+    if (row.note === RECREATED_NOTE || (stats && hasOtherDate(stats, row.written))) recreated.push(row)
+  })
+  return recreated
+}
+
+type FollowedFolder = { identity: string | undefined; name: string | undefined }
+
+/** Finds the latest local copy of this folder whose files are at `path`, also after a move within one disk. */
+export async function findCopyAt(
+  path: string,
+  folder: FollowedFolder,
+  ports: SavedPartPorts
+): Promise<LocalCopy | undefined> {
+  const parts = await findSavedParts(followedAt(path, folder), ports)
+  return parts.findLast(({ relation }) => relation !== 'inside')?.copy
+}
+
+function followedAt(path: string, { identity, name }: FollowedFolder): SavedTarget {
+  const origin = originFrom({ identity })
+  return {
+    // A download from a search result or an offline member's catalog knows the share only by its name.
+    origin: { ...origin, shareName: origin.path === '' ? name : undefined },
+    path,
+    isFolder: true,
+    isSame: copy => isFormerFollow(copy, identity) && basename(copy.root) === name,
+    moves: 'copied'
+  }
+}
+
+/** Returns the new path of a missing local copy, if it was renamed or moved into a sibling folder. */
+export async function findRenamedPath(
+  copy: LocalCopy,
+  ports: ClaimPorts,
+  signal: AbortSignal
+): Promise<string | undefined> {
+  const { files, placed, onError } = ports
+  const parent = dirname(copy.root)
+  const folders = [parent]
+  for (const folder of folders) {
+    signal.throwIfAborted()
+    const entries = (await files.list(folder).catch(onError)) ?? []
+    const isAlike = folder !== parent && entries.some(({ name }) => placed.rowsAt(copy.id, name).length > 0)
+    if (isAlike && (await hasMoved({ copy, from: copy.root, to: folder }, 'most', ports))) return folder
+    if (folder === parent || dirname(folder) === parent)
+      for (const { name, isFolder } of entries)
+        if (isFolder && !/^[.$]/.test(name)) folders.push(join(folder, name))
+  }
+  return undefined
+}
+
+/**
+ * Whether the local copy belonged to a follow with the same author and path. The share may differ, e.g. if the author has shared
+ * the folder again.
+ */
+function isFormerFollow(copy: LocalCopy, identity: string | undefined): boolean {
+  if (copy.follow === undefined || copy.identity === undefined || identity === undefined) return false
+  const [ours, theirs] = [originFrom({ identity }), originFrom(copy)]
+  return compareLocations(ours, { ...theirs, shareId: ours.shareId }) === 'same'
+}
+
+/**
+ * Returns the index rows of another local copy whose files also exist unchanged in `root`. A file that differs may be older, so
+ * it is not recorded as edited.
+ */
+async function equalRows(
+  copy: LocalCopy,
+  root: string,
+  ports: ClaimPorts,
+  signal: AbortSignal
+): Promise<DownloadedFileRow[]> {
+  const rows: DownloadedFileRow[] = []
+  await forEachLimit([...ports.placed.rows(copy.id)], CONCURRENT_FILES, async row => {
+    signal.throwIfAborted()
+    if (isFolderRow(row)) return void rows.push(row)
+    const found = await inspectPath(join(root, savedPathOf(row)), row, ports, signal).catch(ports.onError)
+    if (typeof found === 'object' && isIntact(found, row.written))
+      rows.push({ ...row, written: found.content })
+  })
+  return rows
+}
+
+function legacyCopy({ name, path }: SavedFollow, { downloads, placed }: ClaimPorts): LocalCopy | undefined {
+  const updates = downloads.recordsByDestination(path).filter(({ update }) => update !== undefined)
+  return placed.localCopy(findDownloadToReplace({ name, target: path }, updates)?.copy ?? '')
+}
+
+/**
+ * Yields index rows for the follow state that an older p2pnode version stored outside the file list of its last finished update.
+ */
+function* unlistedRows(
+  { path: root, conflicts }: SavedFollow,
+  id: string,
+  { downloads, placed }: ClaimPorts
+): Iterable<DownloadedFileRow> {
+  for (const { path, savedAs } of conflicts) {
+    const inside = relative(root, path).replaceAll(sep, '/')
+    if (savedAs === null && !placed.row(id, inside)) yield { ...newRow(inside, inside), state: 'orphan' }
+  }
+  for (const { copy, state, update } of downloads.recordsByDestination(root))
+    if (copy !== undefined && copy !== id && state !== 'done' && update !== undefined)
+      for (const row of placed.rows(copy))
+        yield { ...(placed.row(id, row.source) ?? row), placing: row.placing, state: 'pending' }
+}
+
+/**
+ * Returns index rows for the files on disk, if together they exactly match the folder version that the follow has applied or that
+ * its share link names.
+ */
+async function verifiedRows(
+  saved: SavedFollow,
+  version: SignedVersion,
+  ports: ClaimPorts,
+  signal: AbortSignal
+): Promise<DownloadedFileRow[]> {
+  const known = saved.isNew ? saved.cid : saved.applied
+  // If the share link names the current folder version, no index rows are needed: the first update adopts the matching files one
+  // by one.
+  if (!known || (saved.isNew && known === version.root)) return []
+  const tree = new FolderTree()
+  const rows: DownloadedFileRow[] = []
+  for await (const { path, isFolder } of entriesIn(saved.path, '', ports)) {
+    signal.throwIfAborted()
+    if (isFolder) {
+      tree.addFolder(path)
+      rows.push(newRow(path + posix.sep, path))
+      continue
+    }
+    const found = await inspectPath(join(saved.path, path), { hashesAnySize: true }, ports, signal).catch(
+      ports.onError
+    )
+    if (typeof found !== 'object' || found.content === undefined) return []
+    tree.set(path, found.content)
+    rows.push({
+      ...newRow(path, path),
+      written: found.content,
+      origin: version.restricted || saved.applied === undefined ? 'local' : 'public'
+    })
+  }
+  for (const _ of tree.build()) await yieldTurn(undefined, { signal })
+  return tree.cid === known ? rows : []
+}

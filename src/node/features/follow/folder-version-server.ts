@@ -1,0 +1,216 @@
+/**
+ * Signs versions of this node's shared folders, and responds to requests for them.
+ */
+
+import { hash } from 'node:crypto'
+import type { Clock, PeerKey } from '../../../base/ports.ts'
+import { setMostRecent } from '../../../base/set-most-recent.ts'
+import type { HeadSigner } from '../../../catalog/index.ts'
+import {
+  decodeVersion,
+  encodeVersion,
+  type FolderVersion,
+  type RunCheckpoint,
+  type VersionRequest,
+  type VersionResponse
+} from '../../../wire/follow-message.ts'
+import {
+  DEFAULT_MAX_UNREADABLE_PATHS,
+  MAX_ENVELOPE_BYTES,
+  MAX_FOLLOWED_PATH_BYTES,
+  MAX_UNREADABLE_PATHS
+} from '../../../wire/limits.ts'
+import { hasErrorCode } from '../../api/errors.ts'
+import { collapseUnreadablePaths, pathHash } from '../../files/downloaded-files/marks.ts'
+import type { SharedFolder, SharedFolders } from '../../files/share/shared-folders.ts'
+import { ChangeSignal } from '../../timing/change-signal.ts'
+import { KeyedTaskQueue } from '../../timing/keyed-task-queue.ts'
+import { timeLimit } from '../../timing/time-limit.ts'
+import { continuesHistory, historyPointOf } from './history.ts'
+import type { ShareHistoryLog } from './share-history-log.ts'
+import type { SignedVersion } from './version-rules.ts'
+
+/**
+ * The maximum time that a follower's request for a new folder version is held open, in ms. While the author is online, it bounds
+ * the age of the follower's "up to date as of" time.
+ */
+export const LONG_POLL_MS = 30_000
+/** The maximum number of cached signed versions. An evicted version is signed again with a higher sequence number. */
+const MAX_SIGNED = 4_096
+
+export interface FolderVersionServerPorts {
+  self: PeerKey
+  shares: Pick<SharedFolders, 'folderFor' | 'findFolder'>
+  seal: HeadSigner
+  /** Stores the last sequence number, which all folders share. `save` is durable. */
+  seqStore: { load(): Promise<number>; save(seq: number): Promise<void> }
+  history: Pick<ShareHistoryLog, 'record' | 'get' | 'rewrite'>
+  /** Returns a version of a folder that this node follows and may forward. */
+  forwardableVersion(request: VersionRequest): SignedVersion | undefined
+  /** Called when a peer in a folder's audience has requested the folder. */
+  onRequested?(folder: SharedFolder): void
+  /** Whether the share's folder versions are temporarily withheld. */
+  withholdsVersions?(share: string): boolean
+  /** Whether the share is this device's subfolder in a group folder that the user has yet to join again, so its audience is unknown. */
+  awaitsGroupFolderRejoin?(share: string): boolean
+  safeName(name: string): string
+  onError?(error: unknown): void
+  clock: Clock
+}
+
+type Signed = Pick<SignedVersion, 'seq' | 'root' | 'envelope' | 'unreadable'>
+
+export class FolderVersionServer {
+  /** Must be notified when a share or an audience has changed. */
+  readonly changes = new ChangeSignal()
+  readonly #ports: FolderVersionServerPorts
+  readonly #signed = new Map<string, Signed & { state: string }>()
+  readonly #signing = new KeyedTaskQueue<'all'>(1)
+  #seq: number | undefined
+
+  constructor(ports: FolderVersionServerPorts) {
+    this.#ports = ports
+  }
+
+  async respond(request: VersionRequest, requester: PeerKey, signal: AbortSignal): Promise<VersionResponse> {
+    try {
+      return await this.#longPoll(request, requester, signal)
+    } catch (error) {
+      if (!hasErrorCode(error, 'disk')) throw error
+      this.#ports.onError?.(error)
+      return { type: 'no-newer', reason: 'unavailable' }
+    }
+  }
+
+  /** Whether a folder version that this node has signed is missing from its history. */
+  async isMissingFromHistory(version: FolderVersion): Promise<boolean> {
+    const { runs } = await this.#signing.run('all', () => this.#ports.history.get(version.share))
+    return !continuesHistory({ history: runs }, historyPointOf(version))
+  }
+
+  /** Clears the share's history, so that followers treat its next version as a restore. @throws NodeError `disk` */
+  clearHistory(share: string): Promise<void> {
+    return this.#rewriteHistory(share, () => [])
+  }
+
+  /**
+   * Adds a folder version that was lost in a restore back to the history once all its files are recovered, so that followers
+   * apply deletions again.
+   * @throws NodeError `disk`
+   */
+  restoreToHistory(version: FolderVersion): Promise<void> {
+    return this.#rewriteHistory(version.share, runs => [
+      ...runs,
+      ...(version.history ?? [historyPointOf(version)])
+    ])
+  }
+
+  #rewriteHistory(share: string, change: (runs: RunCheckpoint[]) => RunCheckpoint[]): Promise<void> {
+    return this.#signing.run('all', async () => {
+      await this.#ports.history.rewrite(share, change)
+      for (const key of this.#signed.keys()) if (key.startsWith(`${share}/`)) this.#signed.delete(key)
+    })
+  }
+
+  async #longPoll(
+    request: VersionRequest,
+    requester: PeerKey,
+    signal: AbortSignal
+  ): Promise<VersionResponse> {
+    using hold = timeLimit(this.#ports.clock, LONG_POLL_MS, signal)
+    for (;;) {
+      const seen = this.changes.count
+      const response = await this.#respondNow(request, requester)
+      if (response.type === 'newer' || !request.wait || hold.signal.aborted) return response
+      // Keep waiting on `unavailable`: a share is unavailable during every change, and a new version follows.
+      if (response.reason === 'unknown' || response.reason === 'ambiguous') return response
+      await this.changes.waitForChange(seen, hold.signal)
+    }
+  }
+
+  async #respondNow(request: VersionRequest, requester: PeerKey): Promise<VersionResponse> {
+    const { self, shares, forwardableVersion } = this.#ports
+    // Sign serially, so that sequence numbers follow the order in which the folder was read.
+    const version = await this.#signing.run('all', async () => {
+      const { author, folder } = request
+      const id =
+        'share' in folder ? folder : author === self ? shares.findFolder(requester, folder) : 'unknown'
+      const own = author === self && typeof id !== 'string' ? shares.folderFor(requester, id) : undefined
+      if (own !== undefined) this.#ports.onRequested?.(own)
+      const isDelayed =
+        own === undefined ? this.#ports.awaitsGroupFolderRejoin : this.#ports.withholdsVersions
+      if (author === self && typeof id !== 'string' && isDelayed?.(id.share)) return 'unavailable'
+      // A follower that sends no `maxUnreadable` cannot detect a restore, and would treat its newer files as deleted.
+      if (own?.isUnconfirmed && request.maxUnreadable === undefined) return 'unavailable'
+      if (own !== undefined)
+        return (
+          (await this.#versionOf(own, shares.folderFor(requester, { ...own, path: '' }), request.held)) ??
+          'unavailable'
+        )
+      return forwardableVersion(request) ?? (typeof id === 'string' ? id : 'unknown')
+    })
+    // p2pnode 0.2.0, which sends no `maxUnreadable`, does not support the reason `ambiguous`.
+    if (version === 'ambiguous' && request.maxUnreadable === undefined)
+      return { type: 'no-newer', reason: 'unknown' }
+    if (typeof version === 'string') return { type: 'no-newer', reason: version }
+    if (version.unreadable.length > (request.maxUnreadable ?? DEFAULT_MAX_UNREADABLE_PATHS))
+      return { type: 'no-newer', reason: 'unavailable' }
+    return version.seq > request.after
+      ? { type: 'newer', envelope: version.envelope }
+      : { type: 'no-newer', reason: 'current', root: version.root }
+  }
+
+  async #versionOf(
+    { root, unreadable: paths, ...folder }: SharedFolder,
+    shareRoot: SharedFolder | undefined,
+    held: Uint8Array | undefined
+  ): Promise<Signed | undefined> {
+    const { seqStore, safeName, clock } = this.#ports
+    const marks =
+      root === undefined ? undefined : collapseUnreadablePaths(paths, MAX_UNREADABLE_PATHS)?.sort()
+    if (root === undefined || marks === undefined) return undefined
+    if (Buffer.byteLength(folder.path) > MAX_FOLLOWED_PATH_BYTES) return undefined
+    const key = `${folder.share}/${folder.path}`
+    const state = hash('sha256', JSON.stringify([root, folder.restricted, marks]))
+    const known = this.#signed.get(key)
+    const isHeld = held !== undefined && known !== undefined && Buffer.compare(held, known.envelope) === 0
+    const followerSeq = isHeld ? 0 : await this.#ownSeqIn(held)
+    if (known?.state === state && known.seq > followerSeq) return known
+    const unreadable = [...new Set(marks.map(path => pathHash(path.split('/'), safeName)))].sort()
+    const issuedAt = Math.max(0, Math.floor(clock.now()))
+    // The clock keeps sequence numbers increasing if the stored number is lost; the stored number does so if the clock is set
+    // back.
+    const seq = Math.max((this.#seq ?? (await seqStore.load())) + 1, issuedAt, followerSeq + 1)
+    this.#seq = seq
+    const content = shareRoot?.root && hash('sha256', JSON.stringify([shareRoot.root, shareRoot.unreadable]))
+    // Record the history before saving `seq`, because a share's first history assumes that the stored number was issued by an
+    // older p2pnode release.
+    const history = await this.#ports.history.record(folder.share, content, seq)
+    await seqStore.save(seq)
+    const envelope = await this.#seal({ ...folder, root, unreadable, seq, issuedAt, history })
+    setMostRecent(this.#signed, key, { seq, root, envelope, unreadable, state }, MAX_SIGNED)
+    return { seq, root, envelope, unreadable }
+  }
+
+  /**
+   * Signs a folder version. Drops the oldest history entries if p2pnode 0.2.0 would reject the envelope only because of their
+   * size.
+   */
+  async #seal(version: FolderVersion & { history: RunCheckpoint[] }): Promise<Uint8Array> {
+    const { history, unreadable } = version
+    const envelope = await this.#ports.seal.sign(encodeVersion(version))
+    const fits = envelope.length <= MAX_ENVELOPE_BYTES || unreadable.length > DEFAULT_MAX_UNREADABLE_PATHS
+    return fits || history.length === 1
+      ? envelope
+      : await this.#seal({ ...version, history: history.slice(0, -1) })
+  }
+
+  /**
+   * Returns the envelope's sequence number, or 0 unless this node signed it. Trusting a follower's unsigned `after` could exhaust
+   * the sequence numbers.
+   */
+  async #ownSeqIn(envelope: Uint8Array | undefined): Promise<number> {
+    const opened = envelope && (await this.#ports.seal.open(envelope))
+    return opened?.signer === this.#ports.self ? decodeVersion(opened.payload).seq : 0
+  }
+}

@@ -1,0 +1,436 @@
+/**
+ * The folders that this node follows.
+ */
+
+import { basename, isAbsolute, join } from 'node:path'
+import type { PeerKey, Random } from '../../../base/ports.ts'
+import type { Problem } from '../../../base/reasons.ts'
+import { parseCid } from '../../../content/index.ts'
+import type { RetainedCidsPage, VersionRequest, VersionResponse } from '../../../wire/follow-message.ts'
+import type { AskOptions, Follow, FollowRequest, FollowsApi } from '../../api/api.ts'
+import { badInputError, NodeError, stoppingError } from '../../api/errors.ts'
+import type { ResolveConflictRequest } from '../../api/follow-shapes.ts'
+import type { DownloadTarget } from '../../files/download/download-record.ts'
+import { declareSameFolder, sameFolderPath } from '../../files/download/saving/same-folder.ts'
+import type { Origin } from '../../files/placement/origin.ts'
+import { parseTargetOrThrow, type Targets } from '../../files/targets.ts'
+import type { LocalContentRegistry } from '../../network/local-content/local-content-registry.ts'
+import { isInside } from '../../paths.ts'
+import { KeyedTaskQueue } from '../../timing/keyed-task-queue.ts'
+import { chooseFollowDestination, type FollowDestinationPorts } from './follow-destination.ts'
+import { Follower, type FollowerPorts } from './follower.ts'
+import { identifyFolder } from './identify-folder.ts'
+import { type FollowSource, followLoopError } from './loop-detector.ts'
+import type { FollowStore, SavedFollow } from './ports.ts'
+import { isSameFolder, type SignedVersion } from './version-rules.ts'
+
+/** The maximum number of follows. Each holds one stream to its author. */
+export const MAX_FOLLOWS = 256
+
+export interface FollowsPorts
+  extends Omit<FollowerPorts, 'save' | 'onUpdated'>,
+    Pick<FollowDestinationPorts, 'mimeOf'> {
+  self: PeerKey
+  store: FollowStore
+  targets: Pick<Targets, 'resolve' | 'entriesOf'>
+  holdings: Pick<LocalContentRegistry, 'isPublic' | 'register'>
+  downloadsFolder: string
+  /** The id of this node's group. Follows of another network are retained, but send no requests. */
+  network: string | undefined
+  random: Random
+  onUpdated(follow: Follow, removed?: true): void
+}
+
+/** The follow of one device's subfolder in a group folder. */
+export interface MemberFollow extends Pick<SavedFollow, 'author' | 'name' | 'path' | 'restricted'> {
+  groupFolder: string
+  share: string
+}
+
+export class Follows implements FollowsApi {
+  readonly #ports: FollowsPorts
+  readonly #followers = new Map<string, Follower>()
+  readonly #changes = new KeyedTaskQueue<'all'>(1)
+  #isStopped = false
+
+  constructor(ports: FollowsPorts) {
+    this.#ports = ports
+  }
+
+  /** Loads the saved follows. Must run before the downloads start, which need to know the followed folders. */
+  async load(): Promise<void> {
+    for (const saved of await this.#ports.store.load()) await this.#restore(saved)
+  }
+
+  async #restore(saved: SavedFollow): Promise<void> {
+    const { watch } = this.#registerFollower(saved)
+    await watch.load()
+    if (saved.network !== this.#ports.network) watch.obstacle = 'other-network'
+  }
+
+  start(): void {
+    for (const follower of this.#followers.values()) this.#startIfInNetwork(follower)
+  }
+
+  #startIfInNetwork(follower: Follower | undefined): void {
+    if (follower !== undefined && follower.saved.network === this.#ports.network) follower.start()
+  }
+
+  async stop(): Promise<void> {
+    this.#isStopped = true
+    await this.#changes.whenIdle()
+    await Promise.all([...this.#followers.values()].map(follower => follower.stop()))
+    if (this.#followers.size > 0) await this.#save().catch(this.#ports.onError)
+  }
+
+  onAccessChanged(): void {
+    for (const follower of this.#followers.values()) follower.onAccessChanged()
+  }
+
+  list(): Follow[] {
+    return [...this.#followers.values()].map(follower => follower.view())
+  }
+
+  /** Returns a warning about the first follow that has failed or cannot continue. */
+  warnings(): Problem[] {
+    const [first, ...others] = this.list().flatMap(({ path, state, error, obstacle, groupFolder }) => {
+      // A member may leave a group folder, which requires no action from the other members.
+      if (obstacle === 'not-shared' && groupFolder === undefined)
+        return { path, state, error: 'the author does not share this folder with you' }
+      return error !== null && ['paused', 'needs-confirmation', 'failed'].includes(state)
+        ? { path, state, error }
+        : []
+    })
+    if (first === undefined) return []
+    const more = others.length === 0 ? '' : ` (${others.length + 1} followed folders need attention)`
+    const status = first.state === 'needs-confirmation' ? 'needs confirmation' : 'is not being updated'
+    const message = `${first.path} ${status}: ${first.error}${more}; see: p2pnode follows`
+    return [{ message, reason: 'follow-needs-attention' }]
+  }
+
+  /**
+   * Returns the source and local path of each followed folder, for detecting folders that sync into each other. Paused folders
+   * are included, so that such a loop stays paused. A folder counts as restricted until a signed folder version shows otherwise.
+   */
+  followSources(): FollowSource[] {
+    return [...this.#followers.values()].flatMap(({ saved, watch }) => {
+      const folder = watch.latest ?? saved.folder
+      if (
+        folder === undefined ||
+        saved.network !== this.#ports.network ||
+        watch.authorExclusionReason !== undefined
+      )
+        return []
+      const from = { author: saved.author, share: folder.share, path: folder.path }
+      return { from, into: saved.path, isRestricted: watch.latest?.restricted !== false }
+    })
+  }
+
+  /**
+   * Returns the requested folder version if this node may forward it: this node must serve its folder publicly, and the author
+   * must not have withdrawn it.
+   */
+  forwardableVersion({ author, folder }: VersionRequest): SignedVersion | undefined {
+    const { self, holdings } = this.#ports
+    for (const { watch } of this.#followers.values()) {
+      const { latest, obstacle } = watch
+      if (
+        latest === undefined ||
+        latest.restricted ||
+        watch.authorExclusionReason !== undefined ||
+        obstacle === 'not-shared' ||
+        obstacle === 'other-network'
+      )
+        continue
+      const isRequested =
+        [latest.signer, self].includes(author) &&
+        ('share' in folder ? isSameFolder(folder, latest) : folder.cid === latest.root)
+      if (isRequested && holdings.isPublic(latest.root)) return latest
+    }
+    return undefined
+  }
+
+  /** Responds to an author's request for its own folder. */
+  async respondToAuthor(
+    request: VersionRequest,
+    signal: AbortSignal
+  ): Promise<VersionResponse | RetainedCidsPage> {
+    const { author, folder } = request
+    const follower = this.#followers
+      .values()
+      .find(({ watch: { latest, authorExclusionReason, obstacle } }) => {
+        const isActive = authorExclusionReason === undefined && obstacle !== 'other-network'
+        return isActive && latest?.signer === author && 'share' in folder && isSameFolder(folder, latest)
+      })
+    return (await follower?.copy.versions.respond(request, signal)) ?? { type: 'no-newer', reason: 'unknown' }
+  }
+
+  async add(request: FollowRequest, options: Partial<AskOptions> = {}): Promise<Follow> {
+    if (['code', 'encrypted'].includes(parseTargetOrThrow(request.target).kind))
+      throw badInputError(
+        'target',
+        'a code or an encrypted link never changes; only a shared folder can be followed'
+      )
+    // The target is resolved before entering the queue, so that a slow peer does not block changes to other followed folders.
+    const target = await this.#ports.targets.resolve(request.target, {
+      ...options,
+      isFolderOfPeer: true,
+      identify: (author, folder) => identifyFolder(author, folder, this.#ports, options.signal)
+    })
+    await this.#refuseLoop(await this.#newFollow(target, request), options.signal)
+    return await this.#changes.run('all', async () => {
+      options.signal?.throwIfAborted()
+      const saved = await this.#newFollow(target, request)
+      if (request.sameFolder) await this.#declareSameFolder(saved, target, options.signal)
+      const { files, onError } = this.#ports
+      const existing = (await files.list(saved.path).catch(onError)) ?? []
+
+      const follow = await this.#add({ ...saved, adoption: 'copy' })
+      return follow.id === saved.id && existing.length > 0 ? { ...follow, adopted: true } : follow
+    })
+  }
+
+  /** Gives a new follow the files at its path. It replaces a follow of their former origin, and inherits that one's settings. */
+  async #declareSameFolder(
+    saved: SavedFollow,
+    target: DownloadTarget,
+    signal: AbortSignal = new AbortController().signal
+  ): Promise<void> {
+    const former = this.#followers
+      .values()
+      .find(({ saved: { path, groupFolder } }) => path === saved.path && !groupFolder)
+    if (former === undefined) {
+      // Throws if the path overlaps another follow.
+      await this.#findIdentical(saved)
+      return await declareSameFolder(target, saved.path, this.#ports, signal)
+    }
+
+    saved.only ??= former.saved.only
+    saved.keepDeleted ??= former.saved.keepDeleted
+
+    // The former follow stays stored until its files have been taken over, so that an interruption does not lose it.
+    await former.stop()
+    this.#ports.destinations.follows.delete(saved.path)
+    try {
+      await declareSameFolder(target, saved.path, this.#ports, signal)
+      await this.#remove(former)
+    } catch (error) {
+      if (this.#followers.has(former.saved.id)) await this.#restore(former.saved)
+      if (!this.#isStopped) this.#startIfInNetwork(this.#followers.get(former.saved.id))
+      throw error
+    }
+  }
+
+  async #refuseLoop(
+    { author, folder, path, name }: SavedFollow,
+    signal: AbortSignal = new AbortController().signal
+  ): Promise<void> {
+    const trace =
+      folder && (await this.#ports.loops.trace({ from: { author, ...folder }, into: path }, signal))
+    if (trace === 'loop') throw followLoopError(name)
+  }
+
+  /** Adds the follow of a group member's subfolder. @throws the same errors as `add` */
+  async addMemberFollow({ share, ...member }: MemberFollow): Promise<Follow> {
+    const saved = { ...this.#createDefaultFields(), ...member, cid: '', folder: { share, path: '' } }
+    return await this.#changes.run('all', () => this.#add(saved))
+  }
+
+  memberFollows(): Array<MemberFollow & { id: string }> {
+    return [...this.#followers.values()].flatMap(({ saved: { groupFolder, folder, ...saved } }) =>
+      groupFolder === undefined || folder === undefined ? [] : { ...saved, groupFolder, share: folder.share }
+    )
+  }
+
+  async #add(saved: SavedFollow): Promise<Follow> {
+    if (this.#isStopped) throw stoppingError()
+    const same = await this.#findIdentical(saved)
+    if (same !== undefined) {
+      same.saved.keepDeleted = saved.keepDeleted ?? same.saved.keepDeleted
+      same.saved.groupFolder ??= saved.groupFolder
+      await this.#save()
+      if (saved.keepDeleted && same.view().state === 'needs-confirmation') same.answerConfirmation('decline')
+      return same.view()
+    }
+    if (this.#followers.size >= MAX_FOLLOWS)
+      throw badInputError('target', `a node can follow at most ${MAX_FOLLOWS} folders`)
+    const follower = this.#registerFollower(saved)
+    await this.#save().catch(error => {
+      this.#followers.delete(saved.id)
+      this.#ports.destinations.follows.delete(saved.path)
+      throw error
+    })
+    follower.start()
+    return follower.view()
+  }
+
+  async remove(named: string): Promise<Follow> {
+    return await this.#changes.run('all', async () => {
+      const follower = this.#find(named)
+      const name = this.#ports.destinations.groupFolderName(follower.saved.groupFolder ?? '')
+      if (name === undefined) return await this.#remove(follower)
+      const message = `${named} is part of the group folder ${name}; to leave the group folder: p2pnode group folder leave NAME`
+      throw new NodeError({ code: 'conflict', reason: 'group-folder-place', message })
+    })
+  }
+
+  async removeMemberFollow(id: string): Promise<Follow> {
+    return await this.#changes.run('all', () => this.#remove(this.#find(id)))
+  }
+
+  async #remove(follower: Follower): Promise<Follow> {
+    const view = follower.view()
+    this.#followers.delete(view.id)
+    await this.#save().catch(error => {
+      this.#followers.set(view.id, follower)
+      throw error
+    })
+    this.#ports.destinations.follows.delete(view.path)
+    await follower.stop()
+    await follower.copy.backup.remove()
+    await follower.copy.versions.remove()
+    await this.#ports.downloads.cancelUnfinished(view.path)
+    this.#ports.onUpdated(view, true)
+    return view
+  }
+
+  async confirm(named: string): Promise<Follow> {
+    const follower = this.#find(named)
+    follower.answerConfirmation('confirm')
+    return follower.view()
+  }
+
+  async decline(named: string): Promise<Follow> {
+    const follower = this.#find(named)
+    follower.answerConfirmation('decline')
+    return follower.view()
+  }
+
+  async resolve({ path, keep }: ResolveConflictRequest): Promise<Follow> {
+    const all = [...this.#followers.values()]
+    const [follower, another] = all.filter(({ saved, copy }) => {
+      if (isAbsolute(path)) return isInside(saved.path, path)
+      const named = [
+        ...saved.conflicts.flatMap(({ path, savedAs }) => [path, savedAs]),
+        ...copy.differences.edited
+      ]
+      return named.includes(join(saved.path, path))
+    })
+    if (follower === undefined)
+      throw new NodeError({
+        code: 'not-found',
+        message: `${path} has no conflict in a followed folder; see: p2pnode follows`
+      })
+    if (another !== undefined)
+      throw badInputError('path', `several followed folders have a conflict in ${path}; use its full path`)
+    await this.#changes.run('all', () => follower.copy.resolveConflict(path, keep))
+    return follower.view()
+  }
+
+  async #newFollow(
+    target: DownloadTarget,
+    { output, only, keepDeleted, sameFolder }: FollowRequest
+  ): Promise<SavedFollow> {
+    const { targets, finder, self, files, destinations } = this.#ports
+    const { cid, name = cid, restricted = false } = target
+    const isFile = targets.entriesOf(cid).some(({ mime }) => mime !== 'inode/directory')
+    if (parseCid(cid).codec === 'raw' || isFile)
+      throw badInputError('target', `${name} is a file; only folders can be followed`)
+    // The author controls what is written to this folder, so the author is never guessed from among several providers.
+    const [known, ...others] = await finder.knownProviders(cid)
+    const author = target.from ?? (others.length === 0 ? known : undefined)
+    if (author === self)
+      throw badInputError('target', `${name} is shared by this node, which cannot follow its own folders`)
+    if (author === undefined)
+      throw badInputError(
+        'target',
+        `the author of ${name} cannot be determined; use the author's link, PEER/PATH, or a row number from search or browse`
+      )
+    const path = sameFolder
+      ? await sameFolderPath({ target, output }, this.#ports)
+      : await chooseFollowDestination(
+          { target: { ...target, from: author }, output },
+          this.#originsByPath(),
+          this.#ports
+        )
+    await destinations.guard.checkTree(path)
+    if ((await files.stat(path))?.isFolder === false)
+      throw badInputError('output', `${path} is a file; choose another folder with -o`, 'not-a-folder')
+    return {
+      ...this.#createDefaultFields(),
+      name,
+      path,
+      only,
+      keepDeleted,
+      author,
+      cid,
+      folder: target.folder,
+      restricted
+    }
+  }
+
+  #createDefaultFields(): Omit<SavedFollow, 'name' | 'path' | 'author' | 'cid' | 'restricted'> {
+    const { random, network } = this.#ports
+    const id = Buffer.from(random.bytes(4)).toString('hex')
+    return { id, isNew: true, network, peers: [], asOf: null, conflicts: [], skipped: [], renamed: [] }
+  }
+
+  #originsByPath(): Map<string, Origin> {
+    const origins = this.#followers.values().map(({ saved, watch }): [string, Origin] => {
+      const folder = watch.latest ?? saved.folder
+      return [saved.path, folder ? { peer: saved.author, shareId: folder.share, path: folder.path } : {}]
+    })
+    return new Map(origins)
+  }
+
+  /**
+   * Returns the existing follow that is identical to `next`, if any.
+   * @throws NodeError `conflict` when another follow's folder overlaps its path
+   */
+  async #findIdentical(next: SavedFollow): Promise<Follower | undefined> {
+    const real = await this.#ports.destinations.realPath(next.path)
+    for (const follower of this.#followers.values()) {
+      const { path, name, author, only, id, network, cid, folder } = follower.saved
+      const other = await this.#ports.destinations.realPath(path)
+      if (!isInside(other, real) && !isInside(real, other)) continue
+      const { latest } = follower.watch
+      const known = latest ?? folder
+      const isSame =
+        next.folder !== undefined && known !== undefined
+          ? author === next.author && isSameFolder(next.folder, known)
+          : next.cid === latest?.root || (author === next.author && next.cid === cid)
+      const isAlive = follower.watch.obstacle !== 'not-shared' && network === next.network
+      if (other === real && isSame && isAlive && String(only) === String(next.only)) return follower
+      const patterns = only === undefined ? 'without --only' : `with --only ${only.join(' --only ')}`
+      const used = isSame && isAlive && other === real ? `${name} (followed ${patterns})` : name
+      const message = `${path} is already used for the followed folder ${used}; choose another folder with -o, or first run: p2pnode unfollow ${id}`
+      throw new NodeError({ code: 'conflict', message })
+    }
+    return undefined
+  }
+
+  #registerFollower(saved: SavedFollow): Follower {
+    const follower = new Follower(saved, { ...this.#ports, save: () => this.#save() })
+    this.#followers.set(saved.id, follower)
+    this.#ports.destinations.follows.add(saved.path)
+    return follower
+  }
+
+  #save(): Promise<void> {
+    return this.#ports.store.save([...this.#followers.values()].map(({ saved }) => saved))
+  }
+
+  #find(named: string): Follower {
+    const all = [...this.#followers.values()]
+    const exact = all.filter(({ saved }) => [saved.id, saved.name, saved.path].includes(named))
+    const [found, another] =
+      exact.length > 0 ? exact : all.filter(({ saved }) => basename(saved.path) === named)
+    if (found !== undefined && another === undefined) return found
+    throw found === undefined
+      ? new NodeError({ code: 'not-found', message: `${named} is not followed; see: p2pnode follows` })
+      : new NodeError({
+          code: 'conflict',
+          message: `several followed folders are named ${named}; use the id from: p2pnode follows`
+        })
+  }
+}

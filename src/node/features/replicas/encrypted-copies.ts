@@ -1,0 +1,98 @@
+/**
+ * Makes the encrypted copies that `put --encrypt` shares in place of the originals.
+ */
+
+import { basename } from 'node:path'
+import type { Random } from '../../../base/ports.ts'
+import { createCtrCipher, KEY_BYTES } from '../../../encryption/index.ts'
+import { BLOCK_BYTES } from '../../../wire/limits.ts'
+import { badInputError, conflictError } from '../../api/errors.ts'
+import type { PartFiles } from '../../files/download/download-ports.ts'
+import type { FileMetadata, ShareScanner } from '../../files/share/share-ports.ts'
+import { fileStampOf } from '../../network/local-content/file-stamp.ts'
+import type { IncomingFiles } from '../receive/incoming-files.ts'
+
+/** The subfolder for encrypted copies, inside the shared upload folder. */
+const FOLDER = 'encrypted'
+const NAME = /^[0-9a-f]{16}\.p2pe$/
+
+/** The fields that a share link from `put --encrypt` carries in addition to its cid. */
+export interface PutKey {
+  key: Uint8Array
+  /** The name of the original file. */
+  name: string
+}
+
+/** Stores the keys of `put --encrypt` by the encrypted file's name, which is also the name in its signed replica order. */
+export interface PutKeyStore {
+  /** Saves a key durably. @throws NodeError `disk` */
+  save(copyName: string, key: PutKey): Promise<void>
+  find(copyName: string): Promise<PutKey | undefined>
+}
+
+export interface EncryptedCopiesPorts {
+  added: Pick<IncomingFiles, 'add'>
+  files: Pick<PartFiles, 'readBlock'>
+  scanner: Pick<ShareScanner, 'inspect' | 'metadata'>
+  keys: PutKeyStore
+  random: Random
+}
+
+export function isEncryptedName(name: string): boolean {
+  return NAME.test(name)
+}
+
+export class EncryptedCopies {
+  readonly #ports: EncryptedCopiesPorts
+
+  constructor(ports: EncryptedCopiesPorts) {
+    this.#ports = ports
+  }
+
+  async keyOf(copyName: string): Promise<PutKey | undefined> {
+    return isEncryptedName(copyName) ? await this.#ports.keys.find(copyName) : undefined
+  }
+
+  /**
+   * Stores a new key, then writes and shares an encrypted copy under a random name.
+   *
+   * @returns the path of the copy
+   * @throws NodeError `conflict` if the file changes meanwhile
+   */
+  async make(path: string, signal: AbortSignal): Promise<string> {
+    const { added, keys, random } = this.#ports
+    const metadata = await this.#metadataOf(path)
+    const key = random.bytes(KEY_BYTES)
+    const name = `${Buffer.from(random.bytes(8)).toString('hex')}.p2pe`
+    await keys.save(name, { key, name: basename(path).normalize('NFC') })
+    const copy = { path: `${FOLDER}/${name}`, bytes: this.#encrypt(metadata, key), size: metadata.size }
+    return (await added.add(copy, { signal })).path
+  }
+
+  async #metadataOf(path: string): Promise<FileMetadata> {
+    const { scanner } = this.#ports
+    const root = await scanner.inspect(path)
+    if (root === 'missing') throw badInputError('path', `${path} does not exist`, 'path-missing')
+    if (typeof root !== 'string' && root.kind === 'folder')
+      throw badInputError(
+        'path',
+        `${path} is a folder; to encrypt it, first pack it into one file, such as a zip archive`
+      )
+    const metadata = typeof root === 'string' ? undefined : await scanner.metadata(root.real)
+    if (metadata === undefined) throw badInputError('path', `${path} is not a readable file`)
+    return metadata
+  }
+
+  async *#encrypt(file: FileMetadata, key: Uint8Array): AsyncGenerator<Uint8Array> {
+    const { files, scanner } = this.#ports
+    const { absolute, size } = file
+    const cipher = createCtrCipher(key)
+    for (let block = 0; block * BLOCK_BYTES < size; block++) {
+      const bytes = await files.readBlock(absolute, block)
+      const current = await scanner.metadata(absolute)
+      if (current === undefined || fileStampOf(current) !== fileStampOf(file))
+        throw conflictError(`${absolute} changed while it was being encrypted; try again`)
+      yield cipher(bytes)
+    }
+  }
+}

@@ -1,0 +1,311 @@
+/**
+ * Download requests and records: a download's content, owner and sources, and what is done with the result.
+ */
+
+import type { PeerKey } from '../../../base/ports.ts'
+import type { Reason } from '../../../base/reasons.ts'
+import type { Entry } from '../../../wire/entry.ts'
+import type { DownloadSource, GetRequest, OnExists, RenamedFile, UpdateReport } from '../../api/api.ts'
+
+/** A file or folder identified by its path at a peer, whatever its current content is. */
+export interface RemotePath {
+  peer: PeerKey
+  path: string
+  /** The path qualified by its share's id, once the peer has reported that id. */
+  pinned?: string | undefined
+  isFolder?: boolean | undefined
+  /** Set if an account requested the path, so only public content may be resolved. */
+  publicOnly?: true | undefined
+  /** The request specified no destination. */
+  isDefault?: boolean | undefined
+}
+
+/** The content to download. A share link's peer addresses are passed to the provider finder instead. */
+export interface DownloadTarget {
+  /** Empty while the owner of `place` is unreachable. */
+  cid: string
+  /** The untrusted name of the content. Defaults to the cid. */
+  name?: string | undefined
+  /** The owner shares the content with a restricted audience. */
+  restricted?: boolean | undefined
+  /** The peer that the link, search row or folder belongs to. */
+  from?: PeerKey | undefined
+  /** For a folder that `from` shares, the share's id and the path inside the share. */
+  folder?: { share: string; path: string } | undefined
+  /** The remote path, if the target was requested by path instead of by cid. */
+  place?: RemotePath | undefined
+  /** The path under which the target was shown to the user. */
+  listedAt?: string | undefined
+  /** The paths at which peers list the content. */
+  places?: Array<{ peer: PeerKey; path: string }> | undefined
+  /** The number of files that the listed folder lacks because its owner cannot offer them now. */
+  waitingFiles?: number | undefined
+}
+
+/** The marks of the paths that an update must not remove, because their owner still has them; or `all` if those are unknown. */
+export type UnavailableMarks = string[] | 'all'
+
+/**
+ * The party that a download runs for.
+ *
+ * - `user`: shown in the download list, and runs until it is done
+ * - `reader`: shown in the list, and pauses when its last reader leaves
+ * - `preview`: not shown, served or saved between runs
+ * - `replica`: not shown, and yields to other downloads
+ */
+export type DownloadOwner = 'user' | 'reader' | 'preview' | 'replica'
+
+/** `first`: other peers are tried only when the listed peers have delivered nothing for `patienceMs`. */
+export type SourcePolicy = { only: PeerKey } | { first: PeerKey[]; patienceMs: number }
+
+export interface DownloadRequest
+  extends Omit<GetRequest, 'target'>,
+    Pick<DownloadRecord, 'recovery' | 'selection' | 'offer' | 'account'> {
+  target: DownloadTarget
+  /** An exact destination, used instead of `output`, whose meaning depends on what exists on disk. */
+  destination?: Destination
+  /** Default: `user`. */
+  owner?: DownloadOwner
+  /** Default: any peer. */
+  sources?: SourcePolicy | undefined
+  /** The access code, if the content comes from a peer's `send` command. */
+  code?: string | undefined
+  /** The key that decrypts the content. */
+  key?: Uint8Array | undefined
+  /** For an update of a followed folder, the id of that folder's local copy in the downloaded-file index. */
+  copy?: string | undefined
+  marks?: UnavailableMarks | undefined
+  /** Lists a peer's entries, so that an update can distinguish between downloads of the same name. */
+  entriesOf?(peer: PeerKey, path: string): AsyncIterable<Pick<Entry, 'path' | 'cid'>>
+}
+
+/** One file to fetch: a single-file download, or one file of a folder. */
+export interface FileTask {
+  /** The download's id. */
+  id: string
+  cid: string
+  name: string
+  /** The requested path of the result. */
+  target: string
+  onExists: OnExists
+  sequential: boolean
+  sourcePolicy?: SourcePolicy | undefined
+  /** Peers known to have the content when it was requested. Stored because a share link names its source only once. */
+  peers?: PeerKey[]
+  /** Decryption key, kept until the download is done. */
+  key?: Uint8Array | undefined
+  /** The size in bytes; null until the manifest is known. */
+  size: number | null
+  /** The number of verified bytes when the record was last saved. */
+  bytesDone: number
+  /** The sources of the download's earlier runs, with the bytes that each delivered and any ban. */
+  sources: DownloadSource[]
+}
+
+/** A download as it is saved between runs. */
+export type DownloadRecord = Readonly<RecordFields>
+
+/** The mutable form of a record. Only `DownloadItem` changes these fields. */
+export interface RecordFields extends FileTask {
+  owner: DownloadOwner
+  /** How the result is handled. Only with `hold` is the content served to other peers, during and after the download. */
+  finish: 'hold' | 'keep-private' | 'decrypt'
+  /** The actual path of the result. Differs from `target` if that name was taken. */
+  path: string | null
+  isFolder?: boolean
+  /**
+   * The id of the download's local copy in the downloaded-file index. An update reuses the local copy of the download that it
+   * replaces. Absent in legacy records.
+   */
+  copy?: string | undefined
+  /** A key that identifies a folder across versions: its author, share and path. Set if the share link names them. */
+  identity?: string | undefined
+  places?: DownloadTarget['places']
+  place?: RemotePath | undefined
+  /** The content at the remote path has changed since the download was requested. */
+  changed?: boolean | undefined
+  /** The directory below which the download's parent folders are recreated. */
+  tree?: string | undefined
+  inPlace?: boolean | undefined
+  /** The id of the local copy in which `inPlace` has placed the download. Its audience limits the download's. */
+  ancestor?: string | undefined
+  waitingFiles?: DownloadTarget['waitingFiles']
+  /** The download created its directory. */
+  madeFolder?: boolean | undefined
+  /** The position in the queue; the lowest starts first. Absent in legacy records. */
+  position?: number | undefined
+  /** The download is finished, and hidden from the list. */
+  isCleared?: boolean | undefined
+  /** For an update, the ids of the local copies that hold earlier versions. */
+  replaces?: string[] | undefined
+  /** The account that requested the download. Absent for the node's owner and administrators. */
+  account?: string | undefined
+  /** Local names, by source path, for the subfolders that would otherwise merge with an unrelated download. */
+  apart?: Record<string, string> | undefined
+  /** The exact names of the only files to fetch, directly inside the folder. */
+  names?: string[] | undefined
+  /** The folder that holds the files that a newer version of the remote folder replaced during the download. */
+  trash?: string | undefined
+  /** Patterns that select files of a folder. */
+  only?: string[]
+  /** Set if the download recovers a share's files from its followers. The files count as received privately only with `isPrivate`. */
+  recovery?: { share: string; isPrivate: boolean } | undefined
+  /** The cids of the only files and subfolders to fetch. Not saved, because a recovery repeats its request. */
+  selection?: ReadonlySet<string> | undefined
+  /** The `only` patterns exclude part of the folder. */
+  filtered?: boolean
+  /** The `only` patterns that match nothing. */
+  unmatched?: string[] | undefined
+  /** The send code, retained until the sender has received this node's delivery confirmation or has stopped. */
+  code?: string | undefined
+  /** The group member's transfer offer that this node accepted. The download is cancelled if it exceeds the offered size. */
+  offer?: { from: PeerKey; size: number } | undefined
+  /** The time at which the send code was entered, if later than `createdAt`. */
+  codeAt?: number | undefined
+  /** For an Internet code, the bootstrap nodes of the DHT that was specified with it. */
+  rendezvous?: string[] | undefined
+  /** The name at the source, if `target` uses a portable form of that name. */
+  sourceName?: string
+  renamed?: RenamedFile[]
+  /** Existing files that were kept instead of the downloaded ones. */
+  skipped?: string[]
+  /** Set if the download replaces an earlier download at `target`. */
+  update?:
+    | { isConfirmed: boolean; marks?: UnavailableMarks | undefined; isSameFolder?: boolean | undefined }
+    | undefined
+  updated?: UpdateReport | undefined
+  /** Whether a finished single file was written, as opposed to found or skipped. */
+  wasWritten?: boolean | undefined
+  state: 'unfinished' | 'paused' | 'done' | 'failed'
+  error: string | null
+  /** The reason code of `error`. A stored record may hold a code that this p2pnode version does not know. */
+  reason?: Reason | undefined
+  /** The creation time, in ms since the epoch. */
+  createdAt: number
+  finishedAt: number | null
+  /** Modification time of the finished file, to detect later edits. */
+  mtimeMs: number | null
+}
+
+/** Where a download is saved, and the name under which it is listed. */
+export type Destination = Pick<
+  DownloadRecord,
+  'name' | 'target' | 'sourceName' | 'tree' | 'apart' | 'ancestor'
+>
+
+export function newRecord(
+  id: string,
+  request: DownloadRequest,
+  destination: Destination,
+  now: number
+): DownloadRecord {
+  const { target, owner = 'user', sources, key, onExists = 'rename', sequential, only } = request
+  return {
+    id,
+    copy: request.copy ?? id,
+    identity: folderIdentityOf(target),
+    places: target.places,
+    place: remotePathOf(request),
+    cid: target.cid,
+    ...destination,
+    owner,
+    sourcePolicy: sources,
+    finish: key !== undefined ? 'decrypt' : target.restricted ? 'keep-private' : 'hold',
+    key,
+    code: request.code,
+    ...(request.offer && { offer: request.offer }),
+    ...(request.code !== undefined && request.rendezvous && { rendezvous: request.rendezvous }),
+    path: null,
+    // Only followed folders set `copy`. Without `isFolder`, the download would request all of the root's directory nodes just to
+    // learn that it is a folder.
+    ...(request.copy !== undefined && { isFolder: true }),
+    onExists,
+    sequential: sequential ?? (owner === 'reader' || owner === 'preview'),
+    only,
+    names: request.names,
+    account: request.account,
+    inPlace: request.inPlace,
+    waitingFiles: target.waitingFiles,
+    ...(request.recovery && { recovery: request.recovery, selection: request.selection }),
+    update: updateOptionsOf(request),
+    size: null,
+    state: 'unfinished',
+    error: null,
+    bytesDone: 0,
+    createdAt: now,
+    finishedAt: null,
+    mtimeMs: null,
+    sources: []
+  }
+}
+
+export function remotePathOf({
+  target: { place },
+  output,
+  destination
+}: DownloadRequest): RemotePath | undefined {
+  return place && { ...place, isDefault: output === undefined && destination === undefined }
+}
+
+export function isSameRemotePath(a: RemotePath | undefined, b: RemotePath | undefined): boolean {
+  if (a === undefined || a.peer !== b?.peer) return false
+  return a.pinned && b.pinned ? a.pinned === b.pinned : a.path === b.path
+}
+
+/**
+ * Whether a download is larger than its accepted offer. A folder's size is only an estimate, so its received bytes are compared
+ * instead.
+ */
+export function exceedsOffer({ offer, isFolder, size }: DownloadRecord, bytesDone = 0): boolean {
+  return offer !== undefined && Math.max(bytesDone, isFolder ? 0 : (size ?? 0)) > offer.size
+}
+
+/** Whether the download's files must be recorded as received privately, so that shares do not publish them. */
+export function isReceivedPrivately({ finish, recovery }: DownloadRecord): boolean {
+  return finish !== 'hold' && recovery?.isPrivate !== false
+}
+
+export function localCopyIdOf({ copy, id }: DownloadRecord): string {
+  return copy ?? id
+}
+
+export function folderIdentityOf({
+  from,
+  folder
+}: Pick<DownloadTarget, 'from' | 'folder'>): string | undefined {
+  return from && folder && JSON.stringify([from, folder.share, folder.path])
+}
+
+export function updateOptionsOf({
+  update,
+  yes,
+  marks,
+  sameFolder
+}: DownloadRequest): DownloadRecord['update'] {
+  return update
+    ? { isConfirmed: yes === true, ...(marks && { marks }), ...(sameFolder && { isSameFolder: true }) }
+    : undefined
+}
+
+/** Whether the finished update `latest` supersedes an earlier update's record. Repeated updates would otherwise fill the list. */
+export function isOutdatedBy(earlier: DownloadRecord, latest: DownloadRecord): boolean {
+  if (earlier === latest || earlier.updated === undefined || latest.updated === undefined) return false
+  return earlier.target === latest.target && earlier.copy === latest.copy
+}
+
+/** Whether a request for the same cid and path can join this download, or reuse its result. */
+export function satisfiesRequest(
+  record: DownloadRecord,
+  { only, names, key, onExists, update }: DownloadRequest
+): boolean {
+  if (String(record.only ?? '') !== String(only ?? '')) return false
+  if (JSON.stringify(record.names?.toSorted()) !== JSON.stringify(names?.toSorted())) return false
+  if (key !== undefined || record.finish === 'decrypt')
+    return key !== undefined && record.key !== undefined && Buffer.compare(key, record.key) === 0
+  if (record.state !== 'done') return true
+  // An update is never reused, because its work and its report depend on the files currently on disk.
+  if (update || record.updated !== undefined) return false
+  const wasRenamed =
+    record.path !== record.target || record.renamed?.some(({ reason }) => reason === 'exists')
+  return !(onExists === 'overwrite' && wasRenamed)
+}

@@ -1,0 +1,300 @@
+/**
+ * Matches a request to a download: a finished one that it reuses, an unfinished one that it joins, or a new one.
+ */
+
+import { dirname, resolve } from 'node:path'
+import { notAFileError } from '../../api/errors.ts'
+import { KeyedTaskQueue } from '../../timing/keyed-task-queue.ts'
+import { DirectoryFacts } from '../placement/directory-facts.ts'
+import { chooseDestination, continuingPlacement } from './choose-destination.ts'
+import { destinationOf, fileToSkip, parentFolderNamesOf } from './destination.ts'
+import { DownloadItem } from './download-item.ts'
+import type { DownloadList } from './download-list.ts'
+import { claimPlacement, sourceOfRequest, sourceOfTarget } from './download-placements.ts'
+import type { DownloadsOptions } from './download-ports.ts'
+import {
+  type Destination,
+  type DownloadRecord,
+  type DownloadRequest,
+  type DownloadTarget,
+  isSameRemotePath,
+  localCopyIdOf,
+  newRecord,
+  type RemotePath,
+  satisfiesRequest
+} from './download-record.ts'
+import type { DownloadRunner } from './download-runner.ts'
+import { earlierVersions } from './earlier-versions.ts'
+import type { RemotePathResolver } from './remote-path-resolver.ts'
+import { isUnchanged } from './saving/local-changes.ts'
+import { declareSameFolder } from './saving/same-folder.ts'
+import { assertNotBlocked } from './sources/usable-content.ts'
+
+export interface RequestOutcome {
+  item: DownloadItem
+  /** The download had finished before the request. */
+  isReused?: boolean
+}
+
+export class DownloadRequests {
+  readonly #list: DownloadList
+  readonly #runner: DownloadRunner
+  readonly #options: DownloadsOptions
+  readonly #resolver: RemotePathResolver
+  /** Serialises identical requests, so that they share one download. */
+  readonly #requests = new KeyedTaskQueue(1)
+
+  constructor(
+    list: DownloadList,
+    runner: DownloadRunner,
+    resolver: RemotePathResolver,
+    options: DownloadsOptions
+  ) {
+    this.#resolver = resolver
+    this.#list = list
+    this.#runner = runner
+    this.#options = options
+  }
+
+  /** Returns the download that a request starts, joins or reuses. */
+  async findOrCreate(asked: DownloadRequest): Promise<RequestOutcome> {
+    const given = asked.inPlace ? { ...asked, parents: true } : asked
+    const followed = await this.#findCurrentFollow(given)
+    if (followed !== undefined) return { item: followed, isReused: true }
+
+    const request =
+      given.update && !given.copy ? continuingPlacement(given, this.#options) : this.#withKnownName(given)
+    const find = async (): Promise<RequestOutcome> => {
+      const destination = await chooseDestination(request, this.#options)
+      return await this.#requests.run(`${request.target.cid} ${destination.target}`, () =>
+        this.#joinOrCreate(request, destination)
+      )
+    }
+    return await (request.target.place === undefined ? find() : this.#resolver.runExclusive(request, find))
+  }
+
+  async itemToRead(of: DownloadTarget): Promise<DownloadItem> {
+    const request: DownloadRequest = { target: of, owner: 'reader' }
+    const destination = await destinationOf(request, this.#options)
+    const items = [...this.#list.items()].filter(
+      ({ record, isInUserList }) => isInUserList && record.cid === of.cid && record.finish !== 'decrypt'
+    )
+    await Promise.all(items.map(item => item.waitForEndingRun()))
+    for (const item of items)
+      if (item.record.state === 'done' && (await this.isIntact(item.record))) return item
+    const item = items.find(({ job }) => job !== undefined) ?? items.find(it => it.record.state !== 'done')
+    if (item === undefined) return await this.#create(request, destination)
+    if (item.record.isFolder) throw notAFileError(of.cid)
+    item.resumeForReader()
+    return item
+  }
+
+  async isIntact({ id, copy: copyId = id, cid, skipped }: DownloadRecord): Promise<boolean> {
+    try {
+      const copy = this.#options.placed.localCopy(copyId)
+      const signal = this.#runner.stopped
+      return copy?.cid === cid && skipped === undefined && (await isUnchanged(copy, this.#options, signal))
+    } catch (error) {
+      this.#options.onError?.(error)
+      return false
+    }
+  }
+
+  /** Names a bare cid after the requester's unfinished download of it, so that the request joins that download. */
+  #withKnownName(request: DownloadRequest): DownloadRequest {
+    const { target, account } = request
+    if (target.name !== undefined || account !== undefined) return request
+
+    const { record } =
+      this.#list.itemsOf(target).find(item => item.isInUserList && item.record.state !== 'done') ?? {}
+    return record?.cid === target.cid ? { ...request, target: { ...target, name: record.name } } : request
+  }
+
+  /** Returns the last update of a follow that has exactly the requested folder, if the request names no other outcome. */
+  async #findCurrentFollow(request: DownloadRequest): Promise<DownloadItem | undefined> {
+    const { placements, destinations } = this.#options
+    const { target, output, destination, update, onExists, only, names, account } = request
+    if (update || (output ?? destination ?? onExists ?? only ?? names ?? account) !== undefined)
+      return undefined
+
+    const parent = request.parents
+      ? resolve(this.#options.folder, ...parentFolderNamesOf(request))
+      : undefined
+    for (const { path, kind } of placements.of(sourceOfTarget(target).origin)) {
+      if (parent !== undefined && dirname(path) !== parent) continue
+      const item =
+        destinations.follows.has(path) && kind === 'folder'
+          ? this.#list.itemsByDestination(path).at(-1)
+          : undefined
+      if (
+        item?.record.state === 'done' &&
+        item.record.cid === target.cid &&
+        (await this.isIntact(item.record))
+      )
+        return item
+    }
+    return undefined
+  }
+
+  async #joinOrCreate(request: DownloadRequest, destination: Destination): Promise<RequestOutcome> {
+    if (request.copy !== undefined)
+      for (const item of this.#list.itemsByDestination(destination.target)) {
+        await item.switchVersion(request)
+        this.#list.reindex(item)
+      }
+    if (request.sameFolder) await this.#declareSameFolder(request, destination)
+    const { cid, place } = request.target
+    const isEarlierVersion = ({ record, hasReaders }: DownloadItem): boolean =>
+      isSameRemotePath(record.place, place) && !hasReaders && record.state !== 'done' && !record.update
+    const hasSameDestination = ({ record }: DownloadItem): boolean =>
+      record.target === destination.target ||
+      // A folder's directory is chosen only after its owner has responded.
+      ((cid === '' || record.cid === '') &&
+        request.output === undefined &&
+        record.place?.isDefault === true &&
+        record.tree === destination.tree)
+    const isSame = (item: DownloadItem): boolean =>
+      ((cid !== '' && item.record.cid === cid) ||
+        (place !== undefined && !request.update && isEarlierVersion(item))) &&
+      hasSameDestination(item)
+    const same = this.#list.itemsOf(request.target).filter(isSame)
+    for (const item of same.reverse()) {
+      await item.waitForEndingRun()
+      if (!isSame(item) || !satisfiesRequest(item.record, request)) continue
+      claimPlacement(item.record, request.target, this.#options.placements)
+      if (item.record.state !== 'done') {
+        const needsEarlier = request.update && item.record.replaces === undefined
+        const earlier = needsEarlier ? await this.#earlierCopies(request, destination) : undefined
+        if (cid !== '' && cid !== item.record.cid) await this.#resolver.restart(item)
+        await item.onRequested(request, earlier)
+        item.adoptSendCode(request, this.#options.clock.now())
+        await this.#persist(item)
+        return { item }
+      }
+      if (item.isReplica || !(await this.isIntact(item.record))) continue
+      item.adoptSendCode(request, this.#options.clock.now())
+      if (item.onReused() || request.code !== undefined) await this.#list.save(item)
+      return { item, isReused: true }
+    }
+    return { item: await this.#create(request, destination) }
+  }
+
+  async #create(request: DownloadRequest, destination: Destination): Promise<DownloadItem> {
+    assertNotBlocked(request.target, this.#options)
+    const { target } = destination
+    await this.#options.destinations.guard.check(target, { owner: request.owner })
+    const skipped = await fileToSkip(target, request.onExists, this.#options.files)
+    const { clock, random, self } = this.#options
+    const now = clock.now()
+    // Several nodes may download into one folder. The PeerId suffix lets each node recognise its own part files.
+    const id = `${Buffer.from(random.bytes(6)).toString('hex')}_${self.slice(-4)}`
+    const record = newRecord(id, request, destination, now)
+    if (skipped !== undefined) {
+      const { size, mtimeMs } = skipped
+      const result = {
+        path: target,
+        size,
+        state: 'done' as const,
+        finishedAt: now,
+        mtimeMs,
+        skipped: [target]
+      }
+      // The existing file satisfies the request, but was never compared with the cid, so it is not stored as a download.
+      return new DownloadItem({ ...record, ...result }, undefined, this.#options)
+    }
+    const item = new DownloadItem(
+      record.update ? await this.#prepareUpdateRecord(record, request) : record,
+      undefined,
+      this.#options
+    )
+    this.#resolver.onResolved(item)
+    this.#list.add(item, request)
+    try {
+      await this.#persist(item)
+    } catch (error) {
+      await this.#list
+        .remove(item, () => item.interrupt('not kept'))
+        .catch(cause => this.#options.onError?.(cause))
+      item.fail(error)
+      throw error
+    }
+    item.queue()
+    return item
+  }
+
+  /** Records which local copies an update replaces, and cancels their unfinished downloads. */
+  async #prepareUpdateRecord(record: DownloadRecord, request: DownloadRequest): Promise<DownloadRecord> {
+    const { placed } = this.#options
+    const replaces = await this.#earlierCopies(request, record)
+    const copy = request.copy ?? replaces?.[0] ?? record.id
+    // The local copy may belong to a former follow, or have no target.
+    if (request.copy === undefined && placed.localCopy(copy) !== undefined)
+      placed.write(copy, { copy: { follow: undefined, target: record.target } })
+    const listed = this.#list.itemsByDestination(record.target).map(item => item.record)
+    const isPaused = this.#list.itemsByDestination(record.target).some(other => other.staysPausedFor(request))
+    const update: DownloadRecord = {
+      ...record,
+      copy,
+      replaces,
+      places: record.places ?? (replaces && listed.findLast(each => localCopyIdOf(each) === copy)?.places),
+      state: isPaused ? 'paused' : record.state
+    }
+    await this.#cancelSupersededDownloads(update)
+    return update
+  }
+
+  async #declareSameFolder({ target }: DownloadRequest, destination: Destination): Promise<void> {
+    await this.#cancelSupersededDownloads(destination)
+    await declareSameFolder(target, destination.target, this.#options, this.#runner.stopped)
+  }
+
+  /**
+   * Cancels unfinished downloads of other versions of the content, which would overwrite the update. The index retains the files
+   * that they saved.
+   */
+  async #cancelSupersededDownloads({
+    target,
+    replaces
+  }: Pick<DownloadRecord, 'target' | 'replaces'>): Promise<void> {
+    for (const item of this.#list.itemsByDestination(target))
+      if (item.record.state !== 'done' && replaces?.includes(localCopyIdOf(item.record)) !== false)
+        await this.#runner.cancel(item)
+  }
+
+  /**
+   * Returns the ids of the local copies that hold earlier versions at the destination, starting with the one that the update
+   * continues. Undefined for a follow, which owns its destination.
+   */
+  async #earlierCopies(request: DownloadRequest, { target }: Destination): Promise<string[] | undefined> {
+    if (request.copy !== undefined) return undefined
+
+    const { placements, placed } = this.#options
+    // The local copy of a missing folder is not continued, because it may describe files that the user has moved.
+    await new DirectoryFacts(placements, this.#options).exists(resolve(target))
+    const hasLeft = (record: DownloadRecord): boolean =>
+      record.isFolder === true && placements.get(localCopyIdOf(record))?.isGone === true
+    const known = placements
+      .of(sourceOfRequest(request).origin)
+      .flatMap(({ path, copy }) => (path === resolve(target) ? copy : []))
+    const records = this.#list
+      .itemsByDestination(target)
+      .flatMap(({ record }) => (record.finish === 'decrypt' || hasLeft(record) ? [] : record))
+    const listed = request.sameFolder
+      ? []
+      : await earlierVersions(request, records, new Set(known), this.#options)
+    const indexed = known.filter(id => placed.localCopy(id) !== undefined).reverse()
+    return [...new Set([...listed.map(localCopyIdOf), ...indexed])]
+  }
+
+  /** Saves a download before it is acknowledged, so that it resumes after a crash. */
+  async #persist(item: DownloadItem): Promise<void> {
+    const { record } = item
+    const known = item.isCidUnresolved
+      ? [(record.place as RemotePath).peer]
+      : await this.#options.finder.knownProviders(record.cid)
+    item.addPeers(known)
+    await item.readMemberCatalog()
+    this.#list.reindex(item)
+    await this.#options.store.save(record)
+  }
+}

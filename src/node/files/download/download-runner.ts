@@ -1,0 +1,303 @@
+/**
+ * Executes the runs that the scheduler starts, and retries downloads that stopped with a disk fault.
+ */
+
+import { dirname, join } from 'node:path'
+import { type Problem, problemOf } from '../../../base/reasons.ts'
+import { isTemporaryDiskError, NodeError, stoppingError } from '../../api/errors.ts'
+import { BatchBarrier } from '../../timing/batch-barrier.ts'
+import { OnDemandInterval } from '../../timing/on-demand-interval.ts'
+import { SINGLE_FILE_SOURCE } from '../downloaded-files/downloaded-file-index.ts'
+import { DISK_CHECK_MS, DiskPause, diskAt } from './disk-pause.ts'
+import type { DownloadItem } from './download-item.ts'
+import type { DownloadList } from './download-list.ts'
+import type { DownloadsOptions } from './download-ports.ts'
+import type { DownloadRecord } from './download-record.ts'
+import { exceedsOffer, isReceivedPrivately } from './download-record.ts'
+import type { DownloadRun } from './download-run.ts'
+import { DownloadScheduling } from './download-scheduling.ts'
+import { finishDownload } from './finish-download.ts'
+import { filesSavedSoFar } from './finished-result.ts'
+import { createLocalJobPorts, type JobPorts } from './job-ports.ts'
+import type { RemotePathResolver } from './remote-path-resolver.ts'
+import { assertNotBlocked, localContentFor, publicOnlyClient } from './sources/usable-content.ts'
+
+/** Queue polling interval, ms. */
+const POLL_MS = 1_000
+const ARRIVAL_GROUP = { size: 64, waitMs: 250 }
+
+export class DownloadRunner {
+  readonly scheduling: DownloadScheduling
+  readonly #list: DownloadList
+  readonly #options: DownloadsOptions
+  readonly #resolver: RemotePathResolver
+  readonly #arrivals: BatchBarrier
+  readonly #working = new Set<Promise<unknown>>()
+  /** Why the downloads folder cannot be used, while its disk is not mounted. */
+  folderProblem: string | undefined
+  /** Aborted unless the node is running. */
+  stopped = AbortSignal.abort(stoppingError())
+
+  constructor(list: DownloadList, resolver: RemotePathResolver, options: DownloadsOptions) {
+    this.#resolver = resolver
+    this.#list = list
+    this.#options = options
+    this.#arrivals = new BatchBarrier(options.clock, ARRIVAL_GROUP)
+    this.scheduling = new DownloadScheduling(list, options, (item, run) =>
+      this.track(this.#performRun(item, run))
+    )
+  }
+
+  async start(stopped: AbortSignal): Promise<void> {
+    this.stopped = stopped
+    this.folderProblem = await this.#mountProblem(this.#options.folder)
+    this.scheduling.start(stopped)
+    this.#runWhileBusy(POLL_MS, () => this.#poll())
+    this.#runWhileBusy(DISK_CHECK_MS, () => this.track(this.#retryDisks()))
+  }
+
+  async stop(): Promise<void> {
+    this.#arrivals.release()
+    await Promise.all(this.#list.items().map(item => item.interrupt('stopped')))
+    while (this.#working.size > 0) await Promise.all(this.#working)
+  }
+
+  /** Registers background work that `stop` waits for, because an unsaved record would cause a file to be fetched twice. */
+  track(work: Promise<unknown>): void {
+    const tracked = work
+      .catch(error => this.#options.onError?.(error))
+      .finally(() => this.#working.delete(tracked))
+    this.#working.add(tracked)
+  }
+
+  runPeriodically(ms: number, work: () => Promise<void>): void {
+    if (this.stopped.aborted) return
+    const cancelTimer = this.#options.clock.timers.every(ms, () => this.track(work()))
+    this.stopped.addEventListener('abort', cancelTimer)
+  }
+
+  #runWhileBusy(intervalMs: number, task: () => void): void {
+    if (this.stopped.aborted) return
+
+    const interval = new OnDemandInterval(this.#options.clock, {
+      intervalMs,
+      task,
+      hasWork: () => this.#isBusy()
+    })
+    this.#list.changes.onChange(() => interval.wake())
+    this.stopped.addEventListener('abort', () => interval.stop())
+    interval.start()
+  }
+
+  #isBusy(): boolean {
+    if (this.folderProblem !== undefined) return true
+
+    return this.#list.items().some(item => isInProgress(item) || this.#list.hasUnreportedChange(item))
+  }
+
+  /** Runs the checks concurrently, so that a slow disk or peer delays only one of them. */
+  #poll(): void {
+    this.track(this.scheduling.poll())
+    this.track(this.scheduling.measureDisks())
+    this.track(this.#retryMounts())
+    this.track(this.#pollRemotePaths())
+    this.track(this.#reportChanges())
+  }
+
+  async #pollRemotePaths(): Promise<void> {
+    if (await this.#resolver.poll(this.stopped)) await this.scheduling.scheduleSoon()
+  }
+
+  /** Reports throttled progress, and state changes that depend on the queue. */
+  async #reportChanges(): Promise<void> {
+    for (const item of this.#list.items()) if (this.#list.mayHaveChanged(item)) this.#reportProgress(item)
+  }
+
+  /** Removes a download and its part files. Files that it has already finalized are kept. */
+  async cancel(item: DownloadItem): Promise<void> {
+    const { ledger, placed, onError } = this.#options
+    const { record } = item
+    await this.#list.remove(item, async () => {
+      await item.interrupt('cancelled')
+      if (record.state === 'done') return
+      item.cancel(new NodeError({ code: 'conflict', message: `download ${record.id} was cancelled` }))
+      if (isReceivedPrivately(record))
+        await ledger.finishDownload(record, filesSavedSoFar(record, placed)).catch(onError)
+      await this.#removeParts(record).catch(error => {
+        if (problemOf(error).reason !== 'disk-not-responding') throw error
+        onError?.(error)
+      })
+    })
+    this.scheduling.scheduleNow()
+  }
+
+  async #removeParts({ id, copy = id, target, path, isFolder }: DownloadRecord): Promise<void> {
+    const { files, placed } = this.#options
+    if (isFolder) return await files.removeAllInFolder({ id, folder: path ?? target })
+    const beside = placed.row(copy, SINGLE_FILE_SOURCE)?.savedAs
+    await files.remove({ id, target: beside ? join(dirname(target), beside) : target })
+  }
+
+  /** Executes one run. Never rejects: a failure is recorded in the download's state. */
+  async #performRun(item: DownloadItem, run: DownloadRun): Promise<void> {
+    const { record } = item
+    const before = record.bytesDone
+    try {
+      await this.#resolver.refresh(item, run.haltSignal)
+      using _writing = this.#options.destinations.markAsWriting(record.copy)
+      // An update whose destination does not exist is an ordinary download.
+      const isNew =
+        record.update !== undefined &&
+        record.path === null &&
+        !this.#options.destinations.follows.has(record.target) &&
+        (await this.#options.files.stat(record.target)) === undefined
+      const finished = await item.fetch(run, await this.#portsFor(item, run))
+      if (isNew) finished.result.updated = undefined
+      void this.scheduling.scheduleSoon()
+      await this.#joinBatch(item)
+      await finishDownload(item, finished, this.#options, run.haltSignal)
+      this.track(this.#list.prune(record))
+      this.track(this.#retryDisks(finished.result.path))
+    } catch (error) {
+      await this.#onFailure(item, run, error)
+    }
+    run.stopServing()
+    this.scheduling.reduceDiskClaim(item)
+    // A download attempt that only prefetched the folder listing has no state worth saving.
+    const wasListing =
+      item.waitStatus?.reason === 'source-busy' && record.bytesDone === before && record.path === null
+    if (!wasListing) await this.#list.save(item)
+    item.onRunEnded()
+    void this.scheduling.scheduleSoon()
+  }
+
+  /** Batches small downloads, so that recording and resharing them share disk writes. The next downloads start in the meantime. */
+  async #joinBatch(item: DownloadItem): Promise<void> {
+    const mayGroup = ({ isSmall, kind }: DownloadItem): boolean => isSmall && kind === 'file'
+    if (!mayGroup(item)) return
+    await this.scheduling.scheduleSoon()
+    await this.#arrivals.join(
+      this.#list.inQueueOrder().some(other => other.state.status === 'running' && mayGroup(other))
+    )
+  }
+
+  async #portsFor(item: DownloadItem, run: DownloadRun): Promise<Omit<JobPorts, 'listed'>> {
+    const { files, client, limit, destinations } = this.#options
+    assertNotBlocked(item.record, this.#options)
+    await files.checkMounted(item.record.target)
+    // A symlink may have changed while the download was queued.
+    await destinations.guard.check(item.record.target, { owner: item.record.owner })
+    const local = await localContentFor(item.record, this.#options)
+    if (local.isPrivate) this.#onRestricted(item)
+    await this.#recordIfPrivate(item)
+    const ports = await createLocalJobPorts(
+      item.record,
+      local,
+      { ...this.#options, progress: item },
+      run.haltSignal
+    )
+    const kept = await item.readMemberCatalog()
+    return {
+      ...this.#options,
+      ...ports,
+      findLocal: async root => kept?.find(root) ?? (await ports.findLocal(root)),
+      ...this.scheduling.portsFor(item, run),
+      ...(item.isReplica && { client: publicOnlyClient(client), limit: limit?.backgroundBudget() }),
+      progress: item,
+      candidates: item.candidates,
+      onSourceState: (_cid, peer, state) => this.#options.onSourceState?.(item.record.id, peer, state),
+      onRestricted: () => this.#onRestricted(item),
+      restrictedSignal: item.restrictedSignal,
+      introducedPeers: () => this.#options.rooms?.peersOf(item.record),
+      onChange: () => {
+        if (!run.haltSignal.aborted && exceedsOffer(item.record, item.job?.bytesDone))
+          this.track(this.cancel(item))
+        item.changes.notify()
+        this.#reportProgress(item)
+      }
+    }
+  }
+
+  #reportProgress(item: DownloadItem): void {
+    if (this.#list.viewOf(item).isProgressDue(this.#options.clock.steadyNow())) this.#list.emitIfChanged(item)
+  }
+
+  /**
+   * Immediately saves that the content is restricted, because a later run may finish without contacting a source that would
+   * report the restriction.
+   */
+  #onRestricted(item: DownloadItem): void {
+    if (!item.markRestricted()) return
+    this.track(this.#list.save(item))
+    this.track(this.#recordIfPrivate(item))
+  }
+
+  async #recordIfPrivate({ record }: DownloadItem): Promise<void> {
+    if (isReceivedPrivately(record)) await this.#options.ledger.beginDownload(record)
+  }
+
+  async #onFailure(item: DownloadItem, { haltSignal }: DownloadRun, error: unknown): Promise<void> {
+    if (haltSignal.aborted) return
+    if (!isTemporaryDiskError(error)) return item.fail(error)
+    const pause = await DiskPause.begin(item.record, item.diskFaultCount + 1, this.#options)
+    const isAway = 'isAway' in (error as NodeError).fault
+    const problem = (!isAway && (await this.#movedFolderProblem(item.record))) || problemOf(error)
+    if (!haltSignal.aborted) item.onDiskFault(problem, pause, isAway)
+  }
+
+  /** Returns a problem if the download's folder was moved or deleted, which the error of a single file would not reveal. */
+  async #movedFolderProblem({ isFolder, path, update }: DownloadRecord): Promise<Problem | undefined> {
+    const { files, onError } = this.#options
+    if (!isFolder || path === null || update !== undefined) return undefined
+    const isMissing = await files.stat(path).then(stats => stats === undefined, onError ?? (() => false))
+    return isMissing
+      ? { message: `${path} was moved or deleted, and will be downloaded again unless you move it back` }
+      : undefined
+  }
+
+  /**
+   * Retries the downloads whose disk may be writable again.
+   *
+   * @param written - the path of a download that has just been written successfully
+   */
+  async #retryDisks(written?: string): Promise<void> {
+    const { clock, dataFolder } = this.#options
+    let dataDisk: ReturnType<typeof diskAt> | undefined
+    for (const item of this.#list.items()) {
+      const { state } = item
+      if (state.status !== 'disk-fault' || state.isAway) continue
+      const disk = await diskAt(written ?? item.record.target, this.#options)
+      dataDisk ??= diskAt(dataFolder, this.#options)
+      const isOver =
+        state.pause.isOver(disk, clock.steadyNow(), written !== undefined) ||
+        state.pause.isDataDiskFreed(await dataDisk)
+      if (isOver && item.state === state) item.requeue()
+    }
+    if (dataDisk !== undefined) this.scheduling.scheduleNow()
+  }
+
+  /** Resumes the downloads whose disk is mounted again. */
+  async #retryMounts(): Promise<void> {
+    if (this.folderProblem !== undefined) this.folderProblem = await this.#mountProblem(this.#options.folder)
+    for (const item of this.#list.items()) {
+      const { state, record } = item
+      if (state.status !== 'disk-fault' || !state.isAway) continue
+      const isMounted = (await this.#mountProblem(record.target)) === undefined
+      if (!isMounted || item.state !== state) continue
+      item.requeue()
+      void this.scheduling.scheduleSoon()
+    }
+  }
+
+  #mountProblem(path: string): Promise<string | undefined> {
+    return this.#options.files.checkMounted(path).then(
+      () => undefined,
+      (error: Error) => error.message
+    )
+  }
+}
+
+/** Whether a download is running, or will run without another request. */
+function isInProgress({ run, record, state }: DownloadItem): boolean {
+  return run !== undefined || (record.state === 'unfinished' && state.status !== 'dormant')
+}

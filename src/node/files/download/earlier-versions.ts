@@ -1,0 +1,237 @@
+/**
+ * Finds the downloads that `get --update` replaces although no recorded origin proves it: those by code or cid, those of old
+ * releases, and those of a share that was shared again. A match needs evidence: the same content, or the same path in the author's list.
+ */
+import type { Clock, PeerKey } from '../../../base/ports.ts'
+import { isInternetCode } from '../../../typed/code-text.ts'
+import { formatPathList, NodeError } from '../../api/errors.ts'
+import { sleep } from '../../timing/timers.ts'
+import { type DownloadedFileIndex, isFolderRow } from '../downloaded-files/downloaded-file-index.ts'
+import type { DownloadsOptions } from './download-ports.ts'
+import {
+  type DownloadRecord,
+  type DownloadRequest,
+  type DownloadTarget,
+  folderIdentityOf,
+  localCopyIdOf
+} from './download-record.ts'
+import { cameFrom, findDownloadToReplace } from './owners.ts'
+
+/** The delays before listing the author's files again, in ms, because a share link can be newer than the author's file list. */
+const RELIST_DELAYS_MS = [250, 750, 2_000]
+
+type Ports = Pick<DownloadsOptions, 'placed' | 'placements' | 'finder' | 'clock' | 'onError'>
+type Verdict = 'same' | 'other' | 'unknown'
+
+/** A file or folder in the author's file list that has the same name as the update's target. */
+interface Namesake {
+  path: string
+  /** The cids listed at `path`: none for a subfolder, several if shares with the same name contain that path. */
+  cids: Set<string>
+  /** The cids of the files below `path`, by relative path. */
+  files: Map<string, string>
+}
+
+interface AuthorList {
+  author: PeerKey
+  namesakes: Namesake[]
+  /** The files or folders with the same name that may be the update's target. */
+  candidates: Namesake[]
+}
+
+/**
+ * Finds the earlier versions that an update replaces.
+ *
+ * @param records - the downloads at the destination of the update, oldest first
+ * @param known - the ids of the local copies there that have the update's origin
+ * @returns the last download of each local copy that holds an earlier version, starting with the one that the update continues
+ * @throws NodeError `conflict` if only the name suggests an earlier version, and the user has not confirmed it
+ */
+export async function earlierVersions(
+  request: DownloadRequest,
+  records: readonly DownloadRecord[],
+  known: ReadonlySet<string>,
+  ports: Ports
+): Promise<DownloadRecord[]> {
+  const { target, code, yes } = request
+  const peers = await authorsOf(request, ports)
+  const verdicts = new Map<DownloadRecord, Verdict>()
+  for (const [copy, history] of Map.groupBy(records, localCopyIdOf)) {
+    const verdict = isOtherAuthors(copy, target, ports) ? 'other' : classifyByRecords(history, request, peers)
+    verdicts.set(history.at(-1) as DownloadRecord, known.has(copy) ? 'same' : verdict)
+  }
+  const withVerdict = (verdict: Verdict): DownloadRecord[] =>
+    [...verdicts].flatMap(([record, each]) => (each === verdict ? record : []))
+
+  const [proven, undecided] = [withVerdict('same'), withVerdict('unknown')]
+  const author = peers.find(peer => undecided.some(record => cameFrom(record, peer)))
+  if (author !== undefined && code === undefined) {
+    const isOnly = undecided.length === 1 && proven.length + known.size === 0
+    const [path, another] = pathsAt(author, target)
+    // The author's complete file list is needed only to find a download that has no recorded path.
+    const isLocated = another === undefined && undecided.every(record => pathsAt(author, record).length > 0)
+    const list = await listOf(ports.clock, author, (isLocated && path) || '', request).catch(error => {
+      if (proven.length + known.size === 0 && !yes) throw error
+      ports.onError?.(error)
+    })
+    if (list)
+      for (const record of undecided)
+        verdicts.set(record, classifyByList(record, list, { target, isOnly }, ports.placed))
+  }
+
+  const [same, unknown] = [withVerdict('same'), withVerdict('unknown')]
+  const lastOf = (some: DownloadRecord[]): DownloadRecord[] => {
+    const history = records.filter(record => some.some(each => localCopyIdOf(each) === localCopyIdOf(record)))
+    const last = history[0] && findDownloadToReplace(history[0], history)
+    return some.filter(each => last !== undefined && localCopyIdOf(each) === localCopyIdOf(last))
+  }
+  if (same.length + known.size > 0 || unknown.length === 0)
+    return [...new Set([...lastOf(proven), ...lastOf(same), ...same])]
+  // Files received with a send code have no persistent identity, so `--update` with a code counts as the user's confirmation.
+  if (unknown.length === 1 && (yes || code !== undefined)) return unknown
+  throw ambiguousUpdateError(target, unknown)
+}
+
+async function authorsOf(
+  { target, sources }: DownloadRequest,
+  { finder }: Ports
+): Promise<readonly PeerKey[]> {
+  if (sources !== undefined && 'only' in sources) return [sources.only]
+  return target.from === undefined ? await finder.knownProviders(target.cid) : [target.from]
+}
+
+/** Another author's folder is never an earlier version, even if it was equal. */
+function isOtherAuthors(copy: string, { from, folder }: DownloadTarget, { placements }: Ports): boolean {
+  const { origin, isDownload } = placements.get(copy) ?? {}
+  return origin?.shareId !== undefined && !isDownload && folder !== undefined && origin.peer !== from
+}
+
+/**
+ * Classifies whether a local copy is an earlier version of the update's target, from its download records alone.
+ *
+ * @param history - the downloads that wrote the local copy
+ */
+function classifyByRecords(
+  history: readonly DownloadRecord[],
+  { target, code = '' }: DownloadRequest,
+  authors: readonly PeerKey[]
+): Verdict {
+  const identity = history.findLast(record => record.identity !== undefined)?.identity
+  if (identity !== undefined && identity === folderIdentityOf(target)) return 'same'
+  if (history.at(-1)?.cid === target.cid) return 'same'
+  // The sender of an Internet code has a new PeerId each time.
+  if (isInternetCode(code)) return history.some(({ sourcePolicy }) => sourcePolicy) ? 'unknown' : 'other'
+  const isRelated = history.some(record => authors.some(peer => cameFrom(record, peer)))
+  return isRelated || authors.length === 0 ? 'unknown' : 'other'
+}
+
+/**
+ * Classifies an earlier download by comparing it with the author's file list.
+ *
+ * @param update.isOnly - no other download can be the earlier version
+ */
+function classifyByList(
+  record: DownloadRecord,
+  list: AuthorList,
+  { target, isOnly }: { target: DownloadTarget; isOnly: boolean },
+  placed: DownloadedFileIndex
+): Verdict {
+  const { namesakes, candidates } = list
+  if (candidates.length === 0) return 'unknown'
+  const paths = pathsOf(record, list, placed)
+  // A download with the target's folder identity never reaches this point. So if both have an identity, the identities differ,
+  // and the folders belong to different shares.
+  const isCertain =
+    isUnique(candidates) && (record.identity === undefined || folderIdentityOf(target) === undefined)
+  if (paths === undefined) return isOnly && namesakes.length === 1 && isCertain ? 'same' : 'unknown'
+  if (!candidates.some(({ path }) => paths.includes(path))) return 'other'
+  return isCertain && paths.length === 1 ? 'same' : 'unknown'
+}
+
+function isUnique([first, second]: readonly Namesake[]): boolean {
+  return first !== undefined && second === undefined && first.cids.size <= 1
+}
+
+/**
+ * Returns the paths that an earlier download may have in the author's file list: the recorded ones, or else those that hold most
+ * of its content.
+ */
+function pathsOf(
+  record: DownloadRecord,
+  { author, namesakes }: AuthorList,
+  placed: DownloadedFileIndex
+): string[] | undefined {
+  const recorded = pathsAt(author, record)
+  if (recorded.length > 0) return recorded
+  const [owner, , inShare]: string[] = JSON.parse(record.identity ?? '[]')
+  const possible = namesakes.filter(({ path }) => owner !== author || insideShare(path) === inShare)
+  if (possible.length === 0) return []
+  const rows = [...placed.rows(localCopyIdOf(record))].filter(row => !isFolderRow(row) && row.wanted !== null)
+  const scores = possible.map(({ cids, files }) =>
+    cids.has(record.cid) ? Infinity : rows.filter(row => files.get(row.source) === row.wanted?.cid).length
+  )
+  const best = scores.reduce((a, b) => Math.max(a, b))
+  if (best === 0 || 2 * best < rows.length) return undefined
+  return possible.flatMap(({ path }, i) => (scores[i] === best ? path : []))
+}
+
+async function listOf(
+  clock: Clock,
+  author: PeerKey,
+  within: string,
+  request: DownloadRequest
+): Promise<AuthorList> {
+  const { target } = request
+  const named = pathsAt(author, target)
+  const isTarget = ({ path, cids }: Namesake): boolean => {
+    if (named.length > 0) return named.includes(path)
+    return cids.size > 0 ? cids.has(target.cid) : insideShare(path) === target.folder?.path
+  }
+  for (let attempt = 0; ; attempt++) {
+    const namesakes = await namesakesAt(author, within, request)
+    const candidates = namesakes.filter(isTarget)
+    if (candidates.length > 0 || attempt === RELIST_DELAYS_MS.length) return { author, namesakes, candidates }
+    await sleep(clock, RELIST_DELAYS_MS[attempt] as number)
+  }
+}
+
+async function namesakesAt(
+  author: PeerKey,
+  within: string,
+  { target, entriesOf }: DownloadRequest
+): Promise<Namesake[]> {
+  const found = new Map<string, Namesake>()
+  for await (const entry of entriesOf?.(author, within) ?? []) {
+    const parts = entry.path.split('/')
+    for (const [i, part] of parts.entries()) {
+      if (part !== target.name && !(i === parts.length - 1 && entry.cid === target.cid)) continue
+      const path = parts.slice(0, i + 1).join('/')
+      const namesake: Namesake = found.get(path) ?? { path, cids: new Set(), files: new Map() }
+      found.set(path, namesake)
+      if (path === entry.path) namesake.cids.add(entry.cid)
+      else namesake.files.set(entry.path.slice(path.length + 1), entry.cid)
+    }
+  }
+  return [...found.values()]
+}
+
+function pathsAt(author: PeerKey, { places = [] }: Pick<DownloadTarget, 'places'>): string[] {
+  return places.flatMap(({ peer, path }) => (peer === author ? path : []))
+}
+
+function insideShare(path: string): string {
+  return path.split('/').slice(1).join('/')
+}
+
+function ambiguousUpdateError(
+  { cid, name = cid }: DownloadTarget,
+  candidates: readonly DownloadRecord[]
+): NodeError {
+  const ids = formatPathList(candidates.map(({ id }) => id))
+  const advice =
+    candidates.length === 1
+      ? `the earlier download ${ids} has the same name but may be unrelated. To replace it, add --yes`
+      : `the candidates are ${ids}. Remove the unrelated downloads from the list (p2pnode cancel ID), which keeps their files, then add --yes`
+  const message = `cannot tell which download to update with ${name}: ${advice}; to keep both, choose another folder with -o`
+  return new NodeError({ code: 'conflict', reason: 'ambiguous-name', message })
+}

@@ -1,0 +1,104 @@
+/** Converts the result of a finished download into the data needed by its record, the downloaded-file index and the shares. */
+
+import { basename, join } from 'node:path'
+import type { RenamedFile } from '../../api/api.ts'
+import {
+  type DownloadedFileIndex,
+  type LocalCopy,
+  savedPathOf,
+  unescapeSourcePath
+} from '../downloaded-files/downloaded-file-index.ts'
+import type { DownloadResult, PartFiles, ResharedDownload } from './download-ports.ts'
+import type { DownloadRecord } from './download-record.ts'
+import type { LocalCopyUpdater } from './saving/local-copy-updater.ts'
+
+/** Returns the record fields that describe a result, including the files that were renamed or skipped. */
+export function resultFieldsOf(
+  record: DownloadRecord,
+  result: DownloadResult
+): Pick<DownloadRecord, 'renamed' | 'skipped' | 'updated' | 'trash' | 'wasWritten'> {
+  const { path } = result
+  const name = record.sourceName ?? basename(record.target)
+  const isNumbered = basename(path) !== (record.sourceName === undefined ? name : record.name)
+  const root: RenamedFile[] =
+    isNumbered || record.sourceName !== undefined
+      ? [{ name, path, reason: isNumbered ? 'exists' : 'not-portable' }]
+      : []
+  const inside = ('files' in result ? result.renamed : []).map(
+    (each): RenamedFile =>
+      Object.hasOwn(record.apart ?? {}, each.name) ? { ...each, reason: 'exists' } : each
+  )
+  const renamed = [...root, ...inside]
+  const skipped = 'files' in result ? result.skipped : result.outcome === 'skipped' ? [path] : []
+  return {
+    renamed: renamed.length > 0 ? renamed : undefined,
+    skipped: skipped.length > 0 ? skipped : undefined,
+    updated: result.updated,
+    trash: 'files' in result ? result.trash : undefined,
+    wasWritten: 'files' in result ? undefined : result.outcome === 'written'
+  }
+}
+
+type SavedFiles = Array<{ path: string; cid: string }>
+
+/** Returns the saved files with the cids of their content on disk. A decrypted file is hashed to obtain its cid. */
+export async function savedFilesOf(
+  record: DownloadRecord,
+  result: DownloadResult,
+  files: Pick<PartFiles, 'manifestOf'>,
+  signal: AbortSignal
+): Promise<SavedFiles> {
+  if ('files' in result)
+    return result.files.map(({ placed, manifest }) => ({ path: placed, cid: manifest.root }))
+  const { path, manifest, outcome } = result
+  if (outcome === 'skipped') return []
+  const plain = record.finish === 'decrypt' ? await files.manifestOf(path, manifest.size, signal) : undefined
+  return [{ path, cid: (plain ?? manifest).root }]
+}
+
+/** Returns the files that an unfinished download may have finalized. */
+export function filesSavedSoFar(
+  { id, copy: copyId = id }: DownloadRecord,
+  placed: DownloadedFileIndex
+): SavedFiles {
+  const copy = placed.localCopy(copyId)
+  if (copy === undefined) return []
+  return placed
+    .rowsWithState(copyId, ['pending'])
+    .flatMap(row =>
+      row.placing === null ? [] : { path: join(copy.root, savedPathOf(row)), cid: row.placing }
+    )
+}
+
+/** Returns the entries that were given a portable name. The contents of a renamed folder are not listed separately. */
+export function renamedFilesIn(
+  { id, root }: LocalCopy,
+  placed: DownloadedFileIndex,
+  limit?: number
+): RenamedFile[] {
+  return placed
+    .renamedRows(id, limit)
+    .filter(({ wanted }) => wanted !== null)
+    .map(row => ({
+      name: unescapeSourcePath(row.source),
+      path: join(root, savedPathOf(row)),
+      reason: 'not-portable'
+    }))
+}
+
+export function resharedDownloadOf(
+  record: DownloadRecord,
+  { path }: DownloadResult,
+  placement: LocalCopyUpdater
+): ResharedDownload {
+  return {
+    path,
+    name: record.sourceName === undefined ? basename(record.target) : record.name,
+    tree: record.tree,
+    ancestor: record.ancestor,
+    copy: placement.copy,
+    files: placement.files(),
+    withdrawn: placement.withdrawnPaths(),
+    isUpdate: record.update !== undefined
+  }
+}

@@ -1,0 +1,497 @@
+/**
+ * One run of a file download: from a cid to a verified file under its final name.
+ *
+ *   finding ──manifest──▶ verifying what is on disk ──▶ downloading ──last block──▶ finished
+ *      ▲                                                     │
+ *      └──────────────── all sources lost ───────────────────┘
+ */
+
+import { abortable } from '../../../../base/abort.ts'
+import { Bitset } from '../../../../base/bitset.ts'
+import type { PeerKey } from '../../../../base/ports.ts'
+import { blockLength, buildManifest, type Manifest, zeroBlocksOf } from '../../../../content/index.ts'
+import type { ReaderId } from '../../../../swarm/index.ts'
+import { type ServedFile, Swarm } from '../../../../swarm/index.ts'
+import type { FileAttributes } from '../../../../wire/file-message.ts'
+import { NodeError, noSourceError } from '../../../api/errors.ts'
+import { KEEP_ALIVE } from '../../../timing/timers.ts'
+import type { BlockResponse, DownloadedFile, PartFile } from '../download-ports.ts'
+import type { FileTask } from '../download-record.ts'
+import type { JobPorts } from '../job-ports.ts'
+import type { LocalCopyUpdater } from '../saving/local-copy-updater.ts'
+import { BlockFetcher } from '../sources/block-fetcher.ts'
+import { PieceLog } from '../sources/piece-log.ts'
+import type { SourcePool } from '../sources/source-pool.ts'
+import { mergeFileAttributes } from '../sources/source-requests.ts'
+import type { SourceView } from '../sources/source-state.ts'
+import type { Job } from './job.ts'
+import { reuseBlocks } from './reused-blocks.ts'
+import { type Checkpoints, reverifyBlocks, VerifiedBlocks } from './verified-blocks.ts'
+
+/** The interval at which sources are retried and requests are issued even if no data arrives, in ms. */
+const TICK_MS = 250
+/** A shared abort reason, because capturing a stack trace for each of a thousand small files is measurably slow. */
+const ENDED = new Error('the download has ended')
+
+export interface JobOptions {
+  /** The bitmap of blocks that an earlier run may have written; they are verified again. */
+  flags?: Uint8Array | undefined
+  checkpoints?: Checkpoints
+  /** The manifest, if the root node contained all of it. */
+  manifest?: Manifest | undefined
+  /** The size from the root node, so that a file that does not fit on disk is refused before its manifest is fetched. */
+  size?: number | undefined
+  /** Set for a file inside a folder. The folder's job has checked the destination, and syncs the directories. */
+  folder?: {
+    /** The log of the file's verified blocks, which other downloaders may subscribe to before this job starts. */
+    log: PieceLog | undefined
+    /** The file's download fails after this long without a source, in ms. */
+    patienceMs: number
+    placement: LocalCopyUpdater
+  }
+}
+
+/** The job's state once the manifest is known and the blocks from an earlier run have been verified. */
+interface Fetch {
+  manifest: Manifest
+  part: PartFile
+  blocks: VerifiedBlocks
+  swarm: Swarm
+}
+
+type Phase = { step: 'finding' } | { step: 'verifying' } | ({ step: 'fetching' } & Fetch)
+
+/** Either the part file is complete, or the file was already at its destination. */
+type Complete = Pick<Fetch, 'manifest' | 'part'> | DownloadedFile
+
+export class DownloadJob implements Job {
+  readonly #task: Readonly<FileTask>
+  readonly #ports: JobPorts
+  readonly #ended = new AbortController()
+  readonly #complete = Promise.withResolvers<Complete>()
+  readonly #fetcher: BlockFetcher
+  readonly pool: SourcePool
+  readonly #options: JobOptions
+  readonly #readers = new Map<ReaderId, number>()
+  #phase: Phase = { step: 'finding' }
+  #preparing: Promise<void> | undefined
+  #log: PieceLog | undefined
+  #opening: Promise<PartFile | undefined> | undefined
+  #placement: LocalCopyUpdater | undefined
+  /** The file's destination: a path beside the requested one if an update finds a conflict. */
+  #target: string
+  #traits: FileAttributes = {}
+  #size: number | null
+  #bytesDone: number
+  #lastSourceAt: number
+  readonly #startedAt: number
+  #firstBlockAt: number | undefined
+
+  constructor(task: Readonly<FileTask>, pool: SourcePool, ports: JobPorts, options: JobOptions) {
+    this.#task = task
+    this.#options = options
+    this.#ports = ports
+    this.#placement = options.folder?.placement
+    this.#target = task.target
+    this.#size = task.size
+    this.#bytesDone = task.bytesDone
+    this.#startedAt = ports.clock.steadyNow()
+    this.#lastSourceAt = this.#startedAt
+    this.#fetcher = new BlockFetcher(task.cid, pool, {
+      ...ports,
+      isInFolder: options.folder !== undefined,
+      onSize: size => void this.#openPartFileOnce(size).catch(this.#complete.reject),
+      onManifest: verifier => this.#prepareOnce(verifier.size, verifier.manifest(verifier.size ?? 0)),
+      onFault: this.#complete.reject
+    })
+    this.pool = pool
+    this.#complete.promise.catch(() => undefined)
+  }
+
+  /** The bitmap of verified blocks, for the next run. */
+  get verifiedBitmap(): Uint8Array | undefined {
+    return this.#fetch?.blocks.flags.toBytes() ?? this.#options.flags
+  }
+
+  get state(): 'finding' | 'verifying' | 'downloading' {
+    const phase = this.#phase
+    if (phase.step !== 'fetching') return phase.step
+    // The last source may disconnect while the file is being finalized.
+    return this.canProgress || phase.swarm.isDone ? 'downloading' : 'finding'
+  }
+
+  /** The plan for finalizing the file; undefined until the run is planned. */
+  get copyUpdater(): LocalCopyUpdater | undefined {
+    return this.#placement
+  }
+
+  /** Whether the job's outcome is already decided. */
+  get isEnding(): boolean {
+    return this.#ended.signal.aborted
+  }
+
+  get bytesDone(): number {
+    return this.#bytesDone
+  }
+
+  get bytesPending(): number {
+    return this.#fetcher.bytesPending
+  }
+
+  get rate(): number {
+    return this.#fetcher.rate
+  }
+
+  get sources(): SourceView[] {
+    return this.pool.views()
+  }
+
+  get hasSource(): boolean {
+    return this.pool.respondingCount > 0 && this.#fetch?.swarm.canProgress !== false
+  }
+
+  /** Whether the job has a source with blocks that it needs, or is verifying and needs no source. */
+  get canProgress(): boolean {
+    return this.#phase.step === 'verifying' || this.hasSource
+  }
+
+  get isBusy(): boolean {
+    return (
+      this.isEnding ||
+      this.#phase.step === 'verifying' ||
+      this.#readers.size > 0 ||
+      this.#fetch?.swarm.isBusy === true
+    )
+  }
+
+  /** Whether the job is blocked until it gets a slot at one of its sources. */
+  get isWaitingForSlot(): boolean {
+    return this.#fetcher.isWaitingForSlot
+  }
+
+  usefulPeers(expected: readonly PeerKey[]): PeerKey[] {
+    const remaining = this.pool.remainingCandidates(expected)
+    return this.isEnding ? [] : (this.#fetch?.swarm.usefulPeers(remaining) ?? remaining)
+  }
+
+  /** The time at which the job last had a source, or else began, by `steadyNow`. */
+  get lastProgressAt(): number {
+    return this.#lastSourceAt
+  }
+
+  /** The time spent receiving blocks minus the time that the job took to get its first block, in ms. */
+  get transferMinusStartupMs(): number {
+    const first = this.#firstBlockAt
+    return first === undefined ? 0 : this.#ports.clock.steadyNow() - first - (first - this.#startedAt)
+  }
+
+  /** The error that explains why the job has no source. */
+  get problem(): NodeError {
+    return noSourceError(this.#task.name, this.pool.noSourceReason, this.pool.ownerNickname)
+  }
+
+  /** Registers a reader at `block` until `endReading`. The blocks from there on are fetched first. */
+  setReadPosition(reader: ReaderId, block: number): void {
+    this.#readers.set(reader, block)
+    this.#fetch?.swarm.setReaderPosition(reader, block)
+    this.#fetcher.pump()
+  }
+
+  endReading(reader: ReaderId): void {
+    this.#readers.delete(reader)
+    this.#fetch?.swarm.endReading(reader)
+    this.#fetcher.pump()
+  }
+
+  /** Returns the log of verified blocks for another downloader, and adds that downloader as a source. */
+  pieceLogFor(follower: PeerKey): PieceLog | undefined {
+    if (this.#log !== undefined) this.pool.addSwarmPeer(follower, true)
+    return this.#log
+  }
+
+  /** Returns the verified part of the file, for other peers to fetch. */
+  servedFile(): ServedFile | undefined {
+    const [{ cid, name }, size] = [this.#task, this.#size]
+    if (this.#fetch === undefined || size === null) return undefined
+    const { manifest, blocks, part } = this.#fetch
+    return {
+      root: cid,
+      name,
+      size,
+      blocks: manifest.blocks,
+      has: block => blocks.flags.has(block),
+      ...this.#traits,
+      innerNodes: async () => manifest.innerNodes,
+      read: block => part.read(block)
+    }
+  }
+
+  /** The date and flags that the sources have reported. */
+  get traits(): FileAttributes {
+    return this.#traits
+  }
+
+  /**
+   * Runs until the file is finalized.
+   *
+   * @throws NodeError `no-source`, `bad-content`, `disk`, `conflict`; or the reason of `signal`
+   */
+  async run(signal: AbortSignal): Promise<DownloadedFile> {
+    const cancelTimer = this.#ports.clock.timers.every(TICK_MS, () => this.#tick(), KEEP_ALIVE)
+    const working = this.#startFetching()
+    try {
+      const complete = await abortable(this.#complete.promise, signal)
+      await this.#stop(working)
+      const result = await this.#finish(complete)
+      if (this.#options.folder !== undefined) return result
+      await this.#placement?.finish()
+      return { ...result, updated: this.#placement?.report() }
+    } finally {
+      cancelTimer()
+      if (this.#options.folder === undefined) this.#log?.close()
+      await this.#stop(working)
+      await this.#opening?.then(part => part?.close()).catch(() => undefined)
+    }
+  }
+
+  get #fetch(): Fetch | undefined {
+    return this.#phase.step === 'fetching' ? this.#phase : undefined
+  }
+
+  #setSize(size: number): void {
+    this.#size = size
+    if (this.#options.folder === undefined) this.#ports.progress.updateRecord({ size })
+  }
+
+  async #startFetching(): Promise<void> {
+    const savedManifest = this.#options.manifest ?? (await this.#options.checkpoints?.manifest())
+    // The error can be ignored here, because `#prepare` already fails the download with it.
+    if (savedManifest !== undefined)
+      await this.#prepareOnce(savedManifest.size, savedManifest).catch(() => undefined)
+    else if (this.#options.size !== undefined)
+      await this.#openPartFileOnce(this.#options.size).catch(this.#complete.reject)
+    if (!this.isEnding) this.#fetcher.start()
+  }
+
+  async #stop(working: Promise<void>): Promise<void> {
+    this.#ended.abort(ENDED)
+    await working
+    await this.pool.close()
+    await this.#preparing?.catch(() => undefined)
+    await this.#fetch?.blocks.flush()
+  }
+
+  async #finish(complete: Complete): Promise<DownloadedFile> {
+    const [{ id }, size] = [this.#task, this.#size]
+    const { files } = this.#ports
+    const [target, placement] = [this.#target, this.#placement as LocalCopyUpdater]
+    if ('outcome' in complete) {
+      await files.remove({ id, target })
+      return complete
+    }
+    const { manifest, part } = complete
+    placement.markFinalizing([target])
+    const how = await placement.prepareToFinalize(target, this.#traits)
+    const { path, placed, stamp } = await part.finish(size ?? 0, how.onExists, how.traits)
+    if (!placed) await files.remove({ id, target })
+    const result: DownloadedFile = {
+      path,
+      stamp,
+      manifest: manifest.blocks === 1 ? buildManifest(manifest.digests, size ?? 0) : manifest,
+      outcome: placed ? 'written' : 'skipped'
+    }
+    if (this.#options.folder === undefined) placement.onFinalized(target, result)
+    return result
+  }
+
+  #tick(): void {
+    const now = this.#ports.clock.steadyNow()
+    this.pool.retry()
+    this.#fetcher.pump()
+    // Reports progress even if no data has arrived, so that the displayed transfer rate falls.
+    if (this.state === 'downloading') this.#ports.onChange()
+    this.#fetch?.blocks.tick(now)
+    if (this.canProgress) this.#lastSourceAt = now
+    else if (now - this.#lastSourceAt >= (this.#options.folder?.patienceMs ?? Infinity))
+      this.#complete.reject(this.problem)
+  }
+
+  #prepareOnce(size: number | null, manifest: Manifest): Promise<void> {
+    this.#preparing ??= this.#prepare(size, manifest)
+    return this.#preparing
+  }
+
+  /** @param size - the file size in bytes; null for a single-block file until its block has arrived */
+  async #prepare(size: number | null, manifest: Manifest): Promise<void> {
+    try {
+      const part = await this.#openPartFileOnce(size)
+      if (part === undefined) throw new Error('the file already exists')
+      if (size !== null) this.#setSize(size)
+      // The part file of an encrypted file holds other bytes than its blocks. Where gaps are costly, zeros arrive in their turn.
+      const skipsZeros = this.#task.key === undefined && !part.hasCostlyGaps
+      const zeros = skipsZeros ? zeroBlocksOf(manifest) : new Bitset(manifest.blocks)
+      const flags = await this.#verifyPart(part, manifest, zeros)
+      const { sequential } = this.#task
+      const { random } = this.#ports
+      const { checkpoints } = this.#options
+      if (size !== null) await checkpoints?.saveManifest(manifest)
+      const save = async (bytes: Uint8Array): Promise<void> => await checkpoints?.saveBitmap(bytes)
+      const blocks = new VerifiedBlocks(flags, save, this.#complete.reject)
+      await this.#fillZeroBlocks({ manifest, part, blocks }, zeros)
+      await this.#reuseLocalBlocks({ manifest, part, blocks })
+
+      const isInFolder = this.#options.folder !== undefined
+      const order = part.hasCostlyGaps ? [...Array(manifest.blocks).keys()] : []
+      const swarm = new Swarm({ blocks: manifest.blocks, done: flags, sequential, isInFolder, order }, random)
+      for (const [reader, block] of this.#readers) swarm.setReaderPosition(reader, block)
+      const fetch: Fetch = { manifest, part, blocks, swarm }
+      this.#phase = { step: 'fetching', ...fetch }
+      this.#log = this.#options.folder?.log ?? new PieceLog(manifest.blocks)
+      for (let block = 0; block < flags.size; block++) if (flags.has(block)) this.#log.add(block)
+      this.#fetcher.begin({
+        swarm,
+        blocks: manifest.blocks,
+        size,
+        save: (block, response) => this.#storeBlock(fetch, block, response)
+      })
+      this.#ports.onChange()
+      if (swarm.isDone) this.#complete.resolve(fetch)
+    } catch (error) {
+      this.#complete.reject(error)
+      throw error
+    }
+  }
+
+  /** Completes the blocks of zeros, but leaves one block to fetch, because the file's date and flags arrive with it. */
+  async #fillZeroBlocks({ manifest, part, blocks }: Omit<Fetch, 'swarm'>, zeros: Bitset): Promise<void> {
+    if (zeros.count === 0) return
+
+    const filled = [...Array(zeros.size).keys()].filter(block => zeros.has(block))
+    if (blocks.flags.count + filled.length === manifest.blocks) filled.pop()
+    await this.#runInVerifyingPhase(part.zeroFill(filled, manifest.size, this.#ended.signal))
+
+    for (const block of filled) {
+      blocks.flags.add(block)
+      this.#bytesDone += blockLength(manifest.size, block)
+    }
+  }
+
+  /**
+   * Copies matching blocks from local files. Skipped if the complete file exists locally, because that file then acts as a
+   * source.
+   */
+  async #reuseLocalBlocks(fetch: Omit<Fetch, 'swarm'>): Promise<void> {
+    const [{ cid }, target] = [this.#task, this.#target]
+    const { manifest, blocks } = fetch
+    if (manifest.blocks === 1 || (await this.#ports.findLocal(cid)) !== undefined) return
+    const save = (block: number, bytes: Uint8Array<ArrayBuffer>): Promise<boolean> =>
+      this.#storeBlock(fetch, block, { kind: 'block', bytes })
+    await this.#runInVerifyingPhase(
+      reuseBlocks({ manifest, target, done: blocks.flags }, { ...this.#ports, save }, this.#ended.signal)
+    )
+  }
+
+  /** Reserves disk space and opens the part file. Returns undefined if the file is already at its destination. */
+  #openPartFileOnce(size: number | null): Promise<PartFile | undefined> {
+    this.#opening ??= this.#openPartFile(size)
+    return this.#opening
+  }
+
+  async #openPartFile(size: number | null): Promise<PartFile | undefined> {
+    const { id, key } = this.#task
+    const { files } = this.#ports
+    const isStandalone = this.#options.folder === undefined
+    const found = isStandalone ? await this.#runInVerifyingPhase(this.#plan(size)) : undefined
+    if (found === undefined) {
+      const part = { id, target: this.#target }
+      const allocated = isStandalone && size !== null ? await files.allocatedBytes(part) : 0
+      // The size of a single-block file is unknown, but it fits in the disk space that downloads always leave free.
+      if (isStandalone) await this.#ports.reserve((size ?? 1) - Math.max(this.#bytesDone, allocated))
+      return await files.open({ ...part, key, size: size ?? undefined })
+    }
+    this.#setSize(found.manifest.size)
+    this.#bytesDone = found.manifest.size
+    this.#complete.resolve(found)
+    return undefined
+  }
+
+  /** @returns the result, if nothing has to be fetched */
+  async #plan(size: number | null): Promise<DownloadedFile | undefined> {
+    const { name, target, onExists } = this.#task
+    // A folder at the file's destination fails the download now instead of after the transfer, because waiting would not help.
+    if (onExists === 'overwrite' && (await this.#ports.files.stat(target))?.isFolder) {
+      const message = `${target} is a folder and cannot be overwritten by a file`
+      throw new NodeError({ code: 'conflict', message })
+    }
+    const placement = await this.#ports.plan({ size })
+    this.#placement = placement
+    const [[missing], [existing], [failure]] = [
+      placement.missingFiles(),
+      placement.files(),
+      placement.failures()
+    ]
+    if (failure !== undefined) throw failure
+    this.#target = missing?.target ?? target
+    if (missing !== undefined) return undefined
+    if (existing !== undefined)
+      return { path: existing.placed, manifest: existing.manifest, outcome: 'found' }
+    throw new NodeError({
+      code: 'conflict',
+      message: `${name} is excluded from updates; use --on-exists instead of --update`
+    })
+  }
+
+  /** Verifies the blocks that an earlier run left in the part file, and returns their bitmap. */
+  async #verifyPart(part: PartFile, manifest: Manifest, zeros: Bitset): Promise<Bitset> {
+    let verifiedBytes = 0
+    const onBlock = (bytes: number): void => {
+      if (manifest.blocks === 1) this.#setSize(bytes)
+      verifiedBytes += bytes
+      this.#ports.onChange()
+    }
+    const saved = this.#options.flags
+    const flags =
+      saved === undefined
+        ? new Bitset(manifest.blocks)
+        : await this.#runInVerifyingPhase(
+            reverifyBlocks(part, manifest, { saved, zeros }, onBlock, this.#ended.signal)
+          )
+    // Until verification ends, `bytesDone` reports the earlier run's progress.
+    this.#bytesDone = verifiedBytes
+    return flags
+  }
+
+  async #runInVerifyingPhase<T>(work: Promise<T>): Promise<T> {
+    this.#phase = { step: 'verifying' }
+    this.#ports.onChange()
+    try {
+      return await work
+    } finally {
+      this.#phase = { step: 'finding' }
+    }
+  }
+
+  /** Verifies a block and writes it. Returns false if its bytes are invalid. */
+  async #storeBlock(
+    { manifest, part, blocks }: Omit<Fetch, 'swarm'>,
+    block: number,
+    { bytes, traits: stated }: Extract<BlockResponse, { kind: 'block' }>
+  ): Promise<boolean> {
+    const { length } = bytes
+    const traits = this.#task.key === undefined ? stated : { ...stated, private: true }
+    if (traits?.private && !this.#traits.private) await part.makePrivate()
+    if (!(await part.write(block, bytes, manifest.digest(block)))) return false
+    if (blocks.flags.has(block)) return true
+    this.#traits = mergeFileAttributes(this.#traits, traits)
+    if (manifest.blocks === 1) this.#setSize(length)
+    const now = this.#ports.clock.steadyNow()
+    this.#bytesDone += length
+    this.#lastSourceAt = now
+    if (this.#fetch !== undefined) this.#firstBlockAt ??= now
+    blocks.add(block, length, now)
+    this.#log?.add(block)
+    this.#ports.onChange()
+    if (blocks.isComplete) this.#complete.resolve({ manifest, part })
+    return true
+  }
+}

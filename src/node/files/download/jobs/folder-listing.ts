@@ -1,0 +1,385 @@
+/**
+ * Lists the entries to fetch from a folder: its complete tree, or only the difference from the local version.
+ */
+
+import { posix } from 'node:path'
+import { cidText, type DirectoryLink, fileSizeOf } from '../../../../content/index.ts'
+import { MAX_DIRECTORY_ENTRIES, MAX_PATH_DEPTH, MAX_REQUESTS_PER_STREAM } from '../../../../wire/limits.ts'
+import { formatPathList, NodeError } from '../../../api/errors.ts'
+import { forEachLimit } from '../../../timing/for-each-limit.ts'
+import {
+  type DownloadedFileRow,
+  pathKey,
+  SOURCE_SUFFIX,
+  type StoredNode
+} from '../../downloaded-files/downloaded-file-index.ts'
+import type { PartFiles } from '../download-ports.ts'
+import type { DownloadRecord } from '../download-record.ts'
+import { pathFilterFor, relativizePatterns } from '../saving/only-patterns.ts'
+import { changedLinks, type NodeLookup, nodesBySlotPath } from './changed-links.ts'
+import type { FolderOrFile } from './folder-reader.ts'
+
+/** The number of folders read concurrently. */
+const CONCURRENT_FOLDERS = MAX_REQUESTS_PER_STREAM
+
+type Names = Pick<PartFiles, 'safeName' | 'numberedName'>
+
+export interface ListedNode extends Pick<DownloadedFileRow, 'source' | 'path' | 'isRenamed'> {
+  cid: string
+  /** The size in bytes; an estimate until the file has been fetched. */
+  size: number
+}
+
+export interface ListedFile extends ListedNode {
+  /** The file has more than one block. */
+  isLarge: boolean
+  /** The verified root node of a large file. */
+  firstNode?: Uint8Array | undefined
+}
+
+export interface ListedFolder extends ListedNode {
+  isEmpty: boolean
+}
+
+/** The version of a folder that exists locally. Its files keep their local names. */
+export interface LocalVersion {
+  rowBySourcePath(source: string): DownloadedFileRow | undefined
+  rowsByLocalPath(path: string): DownloadedFileRow[]
+  /** Returns a stored directory node. If this method is present, only the entries that differ from the local version are listed. */
+  directoryNode?(folder: string, slots: string): Uint8Array | undefined
+  /** The `only` patterns of the local version, relative to the folder. */
+  only?: string[] | undefined
+}
+
+export interface FetchListing {
+  hasBase: boolean
+  /** The listing is incremental: unchanged files and subtrees are omitted. */
+  isDifference: boolean
+  files: ListedFile[]
+  /** All files, wanted or not. Small files have the same order at every downloader: breadth first, in directory order. */
+  allFiles: ListedFile[]
+  /** `allFiles` is complete, so other downloaders form the same groups of small files. */
+  hasAllFiles: boolean
+  /** Wanted subfolders. */
+  folders: ListedFolder[]
+  /** All folders, wanted or not, including the root. */
+  allFolders: ListedFolder[]
+  /** In an incremental listing, the source paths of the deleted files and folders. */
+  removed: string[]
+  /** The directory nodes of the folders that were read completely, by cid. */
+  nodes: Map<string, Uint8Array[]>
+  /** The source paths of the folders that were read completely. */
+  completeFolders: Set<string>
+  /** The directory nodes to store for the next incremental listing. */
+  stored: StoredNode[]
+  /** Paths of the folders that only their owner may read, parents first; empty for the root. */
+  privateFolders: string[]
+  /** The `only` patterns, relative to the folder. */
+  only: string[] | undefined
+  /** `only`, `names` or `selection` excludes a file or an empty folder. */
+  isFiltered: boolean
+  /** The patterns (as typed) and names that match nothing. */
+  unmatched: string[]
+  /** The subfolders and large files that `read` did not find. */
+  unread: ListedNode[]
+  /** Those of `unread` whose own path matches `only`. */
+  wantedUnread: ListedNode[]
+}
+
+/**
+ * Lists a folder tree, breadth first.
+ *
+ * @param read - reads one folder; given `old`, it may omit the shards that are unchanged
+ * @throws NodeError `bad-content` or `bad-input`
+ */
+export async function listFolder(
+  record: Pick<DownloadRecord, 'cid' | 'only' | 'sourceName' | 'selection' | 'names' | 'apart'> & {
+    name?: string
+  },
+  read: (cid: string, old?: NodeLookup) => Promise<FolderOrFile | undefined>,
+  names: Names,
+  base?: LocalVersion
+): Promise<FetchListing> {
+  const { cid: root, selection } = record
+  const fileNames = record.names && new Set(record.names)
+  let hasOmitted = false
+  const isSelected = ({ cid, source }: ListedNode): boolean => {
+    // A selected name may turn out to be a subfolder, whose entries are not selected.
+    const isNamed = fileNames === undefined || (fileNames.has(source) && !source.includes('/'))
+    if (isNamed && selection?.has(cid) !== false) return true
+    hasOmitted = true
+    return false
+  }
+  const tree = new TreeWalk(record, read, names, base)
+  const top: ListedNode = { source: '', path: '', isRenamed: false, cid: root, size: 0 }
+  let level = base?.directoryNode && base.rowBySourcePath('')?.wanted?.cid === root ? [] : [top]
+  for (let depth = 0; level.length > 0; depth++) {
+    if (depth >= MAX_PATH_DEPTH) throw badContentError(`${root} is more than ${MAX_PATH_DEPTH} folders deep`)
+    const reads = level.map(item => ({ item, files: [] as ListedFile[], below: [] as ListedNode[] }))
+    await forEachLimit(reads, CONCURRENT_FOLDERS, ({ item, files, below }) => tree.visit(item, files, below))
+    for (const { files } of reads) for (const file of files.filter(isSelected)) tree.found.allFiles.push(file)
+    level = reads.flatMap(({ below }) => below).filter(isSelected)
+  }
+  const { found } = tree
+  if (selection !== undefined || fileNames !== undefined) {
+    const needed = withAncestors(found.allFiles)
+    hasOmitted ||= fileNames !== undefined && found.allFolders.length > needed.size
+    found.allFolders = found.allFolders.filter(({ path }) => needed.has(path))
+  }
+  const listing = filterByPatterns(record, found, base)
+  return {
+    ...listing,
+    hasAllFiles: !listing.isDifference && !hasOmitted && found.unread.length === 0,
+    isFiltered: listing.isFiltered || hasOmitted,
+    unmatched: [...listing.unmatched, ...(fileNames ? missingNames(fileNames, found) : [])]
+  }
+}
+
+/**
+ * Returns the selected names that the folder does not have.
+ *
+ * @throws NodeError `bad-input` if the folder has none of them
+ */
+function missingNames(names: ReadonlySet<string>, { allFiles, unread }: WalkResult): string[] {
+  const present = new Set([...allFiles, ...unread].map(({ source }) => source))
+  if (present.size > 0) return [...names.difference(present)]
+  const message = `the folder has none of the selected files: ${formatPathList([...names])}`
+  throw new NodeError({ code: 'bad-input', field: 'names', message })
+}
+
+type WalkResult = Omit<
+  FetchListing,
+  | 'hasBase'
+  | 'isDifference'
+  | 'hasAllFiles'
+  | 'files'
+  | 'folders'
+  | 'only'
+  | 'isFiltered'
+  | 'unmatched'
+  | 'wantedUnread'
+>
+
+class TreeWalk {
+  readonly found: WalkResult = {
+    allFiles: [],
+    allFolders: [],
+    removed: [],
+    nodes: new Map(),
+    completeFolders: new Set(),
+    stored: [],
+    privateFolders: [],
+    unread: []
+  }
+  readonly #root: string
+  readonly #read: Parameters<typeof listFolder>[1]
+  readonly #names: Names
+  readonly #base: LocalVersion | undefined
+  readonly #apart: ReadonlyMap<string, string>
+  #entries = 0
+
+  constructor(
+    { cid, apart = {} }: Parameters<typeof listFolder>[0],
+    read: Parameters<typeof listFolder>[1],
+    names: Names,
+    base: LocalVersion | undefined
+  ) {
+    this.#root = cid
+    this.#apart = new Map(Object.entries(apart))
+    this.#read = read
+    this.#names = names
+    this.#base = base
+  }
+
+  /**
+   * Reads a dag-pb link, which is a large file or a folder.
+   *
+   * @param below - receives the links that have to be read next
+   */
+  async visit(item: ListedNode, files: ListedFile[], below: ListedNode[]): Promise<void> {
+    const { found } = this
+    const folder = item.source === '' ? '' : `${item.source}/`
+    const node = this.#base?.directoryNode
+    const old: NodeLookup | undefined = node?.(folder, '') && (slots => node(folder, slots))
+    const read = await this.#read(item.cid, old)
+    if (read === undefined) return void found.unread.push(item)
+    if (read.kind === 'file') {
+      if (item.source === '') throw badContentError(`${this.#root} is not a folder`)
+      if (old !== undefined) found.removed.push(folder)
+      return void files.push({ ...item, size: fileSizeOf(read.root), isLarge: true, firstNode: read.root })
+    }
+    if (node !== undefined && old === undefined) found.removed.push(item.source)
+    const { changed, isRemoved } =
+      old === undefined ? this.#readComplete(item.cid, folder, read) : this.#readDifference(folder, old, read)
+    found.allFolders.push({
+      ...item,
+      source: folder,
+      isEmpty: read.kind === 'folder' && read.entries.length === 0
+    })
+    if (read.isPrivate) found.privateFolders.push(item.path)
+    // A tree can link to the same folder under a thousand names, so only the total entry count reveals its size.
+    this.#entries += changed.length
+    if (this.#entries > MAX_DIRECTORY_ENTRIES)
+      throw badContentError(`${this.#root} has more than ${MAX_DIRECTORY_ENTRIES} entries`)
+    for (const { link, ...child } of pathsOf(
+      changed,
+      { folder, path: item.path, isRemoved, apart: this.#apart },
+      this.#names,
+      this.#base
+    )) {
+      const entry = { ...child, cid: cidText(link.codec, link.digest), size: link.dagSize }
+      if (link.codec !== 'raw') below.push(entry)
+      else {
+        if (old !== undefined) found.removed.push(`${child.source}/`)
+        files.push({ ...entry, isLarge: false })
+      }
+    }
+  }
+
+  #readComplete(cid: string, folder: string, read: FolderOrFile): Links {
+    const { entries = [], nodes = [] } = read.kind === 'folder' ? read : {}
+    this.found.nodes.set(cid, nodes)
+    this.found.completeFolders.add(folder)
+    for (const [slots, bytes] of nodesBySlotPath(nodes)) this.found.stored.push({ folder, slots, bytes })
+    const present = new Set(this.#base && entries.map(({ name }) => sourceName(name)))
+    return { changed: entries, isRemoved: name => !present.has(name) }
+  }
+
+  #readDifference(folder: string, old: NodeLookup, read: Exclude<FolderOrFile, { kind: 'file' }>): Links {
+    const next = read.kind === 'folder' ? nodesBySlotPath(read.nodes) : read.shards
+    const { changed, removed, nodes } = changedLinks(old, slots => next.get(slots))
+    for (const [slots, bytes] of nodes) this.found.stored.push({ folder, slots, bytes })
+    const removedNames = new Set(removed.map(sourceName))
+    for (const name of removedNames) this.found.removed.push(folder + name, `${folder}${name}/`)
+    return { changed, isRemoved: name => removedNames.has(name) }
+  }
+}
+
+interface Links {
+  changed: readonly DirectoryLink[]
+  /** Whether the folder no longer has this name. */
+  isRemoved(name: string): boolean
+}
+
+/** Filters a listing by the `only` patterns. */
+function filterByPatterns(
+  { cid, name, sourceName = name, only: typed }: Parameters<typeof listFolder>[0],
+  found: WalkResult,
+  base: LocalVersion | undefined
+): Omit<FetchListing, 'hasAllFiles'> {
+  const { allFiles, privateFolders, unread } = found
+  const subfolders = found.allFolders.filter(({ path }) => path !== '')
+  const isDifference = base?.directoryNode !== undefined
+  const matching = (patterns: string[] | undefined): ((item: ListedNode) => boolean) => {
+    const isWanted = pathFilterFor(patterns)
+    return ({ path, source }) => isWanted(path, source.replace(/\/$/, ''))
+  }
+  const matches = (pattern: string): boolean => [...allFiles, ...subfolders].some(matching([pattern]))
+  const only = isDifference ? base.only : typed && relativizePatterns(typed, sourceName ?? cid, matches)
+  const isWanted = matching(only)
+  const [files, folders] = [only ? allFiles.filter(isWanted) : allFiles, subfolders.filter(isWanted)]
+  if (files.length + folders.length + unread.length === 0 && only !== undefined && !isDifference) {
+    const message = `nothing in the folder matches ${only.join(' or ')}`
+    throw new NodeError({ code: 'bad-input', field: 'only', message })
+  }
+  const needed = withAncestors(privateFolders.length === 0 ? [] : [...files, ...folders])
+  return {
+    ...found,
+    hasBase: base !== undefined,
+    isDifference,
+    files,
+    folders,
+    wantedUnread: unread.filter(isWanted),
+    privateFolders: privateFolders.filter(path => needed.has(path)),
+    only,
+    isFiltered: isDifference
+      ? only !== undefined
+      : files.length < allFiles.length || subfolders.some(folder => folder.isEmpty && !isWanted(folder)),
+    unmatched: isDifference ? [] : (typed?.filter((_, i) => !matches(only?.[i] as string)) ?? [])
+  }
+}
+
+interface Parent extends Pick<Links, 'isRemoved'> {
+  /** The parent folder's source path. */
+  folder: string
+  path: string
+  /** See `DownloadRecord.apart`. */
+  apart: ReadonlyMap<string, string>
+}
+
+/** Returns the source path and the local path of each directory link. An entry that already exists locally keeps its path. */
+function pathsOf(
+  links: readonly DirectoryLink[],
+  { folder, path, isRemoved, apart }: Parent,
+  names: Names,
+  base: LocalVersion | undefined
+): Array<Pick<ListedNode, 'source' | 'path' | 'isRenamed'> & { link: DirectoryLink }> {
+  const inside = (name: string): string => (path === '' ? name : `${path}/${name}`)
+  const used = new Set<string>()
+  const all = links.map((link, i) => {
+    const name = sourceName(link.name)
+    // Only a malicious folder contains the same name twice.
+    const source = folder + (used.has(name) ? `${name}${SOURCE_SUFFIX}${i}` : name)
+    used.add(name)
+    const row = base?.rowBySourcePath(source) ?? base?.rowBySourcePath(`${source}/`)
+    return { name: apart.get(source) ?? link.name, link, source, path: row?.path }
+  })
+  const stays = ({ wanted, source }: DownloadedFileRow): boolean =>
+    wanted === null ? used.has(posix.basename(source)) : !isRemoved(posix.basename(source))
+  // A conflict copy does not reserve its name, because it can be renumbered.
+  const isTaken = (name: string): boolean =>
+    base
+      ?.rowsByLocalPath(inside(name))
+      .some(row => pathKey(row.path) === pathKey(inside(name)) && stays(row)) === true
+  const fresh = all.filter(each => each.path === undefined)
+  for (const { name, link: entry } of withLocalNames(fresh, names, isTaken)) entry.path = inside(name)
+  return all.map(({ link, source, path = '' }) => ({
+    link,
+    source,
+    // Reuses one string if the two paths are equal, as they usually are, to save memory.
+    path: path === source ? source : path,
+    isRenamed: posix.basename(path).normalize() !== link.name
+  }))
+}
+
+/** Escapes an untrusted name as one segment of a source path. */
+function sourceName(name: string): string {
+  return name.replaceAll('/', '\u0001').replaceAll('\0', '\u0001') || '\u0001'
+}
+
+/**
+ * Assigns local names. Some file systems treat `A` and `a` as the same name, so one of them is numbered. Names that are valid
+ * everywhere are assigned first: `a:b.txt`, which has to change, must not take the name of `a_b.txt`.
+ */
+export function withLocalNames<Link extends { name: string }>(
+  links: readonly Link[],
+  files: Names,
+  isTaken: (name: string) => boolean = () => false
+): Array<{ name: string; link: Link }> {
+  const taken = new Set<string>()
+  const numbers = new Map<string, number>()
+  const all = links.map(link => ({ name: files.safeName(link.name), link }))
+  const changes = (entry: (typeof all)[number]): boolean => entry.name !== entry.link.name
+  for (const entry of [...all.filter(entry => !changes(entry)), ...all.filter(changes)]) {
+    const safe = entry.name
+    const key = safe.toLowerCase()
+    // Continues from the last number used, because a malicious folder can have a million names that map to the same local name.
+    let number = numbers.get(key) ?? 1
+    while (taken.has(entry.name.toLowerCase()) || isTaken(entry.name))
+      entry.name = files.numberedName(safe, ++number)
+    if (number > 1) numbers.set(key, number)
+    taken.add(entry.name.toLowerCase())
+  }
+  return all
+}
+
+function withAncestors(entries: ReadonlyArray<{ path: string }>): Set<string> {
+  const paths = new Set([''])
+  for (const { path } of entries)
+    for (let at = path; !paths.has(at); at = at.slice(0, Math.max(0, at.lastIndexOf('/')))) paths.add(at)
+  return paths
+}
+
+function badContentError(message: string): NodeError {
+  return new NodeError({ code: 'bad-content', message })
+}

@@ -1,0 +1,44 @@
+/**
+ * Helpers for a destination that an earlier download or a follow already uses.
+ */
+import { basename, dirname, join } from 'node:path'
+import type { PeerKey } from '../../../base/ports.ts'
+import { NodeError } from '../../api/errors.ts'
+import type { DownloadsOptions } from './download-ports.ts'
+import type { Destination, DownloadRecord } from './download-record.ts'
+
+/** Yields the numbered variants of a path: `name (2)`, `name (3)`, … */
+export function* numberedPaths(
+  path: string,
+  files: Pick<DownloadsOptions['files'], 'numberedName'>
+): Generator<string> {
+  for (let number = 2; ; number++) yield join(dirname(path), files.numberedName(basename(path), number))
+}
+
+/** Returns the download that an update replaces: the last finished one, or else an interrupted one. */
+export function findDownloadToReplace(
+  { target }: Destination,
+  records: readonly DownloadRecord[]
+): DownloadRecord | undefined {
+  const same = records.filter(
+    record => record.target === target && record.owner !== 'replica' && record.finish !== 'decrypt'
+  )
+  const done = same.filter(
+    ({ state, wasWritten, updated }) => state === 'done' && (wasWritten !== false || updated)
+  )
+  return (
+    done.toSorted((a, b) => (a.finishedAt ?? 0) - (b.finishedAt ?? 0)).at(-1) ??
+    same.findLast(({ state }) => state !== 'done')
+  )
+}
+
+export function cameFrom({ peers = [], sources }: DownloadRecord, peer: PeerKey): boolean {
+  return peers.includes(peer) || sources.some(({ peerId }) => peerId === peer)
+}
+
+export function followConflictError(path: string, alternative = 'choose another folder with -o'): NodeError {
+  return new NodeError({
+    code: 'conflict',
+    message: `${path} is a followed folder; ${alternative}, or stop following it with: p2pnode unfollow NAME`
+  })
+}

@@ -1,0 +1,155 @@
+/**
+ * Finds the steps of an update that need confirmation: a large deletion, steps that would overflow the trash, and steps that
+ * depend on either.
+ */
+import { formatBytes } from '../../../../base/format-bytes.ts'
+import { NodeError } from '../../../api/errors.ts'
+import {
+  type DownloadedFileIndex,
+  isSpareVersion,
+  type LocalCopy,
+  pathKey,
+  savedPathOf
+} from '../../downloaded-files/downloaded-file-index.ts'
+import { foldersAbove } from '../../share/published-paths.ts'
+import type { DownloadsOptions } from '../download-ports.ts'
+import { accumulateDeletions, type FileCounts, removesMostFiles } from './decide.ts'
+import { cidOf, type InspectedFile } from './on-disk.ts'
+import type { PlanStep } from './plan.ts'
+import { MAX_TRASH_BYTES } from './trash-rules.ts'
+
+export interface PlannedUpdate {
+  copy: LocalCopy
+  wanted: readonly PlanStep[]
+  removals: readonly PlanStep[]
+  /** The steps in `removals` whose files are moved to another name. */
+  donors: ReadonlySet<PlanStep>
+  /** Whether the update is partial, so that only the files selected by `only` or `names` are counted. */
+  isPart: boolean
+  now: number
+}
+
+export class NeedsConfirmationError extends NodeError {
+  /** The message without its advice. */
+  readonly summary: string
+
+  constructor(effect: string, { follow }: LocalCopy) {
+    const advice = follow
+      ? 'Other changes were applied. To confirm or decline, see: p2pnode follows'
+      : 'Nothing was changed. To confirm, add --yes'
+    super({ code: 'conflict', message: `the update ${effect}. ${advice}` })
+    this.summary = `the update ${effect}`
+  }
+}
+
+/**
+ * Defers the steps that need the user's confirmation by setting their action to `held`, and records the deletion series.
+ * @returns the confirmation request, if any
+ */
+export async function holdUnconfirmedSteps(
+  update: PlannedUpdate,
+  { files, placed }: Pick<DownloadsOptions, 'files' | 'placed'>
+): Promise<NeedsConfirmationError | undefined> {
+  const { copy, wanted, removals: gone, donors, now } = update
+  const removals = (): PlanStep[] => gone.filter(step => step.action === 'remove' && !donors.has(step))
+  const lost = lostFiles(update, placed)
+  const large = largeDeletion(
+    update,
+    countsOf(update, lost.length, removals().length - lost.length, placed),
+    placed
+  )
+  if (large !== undefined) hold(lost)
+  const reasons = large === undefined ? [] : [large]
+  const replaced = wanted.filter(({ action }) => action === 'replace')
+  const old = [...removals(), ...replaced]
+  let used = old.length === 0 ? 0 : await files.trash.prune(copy.root, now, now)
+  const bytes = old.reduce((sum, step) => sum + sizeOf(step), used)
+  if (bytes > MAX_TRASH_BYTES) {
+    reasons.push(
+      `would fill the trash with ${formatBytes(bytes)}; the oldest files in the trash are deleted when the trash exceeds ${formatBytes(MAX_TRASH_BYTES)}`
+    )
+    hold(removals())
+    for (const step of replaced.sort((a, b) => sizeOf(a) - sizeOf(b))) {
+      used += sizeOf(step)
+      if (used > MAX_TRASH_BYTES) hold([step])
+    }
+  }
+  if (reasons.length === 0) return undefined
+  // If a rename is deferred, the file remains at its old path, where it may block another file.
+  do hold(blockedBy(update))
+  while (hold(lostFiles(update, placed)))
+  return new NeedsConfirmationError(reasons.join(', and '), copy)
+}
+
+function hold(steps: readonly PlanStep[]): boolean {
+  for (const step of steps) step.action = 'held'
+  return steps.length > 0
+}
+
+function sizeOf({ found }: PlanStep): number {
+  return (found as InspectedFile).stats.size
+}
+
+/** Returns the removals whose content does not remain under another name. */
+function lostFiles({ copy, wanted, removals }: PlannedUpdate, placed: DownloadedFileIndex): PlanStep[] {
+  const removed = Map.groupBy(
+    removals.filter(({ action, row }) => action === 'remove' && !isSpareVersion(row)),
+    ({ found }) => cidOf(found) as string
+  )
+  if (removed.size === 0) return []
+  const changing = new Set([...wanted, ...removals].map(({ row }) => row.source))
+  for (const { row, action } of wanted)
+    if (action !== 'held' && action !== 'edited') removed.delete(row.wanted?.cid ?? '')
+  const remains = (cid: string): boolean =>
+    placed.rowsWithCid(copy.id, cid).some(row => row.state === null && !changing.has(row.source))
+  return [...removed].flatMap(([cid, steps]) => (remains(cid) ? [] : steps))
+}
+
+/** Returns the additions whose path collides with a file whose deletion is on hold, or with one of that file's parent folders. */
+function blockedBy({ wanted, removals }: PlannedUpdate): PlanStep[] {
+  const files = new Set(
+    removals.flatMap(({ row, action }) => (action === 'held' ? pathKey(savedPathOf(row)) : []))
+  )
+  const folders = new Set([...files].flatMap(path => foldersAbove(path)))
+  return wanted.filter(({ row, action }) => {
+    const key = pathKey(row.path)
+    return action !== 'keep' && (folders.has(key) || [key, ...foldersAbove(key)].some(at => files.has(at)))
+  })
+}
+
+type Counts = FileCounts & { duplicates: number }
+
+/** Counts the files that the update affects. Removed duplicates are excluded from the totals. */
+function countsOf(
+  { copy, wanted, removals, donors, isPart }: PlannedUpdate,
+  removed: number,
+  duplicates: number,
+  placed: DownloadedFileIndex
+): Counts {
+  const known = isPart
+    ? [...removals, ...wanted.filter(({ row }) => row.written)]
+    : [...removals, ...wanted].filter(({ row }) => row.written || row.placing !== null)
+  const all = isPart
+    ? known.length
+    : placed.totals(copy.id).written + known.filter(({ row }) => !row.written).length
+  const recorded = all - duplicates
+  const present = recorded - known.filter(({ found }) => found === undefined).length
+  const added = Math.max(0, wanted.filter(({ action }) => action === 'add').length - donors.size)
+  return { recorded, present, removed, added, duplicates }
+}
+
+function largeDeletion(
+  { copy, now }: PlannedUpdate,
+  counts: Counts,
+  placed: DownloadedFileIndex
+): string | undefined {
+  const { id, root, follow, shrinking: stored } = copy
+  const { removed, present, duplicates } = counts
+  const earlier = stored?.until && duplicates > 0 ? { ...stored, from: stored.from - duplicates } : stored
+  const shrinking =
+    follow && accumulateDeletions(earlier, { ...counts, keepsDeleted: follow.keepsDeleted }, now)
+  if (shrinking !== stored) placed.write(id, { copy: { shrinking } })
+  if (!removesMostFiles(counts) && shrinking?.until !== null) return undefined
+  const before = shrinking?.lost ? `, which had ${shrinking.from} files before recent deletions` : ''
+  return `would remove ${removed} of ${present} files from ${root}${before}`
+}

@@ -1,0 +1,245 @@
+/**
+ * Detects changes made to a local copy since its files were written.
+ */
+
+import { join, posix } from 'node:path'
+import { setImmediate as yieldTurn } from 'node:timers/promises'
+import { isDeepStrictEqual } from 'node:util'
+import { reasonOf } from '../../../../base/reasons.ts'
+import type { FileMetadata } from '../../../network/local-content/ports.ts'
+import { forEachLimit } from '../../../timing/for-each-limit.ts'
+import {
+  type DownloadedFileRow,
+  isFolderRow,
+  type LocalCopy,
+  pathKey,
+  RECREATED_NOTE,
+  savedPathOf,
+  type WrittenContent
+} from '../../downloaded-files/downloaded-file-index.ts'
+import type { DownloadsOptions } from '../download-ports.ts'
+import { hasOtherDate, type InspectedPath, inspectPath, isIntact } from './on-disk.ts'
+import { pathFilterFor } from './only-patterns.ts'
+import { TRASH_FOLDER } from './trash-rules.ts'
+
+const BATCH_ROWS = 500
+const CONCURRENT_FILES = 64
+/** Matches the part files of downloads, and the metadata files that file managers create. */
+const IGNORED_NAMES = /\.[\da-f]{8,12}_\w{4}\.part$|^(\.DS_Store|Thumbs\.db|desktop\.ini)$/i
+
+export type FileCheckPorts = Pick<DownloadsOptions, 'files' | 'placed' | 'clock' | 'onError'>
+
+export interface CheckedFile {
+  /** The index row as it was before the check. */
+  row: DownloadedFileRow
+  /** The file's metadata, set only if the file is unchanged since it was written. */
+  file?: (FileMetadata & Required<Pick<FileMetadata, 'written'>>) | undefined
+  isEdited?: boolean
+  error?: unknown
+}
+
+interface Monitoring {
+  onFilesChecked(files: CheckedFile[]): Promise<unknown>
+  /** Absolute paths whose file stamps need no check. */
+  trusted: ReadonlySet<string> | undefined
+}
+
+/**
+ * Marks edited files as `edited`, and files that the next run must handle as `pending`.
+ *
+ * @param paths - paths relative to the root; the empty path selects all files
+ */
+export async function checkFiles(
+  copy: LocalCopy,
+  paths: readonly string[],
+  ports: FileCheckPorts,
+  signal: AbortSignal,
+  monitoring?: Monitoring
+): Promise<void> {
+  const isWanted = pathFilterFor(copy.only?.inside)
+  const isLeftToRun = ({ state, path, source }: DownloadedFileRow): boolean =>
+    state === 'pending' || state === 'waiting' || state === 'skipped' || !isWanted(path, source)
+  const expectsRun = monitoring === undefined || copy.follow !== undefined
+  const inspect = async (
+    row: DownloadedFileRow
+  ): Promise<CheckedFile & { next: DownloadedFileRow | undefined }> => {
+    const path = join(copy.root, savedPathOf(row))
+    if (row.written?.stamp && monitoring?.trusted?.has(path))
+      return { row, next: row, file: writtenFileMetadata(path, row.written, row.written.stamp) }
+    // Copy the row, because `inspectPath` may fill in its cid.
+    const rowCopy = { ...row, written: row.written && { ...row.written } }
+    const found = await inspectPath(path, rowCopy, ports, signal)
+    const file = isIntact(found, rowCopy.written)
+      ? writtenFileMetadata(path, found.content, found.stats.stamp)
+      : undefined
+    const isEdited = found !== undefined && file === undefined && row.placing === null
+    return { row, file, isEdited, next: await updatedRow(copy, rowCopy, found, ports, signal) }
+  }
+  const check = async (batch: DownloadedFileRow[]): Promise<void> => {
+    const seen: Array<Awaited<ReturnType<typeof inspect>>> = []
+    await forEachLimit(batch, CONCURRENT_FILES, async row => {
+      signal.throwIfAborted()
+      try {
+        seen.push(await inspect(row))
+      } catch (error) {
+        signal.throwIfAborted()
+        if (reasonOf(error) === 'disk-not-responding') throw error
+        // The file is marked `pending`, so the next download attempt reports the error to the user.
+        ports.onError?.(error)
+        seen.push({ row, error, next: { ...row, state: 'pending' } })
+      }
+    })
+    const changed = seen
+      .filter(
+        ({ row, next }) =>
+          !isSameRow(row, next) && !isLeftToRun(row) && (expectsRun || next?.state !== 'pending')
+      )
+      // Skip index rows that have changed, because a download run may have started during the check.
+      .filter(({ row }) => isDeepStrictEqual(row, ports.placed.row(copy.id, row.source)))
+    const dropped = changed.flatMap(({ row, next }) => (next === undefined ? row.source : []))
+    try {
+      if (changed.length > 0)
+        ports.placed.write(copy.id, { dropped, rows: changed.flatMap(({ next }) => next ?? []) })
+    } catch (error) {
+      const hasOnlyStamps = changed.every(({ row, next }) => next?.state === row.state)
+      if (expectsRun && !(monitoring && hasOnlyStamps)) throw error
+      // A full disk must not prevent the intact files from being served.
+      ports.onError?.(error)
+    }
+    await monitoring?.onFilesChecked(seen)
+    await yieldTurn()
+  }
+  const batch: DownloadedFileRow[] = []
+  for (const row of rowsIn(copy, paths, ports)) {
+    if (isFolderRow(row) || (isLeftToRun(row) && !(monitoring && row.written))) continue
+    if (batch.push(row) === BATCH_ROWS) await check(batch.splice(0))
+  }
+  await check(batch)
+}
+
+function isSameRow({ state, written }: DownloadedFileRow, next: DownloadedFileRow | undefined): boolean {
+  return next?.state === state && next.written?.stamp === written?.stamp && next.written?.cid === written?.cid
+}
+
+export function writtenFileMetadata(
+  absolute: string,
+  { cid, size, digests }: WrittenContent,
+  stamp: string
+): CheckedFile['file'] {
+  const [inode = 0n, , mtimeMs = 0n] = stamp.split(' ').map(part => BigInt(Math.floor(Number(part))))
+  return {
+    absolute,
+    size,
+    inode,
+    ...(inode === 0n && { isRenumbered: true }),
+    mtimeNs: mtimeMs * 1_000_000n,
+    birthtimeNs: 0n,
+    written: { cid, stamp, digests }
+  }
+}
+
+/** Whether every file of a finished download is unchanged since it was written. */
+export async function isUnchanged(
+  copy: LocalCopy,
+  ports: FileCheckPorts,
+  signal: AbortSignal
+): Promise<boolean> {
+  let isSame = copy.hasFinished === true
+  await forEachLimit([...ports.placed.rows(copy.id)], CONCURRENT_FILES, async row => {
+    const path = join(copy.root, savedPathOf(row))
+    if (!isSame) return
+    if (isFolderRow(row))
+      isSame = (row.note !== 'empty' || (await ports.files.lstat(path))?.kind === 'folder') && isSame
+    else isSame = isIntact(await inspectPath(path, row, ports, signal), row.written) && isSame
+  })
+  return isSame
+}
+
+/** Yields the files at or below the relative path `inside` that have no index row in the local copy. */
+export async function* unindexedFiles(
+  copy: LocalCopy,
+  inside: string,
+  ports: FileCheckPorts
+): AsyncGenerator<string> {
+  for await (const { path, isFolder } of entriesIn(copy.root, inside, ports))
+    if (
+      !isFolder &&
+      !ports.placed.rowsAt(copy.id, path).some(row => savedPathOf(row) === path && !isFolderRow(row))
+    )
+      yield path
+}
+
+/** Yields the files and folders at or below a path relative to `root`. Symlinks count as files. */
+export async function* entriesIn(
+  root: string,
+  inside: string,
+  ports: Pick<FileCheckPorts, 'files' | 'onError'>
+): AsyncGenerator<{ path: string; isFolder: boolean }> {
+  const isShown = (name: string): boolean => name !== TRASH_FOLDER && !IGNORED_NAMES.test(name)
+  const kind =
+    inside === '' ? 'folder' : (await ports.files.lstat(join(root, inside)).catch(ports.onError))?.kind
+  if (kind === undefined || !inside.split('/').every(isShown)) return
+  if (kind !== 'folder') return yield { path: inside, isFolder: false }
+  const folders = [inside]
+  for (const folder of folders)
+    for (const { name, isFolder } of (await ports.files.list(join(root, folder)).catch(ports.onError)) ??
+      []) {
+      if (!isShown(name)) continue
+      const path = posix.join(folder, name)
+      if (isFolder) folders.push(path)
+      yield { path, isFolder }
+    }
+}
+
+/** @returns a function that converts a path to its spelling on disk, if the two differ only in Unicode normalisation */
+export async function createPathNormalizer(
+  root: string,
+  ports: Pick<FileCheckPorts, 'files' | 'onError'>
+): Promise<(path: string) => string> {
+  const spellings = new Map<string, string>()
+  for await (const { path } of entriesIn(root, '', ports))
+    if (path.normalize('NFC') !== path.normalize('NFD')) spellings.set(path.normalize(), path)
+  const spell = (path: string): string => {
+    const at = path.lastIndexOf('/')
+    return spellings.get(path.normalize()) ?? (at < 0 ? path : spell(path.slice(0, at)) + path.slice(at))
+  }
+  return spellings.size === 0 ? path => path : spell
+}
+
+function* rowsIn(
+  { id }: LocalCopy,
+  paths: readonly string[],
+  { placed }: FileCheckPorts
+): Iterable<DownloadedFileRow> {
+  if (paths.includes('')) return yield* placed.rows(id)
+  const keys = new Set(paths.map(pathKey))
+  for (const path of paths) {
+    yield* placed.rowsAt(id, path)
+    yield* placed.rowsBelow(id, path)
+  }
+  yield* placed.rowsWithState(id, ['conflict']).filter(({ path }) => keys.has(pathKey(path)))
+}
+
+/** Returns the index row updated with the result of the check, or undefined if the row is obsolete. */
+async function updatedRow(
+  copy: LocalCopy,
+  row: DownloadedFileRow,
+  found: InspectedPath,
+  ports: FileCheckPorts,
+  signal: AbortSignal
+): Promise<DownloadedFileRow | undefined> {
+  const { written, wanted, savedAs } = row
+  // The folder may have been moved, and its next update must still know a file that waits.
+  if (wanted === null) return found || row.state === 'unavailable' ? row : undefined
+  if (!isIntact(found, written))
+    return { ...row, state: found === undefined || savedAs !== null ? 'pending' : 'edited' }
+  const local =
+    savedAs === null ? undefined : await inspectPath(join(copy.root, row.path), row, ports, signal)
+  const isSettled = savedAs !== null && (local === undefined || isIntact(local, written))
+  return {
+    ...row,
+    written: found.content,
+    note: hasOtherDate(found.stats, written) ? RECREATED_NOTE : row.note,
+    state: isSettled ? 'pending' : savedAs === null ? null : 'conflict'
+  }
+}

@@ -1,0 +1,75 @@
+/**
+ * Records the user's statement that a directory is a copy of a remote folder, where neither its origin nor its file stamps show that.
+ */
+import { basename, join, resolve } from 'node:path'
+import type { Random } from '../../../../base/ports.ts'
+import { badInputError } from '../../../api/errors.ts'
+import { DirectoryFacts, type DirectoryPorts } from '../../placement/directory-facts.ts'
+import { compareLocations } from '../../placement/origin.ts'
+import { sourceOfTarget } from '../download-placements.ts'
+import { type DownloadTarget, folderIdentityOf } from '../download-record.ts'
+import { filesOf, findSavedParts, type SavedPart, type SavedTarget } from './saved-parts.ts'
+import { type TakeOverPorts, takeOverFiles } from './take-over.ts'
+
+/** Returns the absolute path of the copy. @throws NodeError `bad-input` */
+export async function sameFolderPath(
+  { target, output }: { target: DownloadTarget; output?: string | undefined },
+  { files }: Pick<TakeOverPorts, 'files'>
+): Promise<string> {
+  if (output === undefined)
+    throw badInputError('output', '--same-folder needs -o with the path of your copy of the folder')
+  if ((await files.stat(output))?.isFolder !== true)
+    throw badInputError('output', `${output} is not an existing folder; give -o the path of your copy`)
+  if (folderIdentityOf(target) === undefined)
+    throw badInputError('target', "--same-folder needs the owner's folder, as a link or as PEER/PATH")
+  return resolve(output)
+}
+
+/** Gives the target the files that were saved at `path` for another origin, or elsewhere for its own. @throws NodeError `disk` */
+export async function declareSameFolder(
+  target: DownloadTarget,
+  path: string,
+  ports: TakeOverPorts & DirectoryPorts & { random: Random },
+  signal: AbortSignal
+): Promise<void> {
+  const { placed, placements, random } = ports
+  const source = sourceOfTarget(target)
+  const directory = await new DirectoryFacts(placements, ports).directory(path)
+  const others = directory.occupants.filter(
+    ({ origin }) => compareLocations(origin, source.origin) !== 'same'
+  )
+  const former = others.find(({ isDownload }) => !isDownload) ?? others[0]
+  const saved: SavedTarget = { origin: former?.origin ?? source.origin, path, isFolder: true }
+  if (former === undefined) saved.moves = 'declared'
+  else if (!former.isSubfolder) saved.isSame = ({ id }) => id === former.placement.copy
+  const parts = await findSavedParts(saved, ports)
+  const isParent =
+    directory.occupants.length === 0 &&
+    directory.below().some(each => compareLocations(each.origin, source.origin) !== 'inside')
+  if (isParent && !(await hasAnyFile(parts, saved, ports)))
+    throw badInputError(
+      'output',
+      `${path} contains downloads, but is not a copy of this folder; give -o the path of the copy itself`
+    )
+
+  const id = `same-${Buffer.from(random.bytes(6)).toString('hex')}`
+  const copy = { id, target: path, root: path, isFolder: true, identity: folderIdentityOf(target) }
+  const name = ports.files.safeName(target.name ?? basename(path))
+  placed.create(copy)
+  placements.save({ copy: id, path, name, ...source, kind: 'folder', chosenBy: 'user' })
+  await takeOverFiles({ copy, target: saved, parts, isNewOrigin: former !== undefined }, ports, signal)
+
+  const emptied = former === undefined ? [] : parts.filter(({ relation }) => relation !== 'contains')
+  placements.markGone(emptied.flatMap(part => placements.get(part.copy.id) ?? []))
+}
+
+async function hasAnyFile(
+  parts: readonly SavedPart[],
+  target: SavedTarget,
+  ports: TakeOverPorts
+): Promise<boolean> {
+  for (const part of parts)
+    for (const { path } of filesOf(part, target, ports))
+      if ((await ports.files.lstat(join(target.path, path))) !== undefined) return true
+  return false
+}

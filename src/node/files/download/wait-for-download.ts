@@ -1,0 +1,113 @@
+/**
+ * Reports a download's progress to a caller, which may time out while the download has no source. The download itself continues.
+ */
+import type { Clock } from '../../../base/ports.ts'
+import { withReason } from '../../../base/reasons.ts'
+import type { GetEvent } from '../../api/api.ts'
+import { hasErrorCode, NodeError, noSourceError } from '../../api/errors.ts'
+import { timeLimit } from '../../timing/time-limit.ts'
+import { sleep } from '../../timing/timers.ts'
+import type { DownloadItem } from './download-item.ts'
+import type { DownloadView } from './download-view.ts'
+
+/** Interval between checks for a stalled download, ms. */
+const STALL_CHECK_MS = 500
+/** The time allowed for finding another source when the known ones cannot be dialled, in ms. */
+const UNDIALABLE_TIMEOUT_MS = 3_000
+
+/** @throws NodeError if the download fails or has had no source for `timeoutMs`; or the reason of `signal` */
+export async function* waitForDownload(
+  item: DownloadItem,
+  view: DownloadView,
+  { timeoutMs, clock, signal }: { timeoutMs?: number; clock: Clock; signal: AbortSignal }
+): AsyncGenerator<GetEvent> {
+  const since = clock.steadyNow()
+  for (let seen: number | undefined; ; ) {
+    signal.throwIfAborted()
+    const { state } = item
+    if (state.status === 'failed') throw failureOf(item)
+    if (state.status === 'done')
+      return yield { type: 'done', ...view.renderOutcome(), ...(state.wasThere && { alreadySaved: true }) }
+    if (item.changes.count !== seen) {
+      seen = item.changes.count
+      const isWaiting =
+        item.job?.pool.awaitsNetworkPath === true && clock.steadyNow() - since >= UNDIALABLE_TIMEOUT_MS
+      const waiting = isWaiting ? `${item.job?.problem.message}; retrying until the timeout` : undefined
+      yield { type: 'progress', ...view.render(), ...(waiting !== undefined && { waiting }) }
+      await Promise.race([item.whenEnded, sleep(clock, view.progressIntervalMs)])
+    } else if (timeoutMs === undefined || (stalledSince(item) === Infinity && item.run === undefined))
+      await item.changes.waitForChange(seen, signal)
+    else {
+      using limit = timeLimit(clock, STALL_CHECK_MS, signal)
+      await item.changes.waitForChange(seen, limit.signal)
+    }
+    if (timeoutMs === undefined) continue
+    const effectiveTimeoutMs =
+      item.job?.pool.isUnreachable === true ? Math.min(timeoutMs, UNDIALABLE_TIMEOUT_MS) : timeoutMs
+    const stuck = stallError(
+      item,
+      view,
+      Math.max(since, stalledSince(item)) + effectiveTimeoutMs <= clock.steadyNow()
+    )
+    if (stuck !== undefined) throw stuck
+  }
+}
+
+/** Returns the error with which a download failed. */
+export function failureOf({ state, problem }: DownloadItem): unknown {
+  const { message = 'the download has failed', reason } = problem ?? {}
+  return (
+    ('error' in state && state.error) || new NodeError({ code: 'conflict', message, ...withReason(reason) })
+  )
+}
+
+/** Returns the disk error that a download is waiting on. */
+export function diskErrorOf({ problem }: DownloadItem): NodeError {
+  return new NodeError({
+    code: 'disk',
+    message: problem?.message ?? 'cannot write to disk',
+    ...withReason(problem?.reason)
+  })
+}
+
+/**
+ * Returns the time since which a download has been stalled, or Infinity. Time in the queue does not count, nor does waiting for
+ * the first search unless the known sources are offline.
+ */
+function stalledSince({
+  isCidUnresolved,
+  job,
+  state,
+  waitStatus,
+  hasSearchedForSources
+}: DownloadItem): number {
+  if (isCidUnresolved) return -Infinity
+  if (state.status === 'searching' || state.status === 'running') return job?.lastProgressAt ?? Infinity
+  return waitStatus?.reason === 'no-source' && (hasSearchedForSources || waitStatus.peers.length > 0)
+    ? waitStatus.since
+    : Infinity
+}
+
+/**
+ * Returns the error to report for a stalled download, if any. A full disk is reported immediately only before the first byte;
+ * later, the download waits for free space.
+ */
+function stallError(item: DownloadItem, view: DownloadView, hasTimedOut: boolean): NodeError | undefined {
+  const { job, state, record } = item
+  if (item.isWaitingForDisk)
+    return record.bytesDone === 0 && !('isAway' in state && state.isAway) ? diskErrorOf(item) : undefined
+  if (!hasTimedOut) return undefined
+
+  const disallowed = view.disallowedSource
+  if (item.isCidUnresolved) {
+    const message =
+      disallowed?.message ??
+      `${view.render().waitingFor?.[0]?.nickname || record.place?.peer} cannot be reached`
+    return new NodeError({ code: 'unreachable', reason: 'peer-unreachable', message })
+  }
+
+  const error = job?.problem ?? noSourceError(record.name, 'unreachable', undefined)
+  return disallowed !== undefined && hasErrorCode(error, 'no-source')
+    ? new NodeError({ code: 'no-source', reason: 'dialling-disabled', message: disallowed.message })
+    : error
+}

@@ -1,0 +1,293 @@
+/**
+ * Collects the newest folders of the connected peers. A slow peer does not block a call: its response is cached for the next one.
+ */
+
+import { abortable } from '../../../base/abort.ts'
+import { albumOfExtrasFolder, isAudio } from '../../../base/hit-folders.ts'
+import type { Clock, PeerKey } from '../../../base/ports.ts'
+import { setMostRecent } from '../../../base/set-most-recent.ts'
+import {
+  commonFolderOf,
+  type FolderContent,
+  type FolderFile,
+  mediaKindOf,
+  pathInFolder
+} from '../../../content/index.ts'
+import {
+  type FolderPageItem,
+  isFolder,
+  type ListDepth,
+  MAX_NEWEST_FOLDERS,
+  needsUniquePath,
+  uniquePath
+} from '../../../wire/list-message.ts'
+import type { AskOptions } from '../../api/api.ts'
+import type { News } from '../../api/listing-shapes.ts'
+import { timeLimit } from '../../timing/time-limit.ts'
+import type { FolderContents } from './folder-contents.ts'
+import { groupFolders, localShareOf, membersOf } from './folder-groups.ts'
+import type { ListingPorts } from './listings.ts'
+import type { PeerFolders } from './peer-folders.ts'
+import type { SavedStateOf } from './saved-folders.ts'
+
+const WAIT_MS = 1_000
+/** How long a response is cached. It must expire, because the catalog does not report changes to restricted shares. */
+const REUSE_MS = 30_000
+/** The minimum clock skew that is corrected, in ms. A smaller difference may be due to response latency. */
+const SKEW_MS = 30_000
+const MAX_FUTURE_DATES = 2_000
+/** A folder with more files is compared by its cid, and classified by the first page of its listing. */
+const MAX_FILES = 200
+
+export interface NewFoldersPorts extends Pick<ListingPorts, 'localCids' | 'savedFolders'> {
+  connectedPeers(): PeerKey[]
+  folders: Pick<PeerFolders, 'newestFolders' | 'pages'>
+  contents: Pick<FolderContents, 'list'>
+  clock: Clock
+  stopped: AbortSignal
+  onError(error: unknown): void
+}
+
+type NewsRow = News['rows'][number]
+
+interface Inspection extends Pick<NewsRow, 'kind' | 'hasAudio'> {
+  /** Undefined unless the folder was listed completely. */
+  content: FolderContent | undefined
+  /** The cids of the files that were listed. */
+  fileCids: string[]
+}
+
+interface ListedFolder
+  extends Pick<FolderPageItem, 'path' | 'share' | 'cid' | 'files' | 'size' | 'restricted' | 'hasAudio'> {
+  peerId: PeerKey
+  /** The time when the folder was first shared, by this node's clock. */
+  since: number
+}
+
+type NewFolder = ListedFolder & Inspection
+
+interface CachedResponse {
+  /** The peer's newest folders. Undefined until the first response, and after a failure. */
+  items?: NewFolder[] | undefined
+  isCut?: boolean
+  /** The folders that the last request inspected, which are not listed again while they are unchanged. */
+  inspected?: NewFolder[]
+  loading?: Promise<void> | undefined
+  /** The expiry time, on the `steadyNow` clock. */
+  expiresAt: number
+}
+
+export class NewFolders {
+  readonly #ports: NewFoldersPorts
+  readonly #forOwner = new Map<PeerKey, CachedResponse>()
+  readonly #forAccounts = new Map<PeerKey, CachedResponse>()
+  /** When this node first saw each future date that a peer reported for a folder, by peer and date. */
+  readonly #futureDates = new Map<string, number>()
+
+  constructor(ports: NewFoldersPorts) {
+    this.#ports = ports
+  }
+
+  /** Expires a peer's cached responses after its entries have changed. */
+  invalidate(peer: PeerKey): void {
+    for (const response of [this.#forOwner.get(peer), this.#forAccounts.get(peer)])
+      if (response !== undefined) response.expiresAt = -Infinity
+  }
+
+  async news({ signal, publicOnly = false }: AskOptions): Promise<News> {
+    const { connectedPeers, clock, localCids, onError } = this.#ports
+    const responses = publicOnly ? this.#forAccounts : this.#forOwner
+    const peers = new Set(connectedPeers())
+    for (const peer of responses.keys()) if (!peers.has(peer)) responses.delete(peer)
+    for (const peer of peers) {
+      const response = responses.get(peer) ?? { expiresAt: -Infinity }
+      responses.set(peer, response)
+      if (response.expiresAt <= clock.steadyNow()) response.loading ??= this.#load(peer, response, publicOnly)
+    }
+
+    using limit = timeLimit(clock, WAIT_MS, signal)
+    await abortable(Promise.all(responses.values().map(({ loading }) => loading)), limit.signal).catch(
+      onError
+    )
+    signal.throwIfAborted()
+
+    const found = [...responses.values()].flatMap(({ items = [] }) => items).sort(newestFirst)
+    const cids = found.flatMap(({ cid, fileCids }) => fileCids.concat(cid ?? []))
+    const own = await localCids([...new Set(cids)], publicOnly)
+    return {
+      folders: found.map(({ peerId, path, cid, files, size, since, restricted }) => ({
+        ...{ peerId, path, cid, files, size, since, restricted },
+        have: own.has(cid ?? '') || undefined
+      })),
+      rows: await rowsOf(found, own, this.#ports.savedFolders.lookupFor({ publicOnly })),
+      cut: [...responses].flatMap(([peer, { items, isCut }]) => (items && isCut ? peer : [])),
+      unanswered: [...responses].flatMap(([peer, { items, loading }]) => (items && !loading ? [] : peer))
+    }
+  }
+
+  async #load(peer: PeerKey, response: CachedResponse, publicOnly: boolean): Promise<void> {
+    const { clock, stopped, onError } = this.#ports
+    response.expiresAt = clock.steadyNow() + REUSE_MS
+    try {
+      response.items = await this.#request(peer, response, { signal: stopped, publicOnly })
+    } catch (error) {
+      response.items = undefined
+      onError(error)
+    }
+    response.loading = undefined
+  }
+
+  /** Returns a peer's albums and photo folders, and one folder for the rest of each share. */
+  async #request(peerId: PeerKey, response: CachedResponse, options: AskOptions): Promise<NewFolder[]> {
+    const { folders, clock } = this.#ports
+    const page = await folders.newestFolders(peerId, options)
+    const skew = (page.now ?? clock.now()) - clock.now()
+    const listed = page.items.map(item =>
+      listedFolder(peerId, item, this.#dateOf(peerId, item, Math.abs(skew) > SKEW_MS ? skew : 0))
+    )
+    // p2pnode 0.5.0 does not report whether it truncated its list.
+    response.isCut = page.now === undefined ? listed.length === MAX_NEWEST_FOLDERS : page.isCut === true
+
+    const earlier = response.inspected ?? []
+    const inspected: NewFolder[] = []
+    const isFirstResponse = response.items === undefined
+    response.inspected = inspected
+    for (const folder of listed.sort(newestFirst)) {
+      inspected.push(await this.#inspect(folder, earlier, options))
+      // A slow peer's albums appear one by one.
+      if (isFirstResponse) response.items = withoutAlbumParts(inspected).filter(isMedia)
+    }
+
+    const separate = withoutAlbumParts(inspected)
+    const shown = separate.filter(isMedia)
+    const others = separate.filter(folder => !isMedia(folder))
+    for (const ofShare of Map.groupBy(others, ({ share }) => share).values()) {
+      const common = await this.#commonFolder(ofShare as [NewFolder], options)
+      if (common === undefined || shown.some(({ path }) => path === common.path)) continue
+
+      const folder = await this.#inspect(common, [...inspected, ...earlier], options)
+      inspected.push(folder)
+      shown.push({ ...folder, kind: 'other' })
+    }
+    return shown
+  }
+
+  /**
+   * Returns the nearest common folder of folders in one share. Undefined if it no longer exists.
+   *
+   * @param folders - newest first
+   */
+  async #commonFolder(
+    folders: readonly [NewFolder, ...NewFolder[]],
+    options: AskOptions
+  ): Promise<ListedFolder | undefined> {
+    const [{ peerId, share, since }] = folders
+    const path = folders.map(folder => folder.path).reduce(commonFolderOf)
+    const listed = folders.find(folder => folder.path === path)
+    if (listed !== undefined) return { ...listed, since }
+
+    const [item] = await this.#firstPage({ peerId, share, path }, 'item', options)
+    return item && listedFolder(peerId, item, since)
+  }
+
+  async #inspect(
+    folder: ListedFolder,
+    earlier: readonly NewFolder[],
+    options: AskOptions
+  ): Promise<NewFolder> {
+    const known = earlier.find(
+      ({ cid, path }) => cid !== undefined && cid === folder.cid && path === folder.path
+    )
+    if (known !== undefined) return { ...known, ...folder, hasAudio: known.hasAudio }
+
+    const content = folder.files > MAX_FILES ? undefined : await this.#ports.contents.list(folder, options)
+    const files = content?.files ?? filesIn(folder, await this.#firstPage(folder, 'all', options))
+    return {
+      ...folder,
+      content,
+      fileCids: files.map(({ cid }) => cid),
+      kind: mediaKindOf(folder.path, files) ?? 'other',
+      hasAudio: folder.hasAudio ?? files.some(isAudio)
+    }
+  }
+
+  async #firstPage(
+    { peerId, share, path }: Pick<ListedFolder, 'peerId' | 'share' | 'path'>,
+    depth: ListDepth,
+    options: AskOptions
+  ): Promise<FolderPageItem[]> {
+    for await (const { items } of this.#ports.folders.pages(peerId, path, depth, options))
+      return items.filter(item => item.share === share)
+    return []
+  }
+
+  /**
+   * Returns an item's date by this node's clock. A future date is replaced by the time when it was first seen, so that it ages
+   * normally.
+   */
+  #dateOf(peer: PeerKey, { since = 0 }: FolderPageItem, skew: number): number {
+    const now = this.#ports.clock.now()
+    const key = `${peer} ${since}`
+    const date = this.#futureDates.get(key) ?? Math.min(since - skew, now)
+    if (date < since - skew) setMostRecent(this.#futureDates, key, date, MAX_FUTURE_DATES)
+    return date
+  }
+}
+
+async function rowsOf(
+  found: readonly NewFolder[],
+  own: ReadonlySet<string>,
+  savedStateOf: SavedStateOf
+): Promise<NewsRow[]> {
+  // Providers never list downloads as new.
+  const originals = found.map((folder, index) => ({
+    ...folder,
+    index,
+    isCopy: false,
+    isOwn: false,
+    isReachable: true
+  }))
+
+  const rows = groupFolders(originals).map(async (group): Promise<NewsRow> => {
+    const [target] = group.whole
+    const members = membersOf(group)
+    return {
+      copies: members.map(({ index }) => index),
+      since: Math.min(...members.map(({ since }) => since)),
+      have: localShareOf(target, cid => own.has(cid), target.fileCids),
+      hasAudio: target.hasAudio,
+      kind: target.kind,
+      ...(await savedStateOf(group.whole))
+    }
+  })
+  return (await Promise.all(rows)).sort(newestFirst)
+}
+
+function listedFolder(peerId: PeerKey, item: FolderPageItem, since: number): ListedFolder {
+  const { share, cid, files, size, restricted, hasAudio } = item
+  const path = needsUniquePath(item) ? uniquePath(item) : item.path
+  return { peerId, path, share, cid, files, size, restricted, hasAudio, since }
+}
+
+function filesIn(folder: ListedFolder, items: readonly FolderPageItem[]): FolderFile[] {
+  return items.flatMap(({ path, cid, mime }) =>
+    cid === undefined || isFolder({ mime }) ? [] : { path: pathInFolder(folder.path, path), cid, mime }
+  )
+}
+
+/** Removes the artwork and bonus folders of albums, which p2pnode 0.5.0 lists separately. */
+function withoutAlbumParts(folders: readonly NewFolder[]): NewFolder[] {
+  const albums = new Set(folders.flatMap(({ path, kind }) => (kind === 'album' ? path : [])))
+  return folders.filter(({ path, hasAudio }) => {
+    const album = albumOfExtrasFolder(path, hasAudio)
+    return album === path || !albums.has(album)
+  })
+}
+
+function isMedia({ kind }: NewFolder): boolean {
+  return kind !== 'other'
+}
+
+function newestFirst(a: { since: number }, b: { since: number }): number {
+  return b.since - a.since
+}

@@ -1,0 +1,183 @@
+/**
+ * Queues many downloads for one request. The node's owner and each account supply their own `get`, so a batch passes the same
+ * checks as a single download.
+ */
+
+import { posix } from 'node:path'
+import { setImmediate as yieldTurn } from 'node:timers/promises'
+import { folderOf, remoteFolderPath } from '../../../base/hit-folders.ts'
+import type { Clock, PeerKey } from '../../../base/ports.ts'
+import { withReason } from '../../../base/reasons.ts'
+import { tryOrUndefined } from '../../../base/try-or-undefined.ts'
+import { ContentError, parsePastedLink } from '../../../content/index.ts'
+import { parseTarget } from '../../../typed/parse-target.ts'
+import { withoutShareIdSuffix } from '../../../wire/list-message.ts'
+import type { AskOptions, Batch, BatchItem, Download, GetEvent, GetRequest, NodeApi } from '../../api/api.ts'
+import { badInputError, hasErrorCode, NodeError } from '../../api/errors.ts'
+import type { ListedRows } from '../../network/search/listed-rows.ts'
+import { timeLimit } from '../../timing/time-limit.ts'
+import type { ResolveOptions } from '../targets.ts'
+
+/** The timeout for listing a folder and queuing its files as one download, in ms. After it, the files are queued one by one. */
+const COMBINE_MS = 10_000
+
+export interface BatchPorts {
+  clock: Clock
+  isConnected(peer: PeerKey): boolean
+  onError(error: unknown): void
+}
+
+/** The node's API, with the caller's permissions. */
+export interface BatchNodeApi extends Pick<NodeApi, 'list'> {
+  rows: ListedRows
+  get(request: GetRequest, options: AskOptions & ResolveOptions): AsyncIterable<GetEvent>
+}
+
+/** Batch items that are files directly inside the same folder of a peer. */
+interface Siblings {
+  peer: PeerKey
+  path: string
+  items: BatchItem[]
+}
+
+export class DownloadBatch {
+  readonly #node: BatchNodeApi
+  readonly #ports: BatchPorts
+  readonly #options: AskOptions & ResolveOptions
+  /** Peers that did not list a folder in time. */
+  readonly #slow = new Set<PeerKey>()
+  readonly #combined = new Map<BatchItem, Download>()
+
+  constructor(node: BatchNodeApi, ports: BatchPorts, options: AskOptions) {
+    this.#node = node
+    this.#ports = ports
+    this.#options = { ...options, unanswered: new Map() }
+  }
+
+  /**
+   * @throws NodeError `bad-input`, before anything is queued, if the highest row number is not in the results of the last search
+   *   or browse; `stopping` if the node stops
+   */
+  async queue(items: readonly BatchItem[]): Promise<Batch> {
+    const replacements = await this.#pinRows(items)
+    const siblings = siblingsByFirstItem(items)
+    const results: Batch['results'] = []
+    const downloads = new Map<string, Download>()
+    for (const item of items) {
+      try {
+        await this.#combine(siblings.get(item))
+        const effective = replacements.get(item) ?? item
+        const download = this.#combined.get(effective) ?? (await this.#start(effective))
+        this.#combined.set(effective, download)
+        if (!downloads.has(download.id)) downloads.set(download.id, download)
+        results.push({ id: download.id })
+      } catch (error) {
+        this.#options.signal.throwIfAborted()
+        if (hasErrorCode(error, 'stopping')) throw error
+        this.#ports.onError(error)
+        results.push({ error: reportOf(error) })
+        // A rejection may involve no I/O, so thousands in a row would block the event loop.
+        await yieldTurn()
+      }
+    }
+    return { results, downloads: [...downloads.values()] }
+  }
+
+  /**
+   * Snapshots the numbered result rows, so that a later search cannot change what the row numbers mean.
+   * @returns a map from each redundant item to the item that replaces it
+   */
+  async #pinRows(items: readonly BatchItem[]): Promise<Map<BatchItem | undefined, BatchItem | undefined>> {
+    const { terminal } = this.#options
+    const rows = await this.#node.rows.snapshot(terminal)
+    const numbered = items.flatMap(item => {
+      const { kind, text } = parseTarget(item.target)
+      return kind === 'row' ? [[Number(text), item] as const] : []
+    })
+    const highest = numbered.reduce((most, [row]) => Math.max(most, row), 0)
+    if (highest > 0) await rows.get(highest, terminal)
+    this.#options.rows = rows
+    const byRow = new Map(numbered.filter(([, { output, names }]) => output === items[0]?.output && !names))
+    const replaced = await rows.replacementRows(byRow, terminal)
+    return new Map(replaced.entries().map(([row, other]) => [byRow.get(row), byRow.get(other)]))
+  }
+
+  /** Queues sibling files as one download. Includes only files that the peer's folder still lists publicly with the requested cid. */
+  async #combine(siblings: Siblings | undefined): Promise<void> {
+    if (siblings === undefined) return
+    const { peer, path, items } = siblings
+    // Other peers may have the files, but only the peer that listed them can resolve the folder's path.
+    if (!this.#ports.isConnected(peer) || this.#slow.has(peer)) return
+    using limit = timeLimit(this.#ports.clock, COMBINE_MS, this.#options.signal)
+    const { signal } = limit
+    try {
+      const listing = await this.#node.list({ place: peer, path, limit: Infinity, offline: true }, { signal })
+      const cids = new Map(
+        listing.items.flatMap(it => (it.isFolder || it.restricted ? [] : [[it.path, it.cid]]))
+      )
+      const listed = items.filter(({ target, listedAt = '' }) => cids.get(listedAt) === cidOf(target))
+      const names = [...new Set(listed.map(({ listedAt = '' }) => posix.basename(listedAt)))]
+      if (names.length < 2 || listing.incomplete) return
+      const download = await this.#start(
+        { target: remoteFolderPath(peer, path), names, parents: true, inPlace: items[0]?.inPlace },
+        signal
+      )
+      for (const item of listed) this.#combined.set(item, download)
+    } catch (error) {
+      if (signal.aborted) this.#slow.add(peer)
+      this.#ports.onError(error)
+    }
+  }
+
+  /** Starts a download and returns after its first event, which means that it is queued and saved. */
+  async #start({ listedBy: _, ...request }: BatchItem, signal = this.#options.signal): Promise<Download> {
+    signal.throwIfAborted()
+    // An update of an earlier download and a transfer by code both need a caller that waits for the outcome.
+    if (request.update) throw badInputError('update', 'an update cannot be part of a batch')
+    if (parseTarget(request.target).kind === 'code')
+      throw badInputError('target', 'a code cannot be part of a batch', 'misplaced-secret')
+    for await (const { type: _, ...download } of this.#node.get(request, { ...this.#options, signal }))
+      return download
+    throw new Error('the download ended unexpectedly')
+  }
+}
+
+function siblingsByFirstItem(items: readonly BatchItem[]): Map<BatchItem | undefined, Siblings> {
+  const folders = new Map<string, Siblings>()
+  for (const item of items.filter(mayCombine)) {
+    const [peer, path] = [item.listedBy as PeerKey, folderOf(item.listedAt as string)]
+    const key = `${item.inPlace === true} ${remoteFolderPath(peer, path)}`
+    const folder = folders.get(key) ?? { peer, path, items: [] }
+    folder.items.push(item)
+    folders.set(key, folder)
+  }
+  return new Map(folders.values().flatMap(each => (each.items.length > 1 ? [[each.items[0], each]] : [])))
+}
+
+/**
+ * Whether an item can be combined with its siblings into one download of their folder. That download must report the same path as
+ * the one under which the item was selected.
+ */
+function mayCombine({ target, parents, inPlace, listedBy, listedAt = '', ...options }: BatchItem): boolean {
+  const [share = ''] = folderOf(listedAt).split('/')
+  return (
+    (parents === true || inPlace === true) &&
+    listedBy !== undefined &&
+    share !== '' &&
+    withoutShareIdSuffix(share) === share &&
+    Object.values(options).every(value => value === undefined) &&
+    cidOf(target) !== undefined
+  )
+}
+
+function cidOf(target: string): string | undefined {
+  const { kind, text } = parseTarget(target)
+  return kind === 'link' ? tryOrUndefined(ContentError, () => parsePastedLink(text).cid) : undefined
+}
+
+function reportOf(error: unknown): Batch['results'][number]['error'] {
+  if (!(error instanceof NodeError))
+    return { code: 'unexpected', message: Error.isError(error) ? error.message : String(error) }
+  const { code, message, field, reason } = error
+  return { code, message, ...(field !== undefined && { field }), ...withReason(reason) }
+}

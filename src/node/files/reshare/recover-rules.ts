@@ -1,0 +1,76 @@
+/**
+ * Derives missing reshare rules from the share list and the index of downloaded files. Data format 5 recorded an unshared download
+ * only as a link to a share that no longer exists. An `unshare` on a full disk, or a lost rule file, leaves the same state, so this
+ * runs at every start. It only narrows audiences, and is safe to repeat.
+ */
+
+import { containsRealPath } from '../../paths.ts'
+import { type LocalCopy, UNKNOWN_SHARE } from '../downloaded-files/downloaded-file-index.ts'
+import { admits, type RuleAudience } from '../placement/audiences.ts'
+import { compareOrigins } from '../placement/origin.ts'
+import type { DownloadSubject } from '../placement/reshare-policy.ts'
+import type { SavedShare, SharePorts } from '../share/share-ports.ts'
+
+/** The rules apply even if a full disk prevents saving them. */
+export async function recoverRules(
+  shares: readonly SavedShare[],
+  { resharePolicy: policy, placed, onError }: Pick<SharePorts, 'resharePolicy' | 'placed' | 'onError'>
+): Promise<void> {
+  const { rules } = policy
+  const byId = new Map(shares.map(share => [share.id, share]))
+  const ownShares = shares.filter(({ kind }) => kind === 'share')
+  const resharedPaths = new Set(shares.filter(({ kind }) => kind === 'download').map(({ path }) => path))
+  // Leaving a group makes its downloads `local` and removes their reshares, which is no decision to unshare them.
+  const linked = placed
+    .copies()
+    .filter(({ share, origin }) => share !== undefined && (rules.isNew || origin !== 'local'))
+  const downloads = linked.map(copy => ({
+    ...policy.subjectOf(copy),
+    copy,
+    share: byId.get(copy.share?.id ?? '')
+  }))
+  const reshared = downloads.filter(({ share }) => share?.kind === 'download')
+
+  const addRule = (download: DownloadSubject, to: RuleAudience): void => {
+    const { path, origin = {} } = download
+    const hasWiderCopy = reshared.some(
+      other => !admits(to, other.share?.to ?? to) && compareOrigins(origin, other.origin ?? {}) === 'same'
+    )
+    rules.set({ path, origin: hasWiderCopy ? undefined : origin, to })
+  }
+
+  const missing: Array<[DownloadSubject, RuleAudience]> = []
+  const servedLater = new Set<string>()
+  for (const download of downloads.toReversed()) {
+    const { path, copy, share } = download
+    if (share !== undefined) servedLater.add(path)
+    if (share?.kind === 'share' || share?.to === 'all') continue
+
+    const isRebuilt = copy.share?.id === UNKNOWN_SHARE && !isPlaceholder(copy) && resharedPaths.has(path)
+    if (share === undefined && (isRebuilt || servedLater.has(path))) continue
+
+    const to = (share ?? ownShares.find(own => containsRealPath(own.path, path)))?.to ?? 'nobody'
+    if (rules.at(path).some(rule => admits(to, rule.to))) continue
+
+    const isPart = isPlaceholder(copy) && (copy.identity ?? copy.requested) === undefined
+    const parts = isPart ? downloads.flatMap(outer => policy.partOf(outer, path) ?? []) : []
+    missing.push([parts[0] ?? download, to])
+  }
+
+  for (const [download, to] of missing) addRule(download, to)
+  for (const { kind, path, to } of shares)
+    if (kind === 'download' && to !== 'all' && rules.at(path).length === 0) rules.set({ path, to })
+
+  try {
+    await rules.save()
+    for (const { copy, share } of downloads)
+      if (share === undefined && isPlaceholder(copy)) placed.drop(copy.id)
+  } catch (error) {
+    onError?.(error)
+  }
+}
+
+/** Whether a local copy of data format 5 records only that something was unshared. */
+function isPlaceholder({ target, cid }: LocalCopy): boolean {
+  return target === '' && cid === undefined
+}

@@ -1,0 +1,316 @@
+/**
+ * Decides how a finished download is served: by the user's enclosing share, by a reshare, or not at all.
+ */
+
+import { basename, dirname, join, relative } from 'node:path'
+import { isDeepStrictEqual } from 'node:util'
+import { abortable } from '../../../base/abort.ts'
+import { ContentError } from '../../../content/index.ts'
+import { safeName } from '../../../content/safe-name.ts'
+import type { Audience } from '../../api/api.ts'
+import { containsRealPath, pathInside } from '../../paths.ts'
+import { KeyedTaskQueue } from '../../timing/keyed-task-queue.ts'
+import type { ResharedDownload } from '../download/download-ports.ts'
+import { type DownloadRecord, localCopyIdOf } from '../download/download-record.ts'
+import {
+  isPrivateCopy,
+  isPublicFile,
+  type LocalCopy,
+  savedPathOf,
+  UNKNOWN_SHARE
+} from '../downloaded-files/downloaded-file-index.ts'
+import { admits, commonAudience, type RuleAudience } from '../placement/audiences.ts'
+import { originFrom } from '../placement/origin.ts'
+import { withheldFileMatcher } from '../placement/reshare-policy.ts'
+import type { ActiveShare, FinishedDownload } from '../share/active-share.ts'
+import { allowedAudience } from '../share/download-audiences.ts'
+import { cacheHashes } from '../share/hashing/cache-hashes.ts'
+import type { ShareList } from '../share/share-list.ts'
+import type { RootMetadata, SavedShare } from '../share/share-ports.ts'
+import { migrateReshare } from './migration.ts'
+import { recoverRules } from './recover-rules.ts'
+import { Reshare, type ResharePorts } from './reshare.ts'
+
+/** The name that peers see instead of the directory name when one reshare serves several downloads. */
+const TREE_NAME = 'Downloads'
+
+export class Reshares {
+  readonly #isEnabled: boolean
+  readonly #list: ShareList
+  readonly #ports: ResharePorts
+  readonly #lanes = new KeyedTaskQueue(1)
+
+  constructor(list: ShareList, ports: ResharePorts, isEnabled: boolean) {
+    this.#list = list
+    this.#ports = ports
+    this.#isEnabled = isEnabled
+  }
+
+  /** @throws NodeError `disk` */
+  async load(): Promise<void> {
+    const { resharePolicy } = this.#ports
+    const onError = (error: unknown): void => this.#ports.onError?.(error)
+    for (const saved of this.#list.inactiveShares('download')) migrateReshare(saved, this.#ports)
+    await resharePolicy.rules.load()
+    await recoverRules([...this.#list.savedShares()], this.#ports)
+
+    // An interrupted `unshare` has saved its rule, but not yet removed the reshare.
+    const ended = this.#list
+      .inactiveShares('download')
+      .filter(saved => allowedAudience(saved, this.#ports) === 'nobody')
+    if (ended.length > 0) await this.#list.remove(...ended).catch(onError)
+    if (this.#isEnabled) this.#list.activate('download', this.#open)
+  }
+
+  /** Whether a local copy is needed, now or after a restart: by a reshare, or to recover a rule that could not be saved. */
+  usesCopy({ share }: LocalCopy): boolean {
+    return (
+      share !== undefined &&
+      (this.#list.hasId(share.id, 'download') || !this.#ports.resharePolicy.rules.isSaved)
+    )
+  }
+
+  /** Returns the root cids of public folder reshares. Single files are omitted, because there may be thousands. */
+  publicRootCids(): string[] {
+    if (this.#ports.resharePolicy.rules.isDamaged) return []
+    return this.#allReshares().flatMap(
+      each => (each.isFolder && each.saved.to === 'all' && each.entries.root?.cid) || []
+    )
+  }
+
+  /**
+   * Shares a finished download. If the download is added to a reshare, its files are served when this resolves.
+   * @throws ContentError `vanished`; NodeError `disk`
+   */
+  add(download: ResharedDownload, signal: AbortSignal): Promise<void> {
+    return this.#lanes.run(download.path, () => this.#add(download, signal))
+  }
+
+  async #add(
+    { path, copy, name, files, withdrawn, isUpdate, tree, ancestor }: ResharedDownload,
+    signal: AbortSignal
+  ): Promise<void> {
+    const { scanner, placed, destinations, resharePolicy: policy } = this.#ports
+    policy.onCopyChanged(copy.id)
+    const root = await scanner.inspect(path)
+    if (typeof root === 'string') throw new ContentError({ code: 'vanished', name: path })
+    const { real } = root
+    const resolved = (file: string): string => (real === path ? file : join(real, relative(path, file)))
+    const fetched = files.map(file => ({ ...file, placed: resolved(file.placed) }))
+    // A follower's files reproduce the author's cid, unless a file had to be renamed or saved next to an edited one.
+    const hasOtherNames = (): boolean =>
+      placed.renamedRows(copy.id, 1).length + placed.rowsWithState(copy.id, ['conflict'], 1).length > 0
+    const needsNodes = copy.isFolder && !copy.isSelection && (copy.follow === undefined || hasOtherNames())
+    const arrival: FinishedDownload = {
+      real,
+      isUpdate,
+      isFollowed: copy.follow !== undefined,
+      placed: fetched.map(file => file.placed),
+      withdrawn: withdrawn.map(resolved),
+      nodes: needsNodes ? placed.allNodes(copy.id) : undefined
+    }
+    const overlapsShare = destinations.realPathOverlapsShare(real)
+    // Multi-block files are cached even outside a share, so that other downloads can find and reuse their blocks.
+    const cached = fetched.filter(
+      ({ wasThere, manifest }) => !wasThere && (overlapsShare || manifest.blocks > 1)
+    )
+    await cacheHashes(cached, { scanner, cache: this.#ports.index })
+    const top = tree === undefined ? 'missing' : await scanner.inspect(tree)
+    const share = this.#list.sharesContaining(real).find(({ saved }) => saved.kind === 'share')
+    const link = async ({ saved: { id, isTree }, real: top }: ActiveShare): Promise<boolean> => {
+      const next = {
+        id,
+        real: copy.isFolder ? real : dirname(real),
+        ...(isTree && { branch: pathInside(top, real) })
+      }
+      if (isDeepStrictEqual(copy.share, next)) return false
+      placed.write(copy.id, { copy: { share: next } })
+      await placed.sync()
+      return true
+    }
+    if (share !== undefined && copy.share === undefined) await link(share)
+    if (share !== undefined) return await share.onDownloadFinished(arrival)
+
+    const listed = this.#reshareAt(root, copy)
+    if (listed === undefined && overlapsShare) return
+    const reshare = await this.#reshareFor(
+      { copy, name, ancestor, root, top: typeof top === 'string' ? undefined : top },
+      listed
+    )
+    if (reshare === undefined) return
+
+    // The author's directory nodes would reveal the names of withheld files.
+    if (policy.withheld(copy.id, reshare.saved, real)) arrival.nodes = undefined
+    const isNew = await link(reshare)
+    // The reshare is saved, so a node that is stopping need not wait until the files are checked.
+    await abortable(reshare.onDownloadFinished(arrival, isNew), signal)
+    if ((isNew || (isUpdate && !copy.follow)) && reshare.isFolder && !reshare.isTree)
+      await this.#absorbInto(reshare)
+  }
+
+  /** Returns the reshare that may serve a download, and creates it if necessary. @param top - the root of its tree of downloads */
+  async #reshareFor(
+    {
+      copy,
+      name,
+      ancestor,
+      root,
+      top
+    }: Pick<ResharedDownload, 'copy' | 'name' | 'ancestor'> & {
+      root: RootMetadata
+      top: RootMetadata | undefined
+    },
+    listed: Reshare | undefined
+  ): Promise<Reshare | undefined> {
+    const { placed, resharePolicy: policy } = this.#ports
+    const isUnknown = copy.share?.id === UNKNOWN_SHARE
+    if (!this.#isEnabled || (this.#hasLostShare(copy.id) && !isUnknown)) return undefined
+    if (listed !== undefined) return listed
+
+    const subject = policy.subjectOf(copy, root.real)
+    // A symlink may lead out of the reshared directory.
+    const isBranch = top !== undefined && top.real !== root.real && containsRealPath(top.real, root.real)
+    const treeAudience =
+      isBranch && (this.#existingTreeAt(top)?.saved.to ?? policy.audienceOf({ path: top.real }))
+    const limits = [policy.audienceOf(subject), this.#audienceInside(ancestor), treeAudience || 'all']
+    await policy.inherit(subject, isUnknown ? 'nobody' : limits.reduce(commonAudience))
+    const to = policy.audienceOf(subject)
+    if (to === 'nobody') return undefined
+
+    const isWithheld = withheldFileMatcher(policy.withheld(copy.id, { to }, root.real), root.real)
+    if (!Iterator.from(placed.rows(copy.id)).some(row => isPublicFile(row) && !isWithheld(row)))
+      return undefined
+
+    if (treeAudience && admits(to, treeAudience)) return await this.#treeAt(top, to)
+    return await this.#create(root, name, copy, to)
+  }
+
+  /** Returns the widest audience of a download that was placed inside this local copy. */
+  #audienceInside(ancestor: string | undefined): RuleAudience {
+    const copy = ancestor === undefined ? undefined : this.#ports.placed.localCopy(ancestor)
+    if (copy === undefined) return 'all'
+    if (isPrivateCopy(copy)) return 'nobody'
+
+    const { resharePolicy: policy } = this.#ports
+    const served = this.#list.get(copy.share?.id ?? '')?.saved.to ?? 'all'
+    return commonAudience(served, policy.audienceOf(policy.subjectOf(copy)))
+  }
+
+  /** Applies the rules of a local copy's directory to that directory's new path or origin too. @throws NodeError `disk` */
+  async copyRules({ copy, from, to }: { copy: LocalCopy; from: string; to: string }): Promise<void> {
+    const { resharePolicy: policy, destinations } = this.#ports
+    const before = copy.share
+      ? join(copy.share.real, relative(copy.root, from))
+      : await destinations.realPath(from)
+    const origin = copy.isFolder ? policy.subjectOf(copy).origin : undefined
+    await policy.copyRules({ path: before, origin }, await destinations.realPath(to))
+  }
+
+  /** @param renames - paths relative to the local copy's root @throws NodeError `disk` */
+  async beforeRenames(copy: LocalCopy, renames: ReadonlyArray<{ from: string; to: string }>): Promise<void> {
+    const { resharePolicy: policy, destinations, files } = this.#ports
+    if (policy.rules.size === 0) return
+
+    const root = await destinations.realPath(copy.root)
+    for (const rename of renames) {
+      const [from, to] = [join(root, rename.from), join(root, rename.to)]
+      for (const rule of policy.rules.covering({ path: from })) {
+        // If the owner has renamed the rule's folder, the rule also covers the files that have changed since.
+        const inside = from.slice(rule.path.length)
+        const folder = to.endsWith(inside) ? to.slice(0, to.length - inside.length) : to
+        const isCovered = admits(rule.to, policy.audienceOf({ path: to }))
+        if (!isCovered) policy.narrow((await files.lstat(folder)) === undefined ? folder : to, rule.to)
+      }
+    }
+    if (!policy.rules.isSaved) await policy.rules.save()
+  }
+
+  isPublic(copy: LocalCopy): boolean {
+    const { resharePolicy: policy } = this.#ports
+    const saved = this.#list.get(copy.share?.id ?? '')?.saved
+    if (isPrivateCopy(copy) || saved?.to !== 'all') return false
+    return saved.kind === 'share' || (!policy.rules.isDamaged && !policy.withheld(copy.id, saved)?.isWhole)
+  }
+
+  /** Whether everyone may fetch all of a running download. @param real - the real path of its destination */
+  mayServeRunning(record: DownloadRecord, real: string): boolean {
+    const { resharePolicy: policy } = this.#ports
+    const copy = localCopyIdOf(record)
+    if (policy.rules.isDamaged || this.#hasLostShare(copy)) return false
+    if (this.#audienceInside(record.ancestor) !== 'all') return false
+    if (this.#list.sharesContaining(real).some(({ saved }) => saved.to !== 'all')) return false
+    return (
+      policy.audienceOf({ path: real, origin: originFrom(record) }) === 'all' &&
+      !policy.withheld(copy, { to: 'all' }, real)
+    )
+  }
+
+  /** Whether a local copy refers to a share that was removed or lost, or that belongs to another network. */
+  #hasLostShare(copy: string): boolean {
+    const share = this.#ports.placed.localCopy(copy)?.share
+    return share !== undefined && this.#list.get(share.id) === undefined
+  }
+
+  /** Returns the reshare that covers a download. A file belongs to a folder's reshare only if that folder includes its path. */
+  #reshareAt({ real, kind }: RootMetadata, { share }: LocalCopy): Reshare | undefined {
+    const fits = (each: Reshare): boolean => {
+      if (each.isTree) return each.saved.id === share?.id
+      return each.real === real ? each.isFolder === (kind === 'folder') : this.#hasFile(each, real)
+    }
+    return this.#resharesContaining(real).find(fits)
+  }
+
+  #treeAt(top: RootMetadata, to: Audience): Promise<Reshare> {
+    const terms = { kind: 'download', isTree: true, to, called: TREE_NAME } as const
+    return this.#lanes.run(
+      '',
+      async () =>
+        this.#existingTreeAt(top) ?? (await this.#list.add(top, { ...terms, only: [], cids: [] }, this.#open))
+    )
+  }
+
+  #existingTreeAt(top: RootMetadata): Reshare | undefined {
+    return this.#resharesContaining(top.real).find(({ isTree, real }) => isTree && real === top.real)
+  }
+
+  #resharesContaining(real: string): Reshare[] {
+    return this.#list.sharesContaining(real).filter(share => share instanceof Reshare)
+  }
+
+  #hasFile(reshare: Reshare, real: string): boolean {
+    const isIn = ({ id, root }: LocalCopy): boolean =>
+      this.#ports.placed.rowsAt(id, pathInside(root, real)).some(isPublicFile)
+    return containsRealPath(reshare.real, real) && reshare.copies().some(isIn)
+  }
+
+  async #create(root: RootMetadata, name: string, copy: LocalCopy, to: Audience): Promise<Reshare> {
+    const album = copy.follow && this.#ports.destinations.groupFolderName(dirname(root.real))
+    const displayName = (album ? safeName(`${album} (${name})`) : name).normalize()
+    // A numeric suffix only avoids a name clash on this disk, so peers see the name without it.
+    const called = displayName === basename(root.real).normalize() ? undefined : displayName
+    const only = copy.isFolder ? [] : undefined
+    return await this.#list.add(root, { kind: 'download', to, called, only, cids: [] }, this.#open)
+  }
+
+  /** Removes the reshares inside a folder whose own reshare covers all their files. */
+  async #absorbInto(folder: Reshare): Promise<void> {
+    const isCovered = ({ id, root }: LocalCopy): boolean =>
+      Iterator.from(this.#ports.placed.rows(id)).every(
+        row => !isPublicFile(row) || this.#hasFile(folder, join(root, savedPathOf(row)))
+      )
+    for (const other of this.#allReshares()) {
+      const isInside = other !== folder && containsRealPath(folder.real, other.real)
+      if (isInside && admits(other.saved.to, folder.saved.to) && other.copies().every(isCovered))
+        await this.#list.retire(other.saved)
+    }
+  }
+
+  #allReshares(): Reshare[] {
+    return this.#list.all().filter(share => share instanceof Reshare)
+  }
+
+  readonly #open = (saved: SavedShare): Reshare => {
+    const ports = { ...this.#ports, ...this.#list.portsOf(saved) }
+    return new Reshare(saved, { ...ports, onEnded: () => void this.#list.retire(saved).catch(ports.onError) })
+  }
+}

@@ -1,0 +1,59 @@
+/**
+ * Serves the folders of a local copy from the directory nodes in the index.
+ */
+
+import { posix } from 'node:path'
+import { ContentError } from '../../../content/index.ts'
+import type { ServedFile } from '../../../swarm/index.ts'
+import type { ListedContent } from '../../network/library/folder-pages.ts'
+import { servedFolder } from '../../network/local-content/verified-folder.ts'
+import type { DownloadedFileIndex, LocalCopy } from '../downloaded-files/downloaded-file-index.ts'
+import type { FolderEntry } from '../share/entries/fetched-folders.ts'
+import type { AnnouncedFolder } from '../share/entries/share-entries.ts'
+
+export function storedFolders(copy: string, placed: DownloadedFileIndex): ServedFile[] {
+  return placed.folders(copy).flatMap(({ source, wanted }) => {
+    if (wanted === null) return []
+    const name = posix.basename(source) || wanted.cid
+    const innerNodes = async (): Promise<Uint8Array[]> => {
+      if (placed.row(copy, source)?.wanted?.cid === wanted.cid) return placed.nodes(copy, source)
+      throw new ContentError({ code: 'changed', name })
+    }
+    return { ...servedFolder(wanted.cid, name, []), innerNodes }
+  })
+}
+
+/** Returns the ancestor folders of edited files, root first. A subfolder's size is the total size of its blocks. */
+export function editedFolders(copy: string, placed: DownloadedFileIndex): AnnouncedFolder[] {
+  const sources = placed
+    .rowsWithState(copy, ['edited'])
+    .flatMap(({ source }) => source.split(/(?<=\/)/).map((_, i, parts) => parts.slice(0, i).join('')))
+  return [...new Set(sources)].flatMap(source => {
+    const { wanted, path = '' } = placed.row(copy, source) ?? {}
+    if (!wanted) return []
+    return { cid: wanted.cid, path: path.normalize(), size: source ? wanted.size : placed.totals(copy).bytes }
+  })
+}
+
+/**
+ * Returns the downloaded folders in a reshared directory under their authors' cids. A folder that also contains other downloads
+ * is omitted, and has only the cid computed from its files.
+ */
+export function downloadedFolders(
+  copies: readonly LocalCopy[],
+  fetched: readonly FolderEntry[],
+  { placed, folderAt }: { placed: DownloadedFileIndex } & Pick<ListedContent, 'folderAt'>
+): AnnouncedFolder[] {
+  const latest = new Map(copies.map(copy => [copy.share?.branch?.normalize() ?? '', copy]))
+  return [...latest].flatMap(([path, { id, cid }]) => {
+    const found = folderAt(path)
+    if (found === undefined || cid === undefined) return []
+    if (found.cid === cid) return { cid, path, size: found.size }
+    const exact = fetched.findLast(each => each.path === path && each.files === found.files)
+    if (exact !== undefined) return exact
+    const hasOthers = found.files + placed.rowsWithState(id, ['edited']).length > placed.totals(id).files
+    return hasOthers
+      ? []
+      : editedFolders(id, placed).map(each => ({ ...each, path: posix.join(path, each.path) }))
+  })
+}

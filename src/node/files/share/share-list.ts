@@ -1,0 +1,382 @@
+/**
+ * The list of shares and reshares. This module saves and reports every change to the list.
+ */
+
+import { parse } from 'node:path'
+import type { PeerKey } from '../../../base/ports.ts'
+import type { Audience } from '../../api/api.ts'
+import { collectionOf, entriesSection } from '../../network/library/viewers.ts'
+import type { LocalContentOptions } from '../../network/local-content/local-content-registry.ts'
+import { containsRealPath, isInside, pathInside } from '../../paths.ts'
+import { KEEP_ALIVE } from '../../timing/timers.ts'
+import type { ActiveShare } from './active-share.ts'
+import type { EntriesPorts } from './entries/share-entries.ts'
+import { isRootOf } from './privacy/restricted-roots.ts'
+import type { RootPorts } from './scan/share-root.ts'
+import { ShareCollection } from './share-collection.ts'
+import { shareName } from './share-name.ts'
+import {
+  type AudienceGrant,
+  OPEN_NETWORK,
+  type RootMetadata,
+  type SavedShare,
+  type SharePorts
+} from './share-ports.ts'
+import { ShareUpdates } from './share-updates.ts'
+
+/** The interval between checks of the share roots, which detect a remounted drive, in ms. */
+const ROOT_CHECK_MS = 10_000
+/** The interval between full rescans, which find the changes that the watchers missed, in ms. */
+const RESCAN_MS = 5 * 60_000
+/** The interval at which unused hashes are pruned, in ms. */
+const PRUNE_MS = 6 * 60 * 60_000
+
+type Kind = SavedShare['kind']
+type Open<Opened = ActiveShare> = (saved: SavedShare) => Opened
+
+export class ShareList {
+  readonly network: string
+  readonly updates: ShareUpdates
+  readonly #ports: SharePorts
+  readonly #saved = new Map<string, SavedShare>()
+  /** The shares that are currently served, by id. */
+  readonly #active = new Map<string, { share: ActiveShare; open: Open; collection: Disposable }>()
+  /** Removed shares. A scan may still report changes to them, and saving those changes would restore the shares. */
+  readonly #removed = new WeakSet<SavedShare>()
+  /**
+   * The additional audience that applies while a share's audience is being replaced. Only peers in both the old and the new
+   * audience have access.
+   */
+  readonly #otherAudiences = new WeakMap<SavedShare, Audience>()
+  readonly #holdOptions = new WeakMap<SavedShare, LocalContentOptions>()
+  #prunedAt = Infinity
+  #cancelTimer: (() => void) | undefined
+
+  /** @param options.group - the id of this node's group */
+  constructor(ports: SharePorts, options: { group?: string | undefined }) {
+    this.#ports = ports
+    this.network = options.group ?? OPEN_NETWORK
+    this.updates = new ShareUpdates(ports.clock, share => ports.emit({ type: 'share:updated', share }))
+    ports.index.onDatabaseReset(() => {
+      for (const share of this.all()) share.rebuildRows()
+    })
+  }
+
+  /** @param owners - each owner migrates and activates the shares of its kind @throws NodeError `disk` */
+  async load(owners: ReadonlyArray<{ load(): Promise<void> | void }>): Promise<void> {
+    const all = await this.#ports.store.load()
+    const before = JSON.stringify(all)
+    for (const saved of all) {
+      saved.network ??= this.network
+      this.#saved.set(saved.id, saved)
+    }
+    for (const owner of owners) await owner.load()
+    if (JSON.stringify(all) !== before) this.save(all).catch(this.#onError)
+  }
+
+  /**
+   * Activates the saved shares of a kind, except shares of another network, and revoked shares that reappeared when an old share
+   * list was restored.
+   */
+  activate(kind: Kind, open: Open): void {
+    for (const saved of this.inactiveShares(kind))
+      if (saved.network === this.network && !this.#ports.store.isRevoked(saved)) this.#track(saved, open)
+  }
+
+  /** Loads the active shares and starts their scans. Nothing is scanned or served before this call. */
+  async start(): Promise<void> {
+    for (const share of this.all()) await share.load()
+    if (this.all().some(({ saved }) => saved.to === 'lan')) await this.#ports.markLanInUse()
+    this.#cancelTimer = this.#ports.clock.timers.every(ROOT_CHECK_MS, () => this.#check(), KEEP_ALIVE)
+    for (const share of this.all()) share.onFilesChanged()
+    this.#deleteOrphanedRows().catch(this.#onError)
+  }
+
+  async stop(): Promise<void> {
+    this.#cancelTimer?.()
+    this.#cancelTimer = undefined
+    await Promise.all(this.all().map(share => share.close()))
+    this.updates.flush()
+  }
+
+  /** Returns the active shares, oldest first. */
+  all(kind?: Kind): ActiveShare[] {
+    const shares: ActiveShare[] = []
+    for (const saved of this.#saved.values()) {
+      const share = (kind ?? saved.kind) === saved.kind ? this.get(saved.id) : undefined
+      if (share !== undefined) shares.push(share)
+    }
+    return shares
+  }
+
+  /** Returns the active shares whose root is at or above a real path, oldest first. */
+  sharesContaining(real: string): ActiveShare[] {
+    return this.all().filter(share => containsRealPath(share.real, real))
+  }
+
+  get(id: string): ActiveShare | undefined {
+    return this.#active.get(id)?.share
+  }
+
+  /** Returns all saved shares, including those that are not served. */
+  savedShares(): Iterable<SavedShare> {
+    return this.#saved.values()
+  }
+
+  /** Returns the saved shares that are not currently served. */
+  inactiveShares(kind: Kind): SavedShare[] {
+    return [...this.#saved.values()].filter(saved => saved.kind === kind && !this.#active.has(saved.id))
+  }
+
+  /** Whether any saved share, served or not, has this id. */
+  hasId(id: string, kind?: Kind): boolean {
+    return kind === undefined ? this.#saved.has(id) : this.#saved.get(id)?.kind === kind
+  }
+
+  /** Rechecks a file that may have changed without a watcher event, e.g. because it was written through another hard link. */
+  recheck(absolute: string, cause?: 'content'): void {
+    for (const share of this.all().filter(({ real }) => isInside(real, absolute))) {
+      const inside = pathInside(share.real, absolute)
+      if (cause === undefined) share.onFilesChanged([inside])
+      else share.onDigestMismatch(inside)
+    }
+  }
+
+  portsOf(
+    saved: SavedShare
+  ): SharePorts & EntriesPorts & RootPorts & { updates: ShareUpdates; isStarted(): boolean } {
+    const { clock, allows, resharePolicy } = this.#ports
+    const audiences = (): Audience[] => {
+      const awaitsConfirmation = saved.kind === 'download' && resharePolicy.rules.isDamaged
+      return [awaitsConfirmation ? [] : saved.to, this.#otherAudiences.get(saved) ?? saved.to]
+    }
+    const isAllowed = (requester: PeerKey): boolean => audiences().every(to => allows(to, requester))
+    const holdOptions: LocalContentOptions = {
+      get audience() {
+        return audiences().every(to => to === 'all') ? 'all' : isAllowed
+      },
+      isShare: true,
+      onStale: (path, cause) => this.recheck(path, cause)
+    }
+    this.#holdOptions.set(saved, holdOptions)
+    return {
+      ...this.#ports,
+      updates: this.updates,
+      holdOptions,
+      now: () => clock.now(),
+      uptime: () => clock.timers.uptime(),
+      isStarted: () => this.#cancelTimer !== undefined,
+      onError: this.#onError,
+      onSavedShareChanged: () => void this.save([saved]).catch(this.#onError)
+    }
+  }
+
+  /** Adds a share, which is listed immediately, before it is saved. @throws NodeError `disk`, leaving the list unchanged */
+  async add<Opened extends ActiveShare>(
+    { real, kind }: RootMetadata,
+    settings: Omit<SavedShare, 'id' | 'path' | 'name'> & { id?: string },
+    open: Open<Opened>,
+    replaced: readonly SavedShare[] = []
+  ): Promise<Opened> {
+    const named = (settings.isTree && settings.called) || real
+    const name = shareName(named, kind, this.#namesLike(named, replaced))
+    const id = this.#randomId()
+    const share = this.#track({ id, path: real, name, network: this.network, ...settings }, open)
+    this.#ports.emit({ type: 'share:added', share: share.view() })
+    await this.save([share.saved], replaced).catch(async error => {
+      await this.#drop(share.saved)
+      throw error
+    })
+    for (const saved of replaced) await this.#drop(saved)
+    if (settings.id !== undefined) await this.#ports.store.setRevoked(share.saved, false).catch(this.#onError)
+    return share
+  }
+
+  /** @throws NodeError `disk`, leaving the share listed */
+  async remove(...shares: SavedShare[]): Promise<void> {
+    await this.save([], shares)
+    for (const saved of shares) await this.#drop(saved)
+  }
+
+  /** Removes a reshare. Unlike after `unshare`, its downloads are reshared when they are next updated. @throws NodeError `disk` */
+  async retire(saved: SavedShare): Promise<void> {
+    const { placed } = this.#ports
+    for (const { id } of placed.copies({ share: saved.id })) placed.write(id, { copy: { share: undefined } })
+    await this.remove(saved)
+  }
+
+  /** Serves the reshares again after their rules were damaged. @throws NodeError `disk` */
+  async resumeResharing(): Promise<void> {
+    await this.#ports.resharePolicy.rules.confirm()
+    this.#ports.library.refresh()
+    for (const share of this.all('download')) this.#ports.emit({ type: 'share:updated', share: share.view() })
+  }
+
+  /** Records that an audience is revoked, so that an old copy of the share list or a damaged journal cannot restore it. */
+  async revoke(...grants: AudienceGrant[]): Promise<void> {
+    for (const grant of grants) await this.#ports.store.setRevoked(grant, true).catch(this.#onError)
+    await this.compact()
+  }
+
+  /** @throws NodeError `disk`, leaving the audience unchanged */
+  async setAudience(share: ActiveShare, to: Audience): Promise<void> {
+    const { saved } = share
+    const { store, library } = this.#ports
+    const before = saved.to
+    this.#otherAudiences.set(saved, to)
+    library.refresh()
+    try {
+      // A crash before the list is saved must not restore the wider audience.
+      await store.setRevoked({ id: saved.id, to: before }, true).catch(this.#onError)
+      await store.setRevoked({ id: saved.id, to }, false)
+      saved.to = to
+      this.#otherAudiences.set(saved, before)
+      await this.save([saved])
+      await this.compact()
+    } catch (error) {
+      saved.to = before
+      await store.setRevoked(saved, false).catch(this.#onError)
+      throw error
+    } finally {
+      this.#otherAudiences.delete(saved)
+      library.refresh()
+      this.#ports.emit({ type: 'share:updated', share: share.view() })
+    }
+  }
+
+  /** @throws NodeError `disk`, leaving the path unchanged */
+  async move(share: ActiveShare, root: RootMetadata, given: string | undefined): Promise<void> {
+    const { real, kind } = root
+    const { saved } = share
+    const before = { path: saved.path, name: saved.name, given: saved.given, historyKey: saved.historyKey }
+    const isSame = real === saved.path || isRootOf(saved, root)
+    await this.#withdraw(share)
+    try {
+      saved.historyKey = isSame ? (saved.historyKey ?? saved.path) : this.#randomId()
+      Object.assign(saved, { path: real, name: shareName(real, kind, this.#namesLike(real, [saved])), given })
+      await this.save([saved])
+      await this.compact()
+    } catch (error) {
+      Object.assign(saved, before)
+      throw error
+    } finally {
+      await this.#reopen(saved)
+    }
+  }
+
+  #randomId(): string {
+    return Buffer.from(this.#ports.random.bytes(4)).toString('hex')
+  }
+
+  /** Returns the names of other shares that could collide with the name of a share at `real`. */
+  #namesLike(real: string, except: readonly SavedShare[]): Set<string> {
+    const stem = parse(real).name.normalize()
+    const names = new Set<string>()
+    for (const saved of this.#saved.values())
+      if (saved.name.startsWith(stem) && !except.includes(saved)) names.add(saved.name)
+    return names
+  }
+
+  /** Serves a withdrawn share again, unless it was removed meanwhile. */
+  async #reopen(saved: SavedShare): Promise<void> {
+    const { open } = this.#active.get(saved.id) ?? {}
+    if (open === undefined) return
+    const next = this.#track(saved, open)
+    await next.load()
+    this.#ports.emit({ type: 'share:updated', share: next.view() })
+    next.onFilesChanged()
+  }
+
+  /** Saves and reports a share whose settings the user has changed. @throws NodeError `disk` */
+  async update(share: ActiveShare): Promise<void> {
+    await this.save([share.saved])
+    await this.compact()
+    this.#ports.emit({ type: 'share:updated', share: share.view() })
+  }
+
+  /** Saves the changes and the removals atomically. @throws NodeError `disk` */
+  async save(changed: readonly SavedShare[], removed: readonly SavedShare[] = []): Promise<void> {
+    for (const share of removed) this.#removed.add(share)
+    try {
+      await this.#ports.store.update(
+        changed.filter(share => !this.#removed.has(share)),
+        removed.map(({ id }) => id)
+      )
+    } catch (error) {
+      for (const share of removed) this.#removed.delete(share)
+      throw error
+    }
+  }
+
+  async compact(): Promise<void> {
+    await this.#ports.store.compact().catch(this.#onError)
+  }
+
+  #track<Opened extends ActiveShare>(saved: SavedShare, open: Open<Opened>): Opened {
+    const share = open(saved)
+    this.#saved.set(saved.id, saved)
+    const collection = this.#ports.library.add(
+      new ShareCollection(share, this.#holdOptions.get(saved) as LocalContentOptions)
+    )
+    this.#active.set(saved.id, { share, open, collection })
+    return share
+  }
+
+  async #drop({ id, path }: SavedShare): Promise<void> {
+    const share = this.get(id)
+    const withdrawn = share && this.#withdraw(share)
+    this.#saved.delete(id)
+    this.#active.delete(id)
+    await withdrawn
+    share?.entries.fetched.forgetAll()
+    share?.onRemoved?.()
+    // Dropping the index rows is queued ahead of any later write, so there is no need to wait for it.
+    for (const section of [id, entriesSection(id)]) this.#ports.index.drop(section).catch(this.#onError)
+    if (share !== undefined) this.#ports.emit({ type: 'share:removed', id, path })
+  }
+
+  /** Closes a share. None of its content is served from the moment of the call. */
+  async #withdraw(share: ActiveShare): Promise<void> {
+    Object.assign(this.#holdOptions.get(share.saved) ?? {}, { isOver: true })
+    this.#active.get(share.saved.id)?.collection[Symbol.dispose]()
+    await share.close()
+    share.entries.fetched.release()
+    this.updates.drop(share.saved.id)
+  }
+
+  /** Deletes the index rows of shares that are no longer listed, as after leaving a group. */
+  async #deleteOrphanedRows(): Promise<void> {
+    const { index, library, onScanned } = this.#ports
+    for (const { id } of index.sections()) {
+      const [share] = collectionOf(id)
+      if (!this.#saved.has(share) && !library.has(share)) await index.drop(id)
+    }
+    await Promise.all(this.all().map(share => share.whenIdle()))
+    if (this.#cancelTimer === undefined) return
+    onScanned?.()
+    await this.#pruneHashes()
+  }
+
+  /**
+   * Prunes unused hashes. The hashes of a share that is missing, inactive or being scanned are retained, because it will need
+   * them.
+   */
+  async #pruneHashes(): Promise<void> {
+    const { index, holdings, clock } = this.#ports
+    this.#prunedAt = clock.timers.uptime()
+    const waiting = [...this.#saved.values()].filter(({ id }) => !this.get(id)?.isFullyIndexed)
+    await index.prune(
+      absolute => holdings.hasPath(absolute) || waiting.some(({ path }) => containsRealPath(path, absolute))
+    )
+  }
+
+  #check(): void {
+    for (const share of this.all()) share.check(RESCAN_MS).catch(this.#onError)
+    // Joining or leaving a group folder changes which downloads are announced without their individual files.
+    this.#ports.library.refresh()
+    if (this.#ports.clock.timers.uptime() - this.#prunedAt >= PRUNE_MS)
+      this.#pruneHashes().catch(this.#onError)
+  }
+
+  readonly #onError = (error: unknown): void => this.#ports.onError?.(error)
+}

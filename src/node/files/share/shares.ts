@@ -1,0 +1,691 @@
+/**
+ * The user's operations on shares. Operations that name an item of the share list also apply to reshares.
+ */
+
+import { dirname, isAbsolute, join, resolve, sep } from 'node:path'
+import { abortable } from '../../../base/abort.ts'
+import type { Problem } from '../../../base/reasons.ts'
+import { shellSafeName } from '../../../base/shell-safe-name.ts'
+import type { Entry } from '../../../wire/entry.ts'
+import type { Audience, Share, SharePreview } from '../../api/api.ts'
+import { conflictError, NodeError } from '../../api/errors.ts'
+import { containsRealPath, pathInside, realPathsOverlap } from '../../paths.ts'
+import { KeyedTaskQueue } from '../../timing/keyed-task-queue.ts'
+import { realPathAllowingMissing } from '../placement/real-path.ts'
+import type { ActiveShare } from './active-share.ts'
+import { DownloadAudiences } from './download-audiences.ts'
+import { HashQueue } from './hashing/hash-queue.ts'
+import type { PrivacyLedgerGap } from './privacy/ports.ts'
+import type { PrivacyLedger } from './privacy/privacy-ledger.ts'
+import { restrictedFolderPredicate, wasFoundIn } from './privacy/restricted-roots.ts'
+import { type PrivacyVerdict, RECEIVED_PRIVATELY_MESSAGE, withheldError } from './privacy/verdicts.ts'
+import { ShareFiles } from './share-files.ts'
+import type { ShareList } from './share-list.ts'
+import {
+  entryAt,
+  type LocatedEntry,
+  notAShareError,
+  shareAt,
+  sharesContaining,
+  withheldMessage
+} from './share-lookup.ts'
+import type { FoundFile, SavedShare, SharePorts } from './share-ports.ts'
+import { previewOf } from './share-preview.ts'
+import { cannotShareError, inspectShareable, refuseOverlap } from './share-refusals.ts'
+import {
+  DOWNLOADS_UNSHARED_REMARK,
+  MOVED_INTO_SHARE_MESSAGE,
+  RESHARE_REPLACED_REMARK,
+  RULES_DAMAGED_MESSAGE
+} from './share-summary.ts'
+import { ShareSync } from './share-sync.ts'
+import { SharedContent } from './shared-content.ts'
+import { SharedFolders } from './shared-folders.ts'
+
+export interface SharesOptions {
+  /** The node's data folder. Nothing inside it may be shared. */
+  dataFolder: string
+  /** The downloads folder. A share that contains it never includes received files. */
+  downloadsFolder?: string | undefined
+}
+
+export interface ShareOptions {
+  to?: Audience | undefined
+  /** Also shares files that look like secrets, such as private keys. */
+  secrets?: boolean | undefined
+  /**
+   * Also shares the private downloads received so far. For a path inside an existing share, publishes the withheld files there.
+   */
+  withPrivate?: boolean | undefined
+  /** Whether the share publishes the files that are received from now on. Also changes an existing share. */
+  includeReceived?: boolean | undefined
+  /** Whether the share's music can also be found by artist, album and title. Also changes an existing share. */
+  tags?: boolean | undefined
+}
+
+interface OwnShareOptions extends ShareOptions {
+  /** The name that peers see instead of the path's base name. */
+  called?: string | undefined
+  /** The id to reuse, from a share that this node has lost and that peers still follow. */
+  id?: string | undefined
+}
+
+export class Shares {
+  /** Real paths that the config file lists. */
+  configured: ReadonlySet<string> = new Set()
+  readonly content: SharedContent
+  readonly folders: SharedFolders
+  readonly #list: ShareList
+  readonly #ports: SharePorts
+  readonly #options: SharesOptions
+  readonly #queue: HashQueue
+  readonly #changes = new KeyedTaskQueue(1)
+  readonly #ledger: PrivacyLedger
+  readonly #downloads: DownloadAudiences
+
+  constructor(list: ShareList, ports: SharePorts & { ledger: PrivacyLedger }, options: SharesOptions) {
+    this.#list = list
+    this.#ports = ports
+    this.#options = options
+    this.#queue = new HashQueue(ports)
+    this.content = new SharedContent(list, ports.holdings)
+    this.folders = new SharedFolders(() => this.#userShares(), ports)
+    this.#downloads = new DownloadAudiences(list, ports)
+    this.#ledger = ports.ledger
+    this.#ledger.onReclassifyNeeded(path => {
+      for (const sync of path === undefined ? this.#userShares() : this.#sharesOverlapping(dirname(path)))
+        sync.reclassifyWithheld()
+    })
+  }
+
+  async load(): Promise<void> {
+    await this.#migratePathsToLedger(this.#list.inactiveShares('share'))
+    this.#list.activate('share', this.#open)
+    await this.#updateIncludeReceived()
+  }
+
+  async stop(): Promise<void> {
+    this.#queue.stop()
+    await this.#list.stop()
+    await this.#list.compact()
+    await this.#ports.resharePolicy.rules.flush().catch(error => this.#ports.onError?.(error))
+    this.#ports.published.close()
+  }
+
+  async #migratePathsToLedger(shares: readonly SavedShare[]): Promise<void> {
+    try {
+      await this.#ledger.importLegacyPaths(shares)
+      for (const share of shares) Object.assign(share, { withheld: undefined, incoming: undefined })
+    } catch (error) {
+      this.#ports.onError?.(error)
+    }
+  }
+
+  /**
+   * Returns the paths of a share that an earlier release's hash cache lists as shared. That cache also lists withheld files,
+   * which are omitted because they must not be marked as unavailable.
+   */
+  async #legacySharedPaths({ path: root }: SavedShare): Promise<string[]> {
+    const { index, scanner, onCacheError } = this.#ports
+    const excluded = new Set(this.#ledger.pathsWithin(root).map(({ path }) => path))
+    const paths: string[] = []
+    try {
+      for (const { absolute, cid } of index.importedFiles(join(root, sep))) {
+        const path = pathInside(root, absolute).normalize('NFC')
+        const file = this.#ledger.hasContent(cid) ? await scanner.metadata(absolute) : undefined
+        if (!excluded.has(absolute) && !(file && this.#ledger.has(file, ''))) paths.push(path)
+      }
+    } catch (error) {
+      onCacheError?.(error)
+    }
+    return paths
+  }
+
+  list(): Share[] {
+    return this.#list.all().map(share => {
+      const view = share.view()
+      return this.#isInsideOther(share)
+        ? { ...view, remarks: [...view.remarks, MOVED_INTO_SHARE_MESSAGE] }
+        : view
+    })
+  }
+
+  /** Whether the directory of a missing share is withheld by another share. */
+  #isInsideOther(share: ActiveShare): boolean {
+    const withholds = (outer: ShareSync): boolean =>
+      wasFoundIn(outer.saved, share.saved) &&
+      outer.view().errors.some(({ reason }) => reason === 'restricted-folder')
+    return share instanceof ShareSync && share.isMissing && this.#userShares().some(withholds)
+  }
+
+  /** @param target - the share's id or path @throws NodeError `not-found` */
+  async find(target: string): Promise<Share> {
+    return (await this.#find(target)).view()
+  }
+
+  warnings(): Problem[] {
+    const unconfirmed = this.#userShares().flatMap((sync): Problem[] => {
+      const { id, path, doubt: own } = sync.saved
+      const doubt = this.#ledgerGapIn(sync)
+      // The privacy ledger reports its own possible loss of records in a separate warning.
+      if (!doubt || (!own && (this.#ledger.gap || sync.unconfirmedPaths().length === 0))) return []
+      const { reason, message } = withheldError(id, doubt)
+      return [{ reason, message: `${path}: ${message}` }]
+    })
+    const suspended = this.suspendedShares().map(
+      ({ path, network }): Problem => ({
+        reason: 'share-suspended',
+        message: `${path} was ${network === this.#list.network ? 'unshared or given another audience after this list of shares was saved' : 'shared in another network'}, so it is suspended. To share it again: p2pnode share PATH; to remove it: p2pnode unshare PATH`
+      })
+    )
+    const rules: Problem[] = this.#ports.resharePolicy.rules.isDamaged
+      ? [{ reason: 'reshare-rules-damaged', message: RULES_DAMAGED_MESSAGE }]
+      : []
+    return [...unconfirmed, ...suspended, ...rules]
+  }
+
+  /** Returns the real paths of the downloads, and parts of downloads, that the user has unshared. */
+  unsharedPaths(): string[] {
+    return this.#downloads.unsharedPaths()
+  }
+
+  /**
+   * Returns the user's shares that were created for another network, or that were revoked and reappeared when an old share list
+   * was restored.
+   */
+  suspendedShares(): SavedShare[] {
+    return this.#list.inactiveShares('share')
+  }
+
+  /** Returns the share that would include a new file at a path. Reshared downloads never include new files. */
+  async shareContaining(path: string): Promise<Share | undefined> {
+    const real = await realPathAllowingMissing(path, this.#ports.scanner)
+    return this.#sharesOverlapping(real)
+      .find(share => containsRealPath(share.real, real))
+      ?.view()
+  }
+
+  /**
+   * Returns the entry that peers see for a local path.
+   *
+   * @param path - absolute
+   * @throws NodeError `not-found` if the path is in no share, `conflict` if it is not hashed yet
+   */
+  async locate(path: string): Promise<LocatedEntry> {
+    return await entryAt(path, this.#list.all(), this.#ports.scanner)
+  }
+
+  /** Like `locate`, but rescans the path first and waits until it is hashed and served. */
+  async locateAfterScan(
+    path: string,
+    { signal }: { signal: AbortSignal }
+  ): Promise<Pick<Entry, 'cid' | 'name' | 'size'>> {
+    const containing = await sharesContaining(path, this.#list.all(), this.#ports.scanner)
+    for (const { share, inside } of containing) share.onFilesChanged(inside === '' ? undefined : [inside])
+    const shares = containing.map(({ share }) => share)
+    await abortable(Promise.all(shares.map(share => share.whenIdle(true))), signal)
+    return await entryAt(path, shares, this.#ports.scanner)
+  }
+
+  /**
+   * Previews which files a share of a path would include, and which it would exclude and why. Also works for an existing share,
+   * whose ignore rules may have changed.
+   *
+   * @param options.secrets - as for `share`; defaults to the setting of the existing share, if there is one
+   * @throws NodeError as `share` does, for a path that is not an existing share
+   */
+  async *preview(
+    path: string,
+    { signal, secrets, withPrivate }: { signal: AbortSignal } & Pick<ShareOptions, 'secrets' | 'withPrivate'>
+  ): AsyncGenerator<SharePreview> {
+    const root = await inspectShareable(path, this.#ports.scanner, this.#options.dataFolder)
+    const others = this.#userShares().filter(
+      ({ real }) => real !== root.real && !(withPrivate && containsRealPath(real, root.real))
+    )
+    this.#refuseOverlap(path, root.real, others)
+    const shared = this.#userShares().find(({ real }) => real === root.real)
+    const leaveOutSecrets = !(secrets ?? (shared !== undefined && shared.saved.secrets === undefined))
+    const privacy = { id: '', ...this.#inheritedLedgerGap() }
+    const classify = ({ path, file }: FoundFile): PrivacyVerdict => {
+      if (path === '' || withPrivate === true) return 'own'
+      const cid = this.#ports.index.lookup(file)?.cid ?? ''
+      return (
+        shared?.classify(path, file, cid) ??
+        this.#ledger.classify(privacy, { file, cid, wasPublished: () => false })
+      )
+    }
+    await this.#ledger.refresh(root.real, signal)
+    const isRestricted = restrictedFolderPredicate(
+      shared?.saved ?? { to: 'all', network: this.#list.network },
+      this.#list.savedShares()
+    )
+    yield* previewOf(root.real, this.#ports.scanner, { signal, leaveOutSecrets, isRestricted }, classify)
+  }
+
+  #refuseOverlap(path: string, real: string, shares: ShareSync[], to?: Audience): void {
+    const containing = shares.find(share => share.real !== real && containsRealPath(share.real, real))
+    if (containing?.isWithheld(pathInside(containing.real, real)))
+      throw cannotShareError(withheldMessage(path, containing), 'left-out')
+    refuseOverlap(path, real, shares, to, this.#ports.nicknameOf)
+  }
+
+  /** Whether a path, which need not exist yet, is inside one of the user's shares or contains one. */
+  overlaps(path: string): Promise<boolean> {
+    return this.#ports.destinations.overlapsShare(path)
+  }
+
+  /**
+   * Updates the ledger's list of shares that include received files. The downloads folder may have moved into such a share, which
+   * then no longer includes them.
+   */
+  async #updateIncludeReceived(): Promise<void> {
+    const ids: string[] = []
+    for (const { saved, real } of this.#userShares())
+      if (saved.includeReceived && !(await this.#containsDownloads(real))) ids.push(saved.id)
+    this.#ledger.includedIn = ids
+  }
+
+  async #containsDownloads(real: string): Promise<boolean> {
+    const { downloadsFolder } = this.#options
+    return (
+      downloadsFolder !== undefined &&
+      containsRealPath(real, await realPathAllowingMissing(downloadsFolder, this.#ports.scanner))
+    )
+  }
+
+  /**
+   * Publishes the files that were withheld only because the node's data was restored, copied or damaged. If no share is
+   * unconfirmed, publishes as deleted the files that are missing because a top folder was replaced. Waits for a scan, so that the
+   * result lists every such file. A share that is missing, or has an unmounted disk, stays unconfirmed.
+   * Without a share, it also resumes resharing after the reshare rules were damaged.
+   *
+   * @param replaced - a share for which only the deletions are published, and no withheld files
+   * @param scope - the share to confirm; all shares by default
+   * @throws NodeError `disk`, `not-found`; `conflict` while files wait for paused hashing
+   */
+  async confirm(
+    replaced?: string,
+    scope?: string,
+    { signal = new AbortController().signal }: { signal?: AbortSignal } = {}
+  ): Promise<Share[]> {
+    const target = replaced ?? scope
+    const named = target === undefined ? undefined : await this.#find(target)
+    const syncs = this.#userShares().filter(sync => (named ?? sync) === sync)
+    for (const sync of syncs) if (this.#ledger.isUnconfirmed || this.#ledgerGapIn(sync)) sync.onFilesChanged()
+    await abortable(Promise.all(syncs.map(sync => sync.whenIdle())), signal)
+    const isUnconfirmed =
+      (named === undefined && this.#ledger.isUnconfirmed) || syncs.some(sync => this.#ledgerGapIn(sync))
+    const resumesResharing = named === undefined && this.#ports.resharePolicy.rules.isDamaged
+
+    let confirmed = new Map<string, Share['confirmed']>()
+    if (isUnconfirmed && replaced === undefined) confirmed = await this.#confirmWithheld(syncs, signal)
+    else if (!resumesResharing)
+      for (const sync of syncs)
+        confirmed.set(sync.saved.id, { published: [], deleted: sync.confirmMissingAsDeleted() })
+
+    if (resumesResharing) {
+      await this.#list.resumeResharing()
+      for (const { saved } of this.#list.all('download'))
+        confirmed.set(saved.id, { published: [''], deleted: [] })
+    }
+
+    return this.list().map(share =>
+      confirmed.has(share.id) ? { ...share, confirmed: confirmed.get(share.id) } : share
+    )
+  }
+
+  /**
+   * Lets the shares in `scope` publish the files that they withheld because records of private downloads may have been lost. Any
+   * affected share that is outside `scope` or cannot be scanned keeps withholding its files, and saves the reason as `doubt`.
+   */
+  async #confirmWithheld(
+    scope: readonly ShareSync[],
+    signal: AbortSignal
+  ): Promise<Map<string, Share['confirmed']>> {
+    const confirmed = new Map<string, Share['confirmed']>()
+    for (const sync of scope.filter(sync => this.#ledgerGapIn(sync))) {
+      const published = await abortable(sync.pathsToConfirm(), signal)
+      if (published !== undefined) confirmed.set(sync.saved.id, { published, deleted: [] })
+    }
+    const unconfirmed = this.#userShares().filter(sync => this.#ledgerGapIn(sync))
+    for (const sync of unconfirmed)
+      sync.saved.doubt = confirmed.has(sync.saved.id) ? undefined : this.#ledgerGapIn(sync)
+    await this.#list.save(unconfirmed.map(({ saved }) => saved))
+    await this.#ledger.clearGap()
+    return confirmed
+  }
+
+  #ledgerGapIn(sync: ShareSync): PrivacyLedgerGap | undefined {
+    const ledger = this.#ledger
+    const mayLackRecords =
+      ledger.mayHaveUnrecordedDownloads(sync.real) || (ledger.isUnconfirmed && sync.mayAwaitConfirmation)
+    return ledger.gapFor(sync.saved) ?? (mayLackRecords ? 'restored' : undefined)
+  }
+
+  /** See `SavedShare.historyKey`. */
+  historyKey(id: string): string {
+    const share = this.#list.get(id)
+    return share?.saved.historyKey ?? share?.view().path ?? ''
+  }
+
+  /** Returns the real paths of all active shares, including shares that are missing on disk. */
+  paths(): string[] {
+    return this.#list.all().map(({ real }) => real)
+  }
+
+  #sharesOverlapping(real: string): ShareSync[] {
+    return this.#userShares().filter(share => realPathsOverlap(share.real, real))
+  }
+
+  /** Pauses hashing until `resumeHashing` is called. Shares with pending files are `paused` meanwhile. */
+  pauseHashing(): Share[] {
+    this.#queue.pause()
+    for (const sync of this.#userShares()) sync.onPauseChanged()
+    return this.list()
+  }
+
+  resumeHashing(): Share[] {
+    this.#queue.resume()
+    for (const sync of this.#userShares()) sync.onPauseChanged()
+    return this.list()
+  }
+
+  /**
+   * Adds a share. Resolves once the share is saved, before it is scanned.
+   *
+   * @param path - absolute
+   * @throws NodeError `bad-input` with field `path`; `disk` if the share could not be saved, in which case nothing is shared
+   */
+  async share(path: string, options: OwnShareOptions = {}): Promise<Share> {
+    const { scanner } = this.#ports
+    const isMissing = (await scanner.inspect(path)) === 'missing'
+    const known = isMissing ? await shareAt(path, this.#userShares(), scanner) : undefined
+    if (known !== undefined) refuseOverlap(path, known.real, [known], options.to, this.#ports.nicknameOf)
+    const root = await inspectShareable(path, scanner, this.#options.dataFolder)
+    if (options.includeReceived === true && root.kind !== 'folder')
+      throw cannotShareError(
+        `${path} is a file; received files can be included only when you share a folder`,
+        'not-a-folder'
+      )
+    if (options.includeReceived === true && (await this.#containsDownloads(root.real)))
+      throw cannotShareError(
+        `${path} contains the downloads folder, so sharing it would publish everything that you receive; to share individual files: p2pnode share --with-private PATH`,
+        'contains-downloads'
+      )
+    const existing = this.#shareToUpdate(root.real, options)
+    if (existing !== undefined) return await this.#updateShareOptions(existing, root.real, options)
+    if (options.to === 'lan') await this.#ports.markLanInUse()
+    const isPrivate = root.kind === 'file' && (await this.#ledger.isPrivate(root.real))
+    this.#refuseOverlap(path, root.real, this.#userShares(), options.to)
+    const replaced = [
+      ...this.#list.all().flatMap(({ real, saved }) => (containsRealPath(root.real, real) ? saved : [])),
+      ...this.suspendedShares().filter(each => realPathsOverlap(each.path, root.real))
+    ]
+    const isDownload =
+      root.kind === 'folder' && this.#list.all('download').some(({ real }) => real === root.real)
+    const secrets = options.secrets === true ? undefined : 'left-out'
+    const settings = {
+      ...this.#inheritedLedgerGap(),
+      ...(options.id && !this.hasId(options.id) && { id: options.id }),
+      kind: 'share',
+      to: options.to ?? 'all',
+      secrets,
+      isVetted: secrets && true,
+      given: resolve(path) === root.real ? undefined : resolve(path),
+      privateUntil:
+        options.withPrivate === true || root.kind === 'file' ? this.#ports.clock.now() : undefined,
+      called: options.called || undefined,
+      includeReceived: options.includeReceived || undefined,
+      tags: options.tags
+    } as const
+    // There must be no `await` between the overlap check and this call, or two calls for one path could both pass the check.
+    const sync = await this.#list.add(root, settings, this.#open, replaced)
+    if (options.includeReceived) await this.#updateIncludeReceived()
+    sync.onFilesChanged()
+    await this.#downloads.onShared([sync])
+
+    const view = sync.view()
+    if (isPrivate) return { ...view, remarks: [RECEIVED_PRIVATELY_MESSAGE] }
+    return isDownload ? { ...view, remarks: [...view.remarks, RESHARE_REPLACED_REMARK] } : view
+  }
+
+  /**
+   * Returns the `doubt` setting for a new share. If an existing share still awaits `shares --confirm`, the new share must too,
+   * because it may be the same folder at a new location.
+   */
+  #inheritedLedgerGap(): Pick<SavedShare, 'doubt'> {
+    const doubt = this.#userShares().find(({ saved }) => saved.doubt !== undefined)?.saved.doubt
+    return doubt === undefined ? {} : { doubt }
+  }
+
+  /** Returns the share that contains a path, if the options change only how that share handles private downloads or tags. */
+  #shareToUpdate(
+    real: string,
+    { to, secrets, withPrivate, includeReceived, tags }: ShareOptions
+  ): ShareSync | undefined {
+    const sync = this.#sharesOverlapping(real).find(share => containsRealPath(share.real, real))
+    if (
+      sync === undefined ||
+      ((includeReceived ?? tags) === undefined ? withPrivate !== true : sync.real !== real)
+    )
+      return undefined
+    const { saved } = sync
+    return String(to ?? saved.to) === String(saved.to) && !(secrets && saved.secrets) ? sync : undefined
+  }
+
+  async #updateShareOptions(
+    sync: ShareSync,
+    real: string,
+    { withPrivate, includeReceived, tags }: ShareOptions
+  ): Promise<Share> {
+    const { saved } = sync
+    if (withPrivate === true) {
+      const inside = pathInside(sync.real, real)
+      // Rescans first, so that files which were just moved to the path are approved for publication too.
+      sync.onFilesChanged(inside === '' ? undefined : [inside])
+      await sync.whenIdle()
+      await sync.releaseWithheldFiles(inside)
+    }
+    const before = { includeReceived: saved.includeReceived, tags: saved.tags }
+    if (includeReceived !== undefined) saved.includeReceived = includeReceived || undefined
+    saved.tags = tags ?? saved.tags
+    if (saved.tags !== before.tags) sync.tags.restart()
+    await this.#list.update(sync).catch(error => {
+      Object.assign(saved, before)
+      sync.tags.restart()
+      throw error
+    })
+    await this.#updateIncludeReceived()
+    return sync.view()
+  }
+
+  /**
+   * Removes a share and the reshares inside it, and withdraws their entries.
+   *
+   * @param target - the share's id or path
+   * @throws NodeError `not-found`; `disk` if the removal could not be saved, in which case the share remains listed
+   */
+  async unshare(target: string): Promise<Share> {
+    const suspended = this.suspendedShares().find(({ id, path, given }) => [id, path, given].includes(target))
+    if (suspended !== undefined) {
+      await this.#list.remove(suspended)
+      return new ShareFiles(suspended).view('paused')
+    }
+
+    const { scanner } = this.#ports
+    const byId = this.#list.get(target)
+    const active = byId ?? (await shareAt(target, this.#list.all(), scanner))
+    if (active === undefined && !isAbsolute(target))
+      throw await notAShareError(target, this.#list.all(), scanner)
+
+    const real = active?.real ?? (await realPathAllowingMissing(target, scanner))
+    const view = active?.view()
+    // The id of a reshare with `isTree` stands only for that reshare's downloads, not for everything in its directory.
+    const { ended, hadInnerReshares } = await this.#downloads.unshare(real, active, !byId?.saved.isTree)
+    const share = view ?? (ended && new ShareFiles(ended).view('paused'))
+    if (share === undefined) throw await notAShareError(target, this.#list.all(), scanner)
+
+    if (hadInnerReshares || (active?.saved.kind === 'share' && ended !== undefined))
+      share.remarks = [...share.remarks, DOWNLOADS_UNSHARED_REMARK]
+    return active && this.configured.has(share.path) ? { ...share, configured: true } : share
+  }
+
+  /** Removes the reshare of a folder that has moved. Unlike `unshare`, it does not restrict the folder. @throws NodeError `disk` */
+  async retireReshare(id: string): Promise<void> {
+    await this.#list.retire((await this.#find(id)).saved)
+  }
+
+  /**
+   * Changes the audience of a share. Peers that keep their access are not affected, and the share's files are not hashed again.
+   *
+   * @throws NodeError `not-found`; `disk`, leaving the audience unchanged
+   */
+  async setAudience(target: string, to: Audience): Promise<Share> {
+    const { saved } = await this.#find(target)
+    return await this.#changes.run(saved.id, async () => {
+      if (to === 'lan') await this.#ports.markLanInUse()
+      const share = await this.#find(saved.id)
+
+      // The id of a reshare with `isTree` stands only for that reshare's downloads, not for everything in its directory.
+      const isWholePath = !(share.saved.isTree && target === saved.id)
+      // A nested reshare follows a change to named peers, but is never opened to the whole LAN.
+      const replaced = Array.isArray(to) ? ['all', 'lan', String(share.saved.to)] : ['all']
+      const inner = to === 'all' || !isWholePath ? [] : this.#downloads.resharesInside(share.real)
+      const changed = [...inner.filter(each => replaced.includes(String(each.saved.to))), share]
+      for (const each of changed) await this.#list.setAudience(each, to)
+      await this.#downloads.onShared(changed, isWholePath)
+
+      for (const sync of this.#userShares()) if (sync.saved.keptOut !== undefined) sync.onFilesChanged()
+      return (await this.#find(saved.id)).view()
+    })
+  }
+
+  /**
+   * Moves a share to another path, keeping its id and settings.
+   *
+   * @param target - the share's id or former path
+   * @param ifRelated - refuses a folder that has none of the share's files
+   * @throws NodeError `not-found`; `conflict` for a group folder; otherwise as `share`, leaving the share unchanged
+   */
+  async move(target: string, path: string, ifRelated = false): Promise<Share> {
+    const { destinations } = this.#ports
+    const old = this.#list.get(target)?.real ?? (await destinations.realPath(target))
+    const groupFolder = destinations.groupFolderName(old) ?? destinations.groupFolderName(dirname(old))
+    if (groupFolder !== undefined)
+      throw conflictError(
+        `${old} belongs to a group folder; move the whole group folder, then run: p2pnode group folder join "${shellSafeName(groupFolder, 'NAME')}" -o DIRECTORY`,
+        'group-folder-place'
+      )
+    const share = await this.setPath((await this.#find(target)).saved.id, path, ifRelated)
+    return old !== share.path && this.configured.has(old) ? { ...share, configured: true } : share
+  }
+
+  /** Like `move`, but also accepts the subfolder of a group folder. */
+  setPath(id: string, path: string, ifRelated = false): Promise<Share> {
+    return this.#changes.run(id, async () => {
+      const root = await inspectShareable(path, this.#ports.scanner, this.#options.dataFolder)
+      const sync = await this.#find(id)
+      if (!(sync instanceof ShareSync))
+        throw cannotShareError(
+          `${sync.real} is a download; to share it from its new path, run: p2pnode share PATH`
+        )
+      // Backups made by p2pnode 0.3.0 do not record that a share is a folder.
+      if (root.kind === 'folder' ? !sync.isFolder && !sync.isMissing : sync.isFolder)
+        throw cannotShareError(
+          `${path} is a ${root.kind}, but the share ${sync.real} is not a ${root.kind}`,
+          'different-kind'
+        )
+      const others = this.#userShares().filter(other => other !== sync)
+      const occupant = others.find(({ real }) => real === root.real)
+      if (occupant !== undefined)
+        throw cannotShareError(
+          `${path} is already shared; first run: p2pnode unshare ${occupant.saved.id}`,
+          'already-shared'
+        )
+      const outer = others.find(({ real }) => containsRealPath(real, root.real))
+      if (outer !== undefined)
+        throw cannotShareError(
+          `${path} is inside the share ${outer.real}, and shares cannot be nested; move it out of that share, or unshare it with: p2pnode unshare ${id}`,
+          'already-shared'
+        )
+      this.#refuseOverlap(path, root.real, others)
+      if (ifRelated && (await sync.isUnrelatedTo(root)))
+        throw cannotShareError(`${path} has none of the files from ${sync.real}`, 'unrelated-folder')
+      await this.#ledger.copyPaths(sync.real, root.real)
+      for (const { real, saved } of this.#list.all('download'))
+        if (containsRealPath(root.real, real)) await this.#list.remove(saved)
+      await this.#list.move(sync, root, resolve(path) === root.real ? undefined : resolve(path))
+      await this.#updateIncludeReceived()
+      const moved = await this.#find(id)
+      await this.#downloads.onShared([moved])
+      return moved.view()
+    })
+  }
+
+  /**
+   * Scans for changes. Resolves when they are hashed and reported.
+   *
+   * @param target - the id or path of one share; all shares by default
+   * @throws NodeError `not-found`
+   */
+  async scan(target: string | undefined, options: { signal: AbortSignal }): Promise<Share[]> {
+    const syncs = target == null ? this.#list.all() : [await this.#find(target)]
+    for (const sync of syncs) sync.onFilesChanged()
+    await abortable(Promise.all(syncs.map(sync => sync.whenIdle())), options.signal)
+    for (const sync of syncs)
+      if (sync instanceof ShareSync) await abortable(sync.tags.whenIdle(), options.signal)
+    this.#list.updates.flush()
+    return syncs.map(sync => sync.view())
+  }
+
+  /**
+   * Declares that a disk which was mounted inside a share is permanently removed, so that followers delete its files.
+   *
+   * @param path - the disk's mount point
+   * @throws NodeError `not-found`; `disk`
+   */
+  async forgetDisk(path: string): Promise<Share> {
+    const real = await realPathAllowingMissing(path, this.#ports.scanner)
+    const sync = this.#sharesOverlapping(real).find(share => containsRealPath(share.real, real))
+    const inside = sync && pathInside(sync.real, real).normalize('NFC')
+    if (inside === undefined || !sync?.isDiskMissing(inside))
+      throw new NodeError({
+        code: 'not-found',
+        reason: 'no-missing-disk',
+        message: `no share is waiting for a disk at ${path}; see: p2pnode shares`
+      })
+    sync.forgetDisk(inside)
+    await this.#list.update(sync)
+    return sync.view()
+  }
+
+  recheck(absolute: string): void {
+    this.#list.recheck(absolute)
+  }
+
+  /** Whether a share has this id, even if it is not currently served. */
+  hasId(id: string): boolean {
+    return this.#list.hasId(id)
+  }
+
+  async #find(target: string): Promise<ActiveShare> {
+    const shares = this.#list.all()
+    const share = this.#list.get(target) ?? (await shareAt(target, shares, this.#ports.scanner))
+    if (share !== undefined) return share
+    throw await notAShareError(target, shares, this.#ports.scanner)
+  }
+
+  #userShares(): ShareSync[] {
+    return this.#list.all().filter(share => share instanceof ShareSync)
+  }
+
+  readonly #open = (saved: SavedShare): ShareSync =>
+    new ShareSync(saved, {
+      ...this.#list.portsOf(saved),
+      queue: this.#queue,
+      savedShares: () => this.#list.savedShares(),
+      ledger: this.#ledger,
+      clock: this.#ports.clock,
+      recoverPublishedPaths: () => this.#legacySharedPaths(saved)
+    })
+}

@@ -1,0 +1,581 @@
+/**
+ * Resolves user input (a row number, cid, link, path or peer name) to content or a peer, and creates links to content.
+ */
+
+import { isAbsolute } from 'node:path'
+import { addressesForLink } from '../../base/join-addresses.ts'
+import type { PeerKey } from '../../base/ports.ts'
+import { reasonOf } from '../../base/reasons.ts'
+import { tryOrUndefined } from '../../base/try-or-undefined.ts'
+import type { EntryStore } from '../../catalog/index.ts'
+import {
+  ContentError,
+  formatLink,
+  formatPlainLink,
+  type Link,
+  parseCid,
+  parsePastedLink
+} from '../../content/index.ts'
+import type { BlockSource } from '../../swarm/index.ts'
+import { parseTarget, type Target as Typed } from '../../typed/parse-target.ts'
+import { distinctNames, peerName, peersNamed } from '../../typed/peer-name.ts'
+import type { Entry } from '../../wire/entry.ts'
+import type { FolderByName, FolderId } from '../../wire/follow-message.ts'
+import type { AskOptions, Download, Gap, GuestApi, Hit, LinkView } from '../api/api.ts'
+import {
+  badInputError,
+  conflictError,
+  formatPathList,
+  hasErrorCode,
+  NodeError,
+  notFoundError,
+  unreachableError
+} from '../api/errors.ts'
+import { FOLDER_MIME } from '../network/library/folder-pages.ts'
+import type { HostView } from '../network/node-ports.ts'
+import type { Contacts } from '../network/peers/ports.ts'
+import type { ListedRows } from '../network/search/listed-rows.ts'
+import type { Searches } from '../network/search/searches.ts'
+import { isInside } from '../paths.ts'
+import { refuseSecrets } from '../secrets.ts'
+import type { DownloadTarget, RemotePath } from './download/download-record.ts'
+import type { ProviderFinder } from './download/sources/provider-finder.ts'
+import { cleanPath, type Listings } from './listings/listings.ts'
+import type { MemberCatalogContent } from './listings/member-catalog-content.ts'
+import type { PeerFolders } from './listings/peer-folders.ts'
+import { findFilesByName, foldersMatching, requireSingleFile } from './named-files.ts'
+import type { LocatedEntry } from './share/share-lookup.ts'
+import type { Shares } from './share/shares.ts'
+
+const NAME_SEARCH_MS = 3_000
+/** The maximum number of remote paths of one cid that are saved with its download. */
+const MAX_REMOTE_PATHS = 16
+
+interface Nicknames {
+  nickname(peer: PeerKey): string | undefined
+}
+
+export interface TargetPorts {
+  resolveFolder: Listings['resolve']
+  /** Returns the content at a path of an offline member, according to its stored member catalog. */
+  memberCatalogContent?(place: RemotePath): Promise<MemberCatalogContent | undefined>
+  uniqueName?: PeerFolders['uniqueName']
+  self: PeerKey
+  ownNickname?: string
+  store: Pick<EntryStore, 'byCid'>
+  host: Pick<HostView, 'addresses' | 'contacts'>
+  contacts: Pick<Contacts, 'remember'>
+  links: Nicknames
+  catalog: Nicknames & { namedProviders?(): PeerKey[]; status?(): { complete: boolean } }
+  /** The other devices of the group. */
+  members?: Nicknames & { list(): Array<{ peer: PeerKey; isOnline: boolean }> }
+  isRemovedFromGroup?(): boolean
+  shares: Pick<Shares, 'list' | 'locate' | 'folders' | 'content'>
+  finder: Pick<ProviderFinder, 'addHints' | 'knownProviders' | 'restricted'>
+  downloads: { list(cid: string): Download[] }
+  searches: Pick<Searches, 'search'>
+  /** A search that can build result rows. */
+  searchRows?: GuestApi['search']
+  /** Files and folders that this node shares. */
+  own: BlockSource
+  /** Returns the PeerId at the end of a multiaddr, if any. Throws NodeError if the text is not a multiaddr. */
+  peerOf(address: string): PeerKey | undefined
+}
+
+export interface ResolveOptions extends Partial<AskOptions> {
+  /** The numbered result rows to use instead of the owner's: an account's rows, or a snapshot. */
+  rows?: ListedRows
+  /**
+   * For each unresponsive peer, the longest timeout that has expired, in ms. Calls that share this map do not wait that long for
+   * the same peer again.
+   */
+  unanswered?: Map<PeerKey, number>
+  /** Requires a name to match a folder of exactly one other node. */
+  isFolderOfPeer?: boolean
+  /** Disables the search by name. */
+  isKnownOnly?: boolean
+  /**
+   * Searches for the name of a bare cid if no cached catalog has the cid. The search reveals the cid, as the download would
+   * anyway.
+   */
+  findsName?: boolean
+  /** If the peer of a `PEER/PATH` is unreachable, returns a target with the remote path but no cid, instead of throwing. */
+  mayWait?: boolean
+  /** Rejects the number of a result row that the search did not show. */
+  ifShown?: boolean | undefined
+  /** Looks up `DownloadTarget.folder` if the text does not specify it. */
+  identify?: (author: PeerKey, folder: FolderByName) => Promise<FolderId | undefined>
+}
+
+export interface ResolvedTarget extends DownloadTarget {
+  /** The coverage gaps of the search, if the target was found by name in an incomplete search. */
+  gaps?: Gap[] | undefined
+  /** The target was found by name, and subfolders of other shares have that name too. */
+  hasNamesakes?: true
+}
+
+/** @throws NodeError `bad-input` for text that is never a valid target: an invitation, part of a link, or several links */
+export function parseTargetOrThrow(text: string): Typed {
+  if (typeof text !== 'string') throw badInputError('target', 'target must be text, such as a link or a code')
+  const target = parseTarget(text)
+  if (target.kind === 'invitation' || target.kind === 'fragment') refuseSecrets('target', text)
+  if ('isOneOfSeveral' in target && target.isOneOfSeveral)
+    throw badInputError('target', 'this text contains several links or codes; give one at a time')
+  return target
+}
+
+/** Returns a placeholder target without a cid for an unreachable peer. @throws `error`, unless the download may wait for the peer */
+function unresolvedTarget(
+  peer: PeerKey,
+  typed: string,
+  { mayWait }: ResolveOptions,
+  error: unknown
+): DownloadTarget & { listed: string } {
+  if (!mayWait || !hasErrorCode(error, 'unreachable')) throw error
+  const path = cleanPath(typed)
+  return {
+    cid: '',
+    name: path.slice(path.lastIndexOf('/') + 1),
+    from: peer,
+    listed: path,
+    place: { peer, path }
+  }
+}
+
+export class Targets {
+  readonly #ports: TargetPorts
+  readonly #rows: ListedRows
+
+  constructor(ports: TargetPorts, rows: ListedRows) {
+    this.#ports = ports
+    this.#rows = rows
+  }
+
+  async link(target: string, options: ResolveOptions = {}): Promise<LinkView> {
+    const isPath = isAbsolute(target) && !target.startsWith('/ipfs/')
+    const found = isPath ? await this.#ports.shares.locate(target) : await this.#metadataOf(target, options)
+    const isOwn = isPath || this.#ports.shares.content.has(found.cid)
+    const { cid, name, size } = found
+    const { folder, unavailable } = isPath
+      ? (found as LocatedEntry)
+      : this.#ports.shares.folders.locateFolder(cid)
+    if (folder !== undefined) this.#ports.shares.folders.onLinkCreated(cid, folder)
+    const addresses = isOwn ? addressesForLink(this.#ports.host.addresses()) : []
+    const link = {
+      cid,
+      ...(name === null ? {} : { name }),
+      ...(size === null ? {} : { size }),
+      ...((await this.#isRestricted(cid, target)) ? { restricted: true as const } : {}),
+      ...(folder && { folder }),
+      addresses
+    }
+    const view = { link: formatLink(link), cid, name, size, addresses, plainLink: formatPlainLink(link) }
+    return { ...view, ...(unavailable && { unavailable }) }
+  }
+
+  /** Whether this node shares the content with a limited audience, or obtained it from a peer's restricted share. */
+  async #isRestricted(cid: string, target: string): Promise<boolean> {
+    const { own, self, shares, downloads, finder } = this.#ports
+    const file = await own.find(cid, self)
+    if (file !== undefined) return file.restricted === true
+    // Content that has only just been hashed is not served yet, so check the shares too.
+    const enclosing = shares
+      .list()
+      .filter(share => share.cid === cid || (isAbsolute(target) && isInside(share.path, target)))
+    if (enclosing.length > 0) return enclosing.every(({ to }) => to !== 'all')
+    if (finder.restricted?.cids.get(cid) !== undefined) return true
+    return downloads.list(cid).some(download => download.restricted === true)
+  }
+
+  entriesOf(cid: string): Entry[] {
+    return this.#ports.store.byCid(cid).map(({ entry }) => entry)
+  }
+
+  nickname(peer: PeerKey): string | undefined {
+    const { links, members, catalog } = this.#ports
+    return links.nickname(peer) ?? members?.nickname(peer) ?? catalog.nickname(peer)
+  }
+
+  /** Resolves a row number, cid, link, `PEER/PATH` or name to a target with all known metadata. @throws NodeError */
+  async resolve(text: string, options: ResolveOptions = {}): Promise<ResolvedTarget> {
+    const { listed, ...target } = await this.#resolve(text, options)
+    if (options.findsName && target.name === undefined && !target.restricted)
+      target.name = await this.#searchName(target.cid, options)
+    const { cid, name = cid, from, folder } = target
+    const places =
+      from !== undefined && listed !== undefined
+        ? [{ peer: from, path: listed }]
+        : this.#remotePathsOf(target)
+    if (places.length > 0) target.places = places
+    const listedAt = target.listedAt ?? (places.find(({ peer }) => peer === from) ?? places[0])?.path
+    if (listedAt !== undefined) target.listedAt = listedAt
+    if (
+      folder !== undefined ||
+      from === undefined ||
+      from === this.#ports.self ||
+      options.identify === undefined
+    )
+      return target
+    return { ...target, folder: await options.identify(from, { cid, name, listed }) }
+  }
+
+  /** Resolves a remote path to its current content. @throws NodeError */
+  async resolveRemotePath(
+    { peer, path, pinned = path, publicOnly }: RemotePath,
+    signal: AbortSignal
+  ): Promise<DownloadTarget> {
+    return await this.#resolveAtPeer(peer, pinned, { signal, publicOnly, isQueued: true }).catch(error => {
+      if (reasonOf(error) !== 'path-missing') throw error
+      const message = `${this.nickname(peer) ?? peer} does not share ${path}; it may have been renamed or removed, or its name may differ in case or accents`
+      throw new NodeError({ code: 'not-found', reason: 'path-missing', message }, { cause: error })
+    })
+  }
+
+  #remotePathsOf({ cid, name }: DownloadTarget): NonNullable<DownloadTarget['places']> {
+    return this.#ports.store
+      .byCid(cid)
+      .flatMap(({ provider, entry }) => (entry.name === name ? { peer: provider, path: entry.path } : []))
+      .slice(0, MAX_REMOTE_PATHS)
+  }
+
+  async #resolve(
+    text: string,
+    options: ResolveOptions
+  ): Promise<ResolvedTarget & Pick<FolderByName, 'listed'>> {
+    const typed = parseTargetOrThrow(text)
+    switch (typed.kind) {
+      case 'row': {
+        const row = await this.#getResultRow(typed.text, options)
+        const { cid, name, restricted, from } = row
+        if (cid.includes('/')) return await this.#resolve(cid, options)
+        if (from !== undefined) this.#ports.finder.addHints(cid, [from])
+        // The paths of restricted hits are not stored, so every restricted cid other than a raw leaf is assumed to be a share's
+        // root.
+        const isShare = restricted
+          ? parseCid(cid).codec !== 'raw'
+          : this.entriesOf(cid).some(({ path, mime }) => path === name && mime === FOLDER_MIME)
+        const hasNamesake =
+          isShare && (await (options.rows ?? this.#rows).hasDuplicateName(row, options.terminal))
+        const unique =
+          isShare && from && (await this.#ports.uniqueName?.(from, { name, cid, hasNamesake }, options))
+        if (unique) return await this.#resolveAtPeer(from, unique, options)
+        const place = isShare && !restricted && from ? { peer: from, path: name, isFolder: true } : undefined
+        return {
+          cid,
+          name,
+          restricted,
+          from,
+          ...(row.path && { listedAt: row.path }),
+          ...(place && { place })
+        }
+      }
+      case 'peer':
+        return await this.#resolveAtPeer(typed.peer, typed.path, options).catch(error =>
+          unresolvedTarget(typed.peer, typed.path, options, error)
+        )
+      case 'words':
+        return isCid(typed.text)
+          ? await this.#resolveLink(typed.text)
+          : await this.#resolveName(typed, options)
+      case 'code':
+      case 'encrypted':
+        throw badInputError(
+          'target',
+          'a code or an encrypted link can only be used with the "get" and "cat" commands',
+          'misplaced-secret'
+        )
+      default:
+        return await this.#resolveLink(typed.text)
+    }
+  }
+
+  async #searchName(
+    cid: string,
+    { signal = new AbortController().signal }: ResolveOptions
+  ): Promise<string | undefined> {
+    const { catalog, finder, searches, downloads } = this.#ports
+    if (catalog.status?.().complete !== false || downloads.list(cid).length > 0) return undefined
+    if ((await finder.knownProviders(cid)).length > 0) return undefined
+    for await (const event of searches.search(
+      { text: `cid:${cid}`, limit: 1, timeoutMs: NAME_SEARCH_MS },
+      { signal, publicOnly: true }
+    )) {
+      if (event.type !== 'hit') continue
+      finder.addHints(
+        cid,
+        event.providers.map(({ peerId }) => peerId)
+      )
+      return event.name
+    }
+    return undefined
+  }
+
+  /** Resolves a target to a peer and a path in that peer's file list. The path is empty if the target names only the peer. */
+  async resolvePeerPath(text: string, options: ResolveOptions): Promise<{ peer: PeerKey; path: string }> {
+    if (this.#peersNamed(text).length > 0) return { peer: this.resolvePeer(text), path: '' }
+    const typed = parseTargetOrThrow(text)
+    if (typed.kind === 'peer' || (typed.kind === 'words' && this.#peersNamed(typed.peer).length > 0))
+      return { peer: this.resolvePeer(typed.peer), path: typed.path.normalize() }
+    const row = typed.kind === 'row' ? await this.#getResultRow(typed.text, options) : undefined
+    if (row?.cid.includes('/')) return await this.resolvePeerPath(row.cid, options)
+    if (typed.kind === 'words' && typed.path !== '' && this.#isSelf(typed.peer))
+      throw this.#noSuchPeerError(typed.peer)
+    const { cid, from } = await this.resolve(text, { ...options, isFolderOfPeer: true }).catch(error => {
+      throw typed.kind === 'words' && reasonOf(error) === 'unknown-name'
+        ? this.#noSuchPeerError(typed.peer)
+        : error
+    })
+    const providerEntry = this.#ports.store
+      .byCid(cid)
+      .find(({ provider }) => (from === undefined ? provider !== this.#ports.self : provider === from))
+    if (providerEntry !== undefined)
+      return { peer: this.resolvePeer(providerEntry.provider), path: providerEntry.entry.path }
+    const message = 'no known peer lists this content; to see what a peer shares, run: p2pnode browse PEER'
+    throw notFoundError(message)
+  }
+
+  async #getResultRow(
+    text: string,
+    { rows = this.#rows, terminal, ifShown }: ResolveOptions
+  ): ReturnType<ListedRows['get']> {
+    const row = await rows.get(Number(text), terminal)
+    if (ifShown && row.isHidden)
+      throw badInputError('target', `the search did not show row ${text}`, 'row-not-shown')
+    return row
+  }
+
+  async #resolveLink(text: string): Promise<DownloadTarget> {
+    const link = parseLinkOrThrow(text, '; you can also use a link or a search result number')
+    await this.#recordLinkProviders(link)
+    const [from] = link.addresses.flatMap(address => this.#peerAt(address) ?? [])
+    return {
+      ...(await this.#targetOf(link)),
+      ...(from !== undefined && { from }),
+      ...(link.folder && { folder: link.folder })
+    }
+  }
+
+  async #resolveAtPeer(
+    peer: PeerKey,
+    path: string,
+    { signal, identify, publicOnly, isQueued, mayWait, unanswered }: ResolveOptions & { isQueued?: boolean }
+  ): Promise<DownloadTarget & Pick<FolderByName, 'listed'>> {
+    if (path === '')
+      throw badInputError(
+        'target',
+        'this is a peer name; add a path (PEER/PATH), or list its files with: p2pnode browse PEER'
+      )
+    const kept =
+      (mayWait || isQueued) &&
+      identify === undefined &&
+      (await this.#resolveFromMemberCatalog(peer, cleanPath(path)))
+    if (kept) return kept
+    if (unanswered?.get(peer) === Infinity)
+      throw unreachableError(`${this.nickname(peer) ?? peer} cannot be reached`, 'peer-unreachable')
+    const target = await this.#ports
+      .resolveFolder(peer, path, { signal, publicOnly, isQueued, isFollow: identify !== undefined })
+      .catch(error => {
+        if (hasErrorCode(error, 'unreachable')) unanswered?.set(peer, Infinity)
+        throw error
+      })
+    const { cid, name = cid, restricted } = target
+    await this.#recordLinkProviders({
+      cid,
+      name,
+      ...(restricted && { restricted }),
+      addresses: [`/p2p/${peer}`]
+    })
+    return { ...target, from: peer }
+  }
+
+  /** Resolves a path from an offline member's stored catalog. The member is queried again when it is back online. */
+  async #resolveFromMemberCatalog(
+    peer: PeerKey,
+    path: string
+  ): Promise<(DownloadTarget & { listed: string }) | undefined> {
+    const { cid, folder } = (await this.#ports.memberCatalogContent?.({ peer, path })) ?? {}
+    if (cid === undefined) return undefined
+    this.#ports.finder.addHints(cid, [peer])
+    const name = path.slice(path.lastIndexOf('/') + 1)
+    return { cid, name, from: peer, listed: path, place: { peer, path, isFolder: folder !== undefined } }
+  }
+
+  /** Resolves text as `NICKNAME/PATH` if that peer has the path, and otherwise as the name or path suffix of any peer's file. */
+  async #resolveName(
+    { text, peer, path }: Typed & { kind: 'words' },
+    options: ResolveOptions
+  ): Promise<ResolvedTarget> {
+    const isPeer = this.#peersNamed(peer).length > 0
+    const isSelf = !isPeer && this.#isSelf(peer)
+    if (path === '' || !(isPeer || isSelf)) return await this.#resolveBySearch(text, options)
+    try {
+      return await this.#resolveAtPeer(isSelf ? this.#ports.self : this.resolvePeer(peer), path, options)
+    } catch (error) {
+      const isMissing = hasErrorCode(error, 'not-found')
+      if (!(isMissing || hasErrorCode(error, 'unreachable')) || options.isFolderOfPeer) throw error
+      // The path may belong to a restricted share.
+      return await this.#resolveBySearch(text, options, true).catch(second => {
+        if (reasonOf(second) !== 'unknown-name') throw second
+        if (isMissing) throw badInputError('target', error.message, error)
+        return unresolvedTarget(this.resolvePeer(peer), path, options, error)
+      })
+    }
+  }
+
+  async #resolveBySearch(text: string, options: ResolveOptions, isLocal = false): Promise<ResolvedTarget> {
+    if (options.isKnownOnly) return await this.#resolveLink(text)
+    const { self, searches, searchRows, finder } = this.#ports
+    const { signal = new AbortController().signal, publicOnly, isFolderOfPeer = false } = options
+    const node: Parameters<typeof findFilesByName>[0] = {
+      search: (request, given) => searches.search(request, { ...given, publicOnly, isLocal }),
+      entriesOf: cid => this.entriesOf(cid)
+    }
+    const others = ({ providers }: Pick<Hit, 'providers'>): Hit['providers'] =>
+      providers.filter(({ peerId, denied }) => peerId !== self && !denied)
+    const accepts = (hit: Hit): boolean =>
+      !isFolderOfPeer || (hit.mime === FOLDER_MIME && others(hit).length > 0)
+    const named = await findFilesByName(node, text, signal, accepts)
+    const mayBeFolder = named.files.length === 0 && named.hasOthers && !isFolderOfPeer && !isLocal
+    const folders =
+      mayBeFolder && searchRows ? await foldersMatching(searchRows, text, { signal, publicOnly }) : []
+    const file = requireSingleFile(text, named, isFolderOfPeer ? 'folder' : 'file', folders)
+    const gaps = named.gaps.filter(({ count, reason }) => count > 0 || reason !== 'withheld')
+    const sources = others(file)
+    if (isFolderOfPeer && sources.length > 1) {
+      const choices = sources.map(source => `${peerName(source)}/${source.path ?? file.path}`)
+      const message = `${sources.length} peers have ${text}; choose the folder's author: ${formatPathList(choices)}`
+      throw badInputError('target', message, 'ambiguous-name')
+    }
+    finder.addHints(
+      file.cid,
+      sources.map(({ peerId }) => peerId)
+    )
+    const from = isFolderOfPeer ? sources[0]?.peerId : undefined
+    return {
+      ...(await this.#resolveLink(file.link)),
+      listedAt: file.path,
+      ...(from !== undefined && { from }),
+      ...(named.hasSubfolders && { hasNamesakes: true as const }),
+      ...(gaps.length > 0 && { gaps })
+    }
+  }
+
+  async #targetOf({ cid, name, restricted }: Link): Promise<DownloadTarget> {
+    const { finder, store } = this.#ports
+    const known = finder.restricted?.cids.get(cid)
+    if (restricted || known) return { cid, name: name ?? known?.name, restricted: true }
+    await this.#locateRestricted(cid)
+    return { cid, name: name ?? store.byCid(cid)[0]?.entry.name }
+  }
+
+  /**
+   * Queries the providers of restricted shares for a cid that would otherwise be flooded. Matching providers only become its
+   * first sources: if a mere claim marked the cid as restricted, any peer could isolate a public download from the network. The
+   * name that they report is ignored, because a later query would reveal it.
+   */
+  async #locateRestricted(cid: string): Promise<void> {
+    const { finder, own, self } = this.#ports
+    if ((await finder.knownProviders(cid)).length > 0 || (await own.find(cid, self)) !== undefined) return
+    finder.addHints(cid, (await finder.restricted?.locate(cid)) ?? [])
+  }
+
+  /** Returns the cid of a target, with the name and size from the catalog if known. */
+  async #metadataOf(
+    text: string,
+    options: ResolveOptions
+  ): Promise<{ cid: string; name: string | null; size: number | null }> {
+    const isLink = parseTargetOrThrow(text).kind === 'link'
+    const { cid, name } = isLink
+      ? { cid: parseLinkOrThrow(text).cid, name: undefined }
+      : await this.resolve(text, { ...options, isKnownOnly: true })
+    const entry = this.#ports.store.byCid(cid)[0]?.entry
+    return { cid, name: name ?? entry?.name ?? null, size: entry?.size ?? null }
+  }
+
+  async #recordLinkProviders({ cid, name, restricted, addresses }: Link): Promise<void> {
+    const peers: PeerKey[] = []
+    for (const address of addresses) {
+      const peer = this.#peerAt(address)
+      if (peer === undefined || peer === this.#ports.self) continue
+      if (address !== `/p2p/${peer}`) await this.#ports.contacts.remember(peer, [address])
+      peers.push(peer)
+    }
+    this.#ports.finder.addHints(cid, peers)
+    if (restricted && peers.length > 0) await this.#ports.finder.restricted?.cids.add(peers, [{ cid, name }])
+  }
+
+  /** Returns the PeerId in an address, or undefined if the address is invalid, e.g. because the share link was truncated. */
+  #peerAt(address: string): PeerKey | undefined {
+    try {
+      return this.#ports.peerOf(address)
+    } catch {
+      return undefined
+    }
+  }
+
+  /** Resolves `12D3…`, `nick~7f3k` or an unambiguous `nick` to a PeerId. */
+  resolvePeer(text: string): PeerKey {
+    const [first, ...others] = this.#peersNamed(text)
+    if (first === undefined) {
+      refuseSecrets('peer', text)
+      throw this.#noSuchPeerError(text)
+    }
+    if (others.length === 0) return first
+    const names = distinctNames(
+      [first, ...others].map(peerId => ({ peerId, nickname: this.nickname(peerId) }))
+    )
+    const message = `${names.length} peers are called ${text}; choose one: ${formatPathList(names)}`
+    throw conflictError(message, 'ambiguous-name')
+  }
+
+  /**
+   * Returns the peers that match a name. Online peers take precedence, so that a stale catalog entry cannot make their names
+   * ambiguous.
+   */
+  #peersNamed(text: string): PeerKey[] {
+    const { host, catalog } = this.#ports
+    const members = this.#ports.members?.list() ?? []
+    const among = (peers: readonly PeerKey[]): PeerKey[] =>
+      peersNamed(
+        text,
+        peers.map(peerId => ({ peerId, nickname: this.nickname(peerId) }))
+      ).map(({ peerId }) => peerId)
+    const online = among(
+      [...host.contacts(), ...members.filter(({ isOnline }) => isOnline)].map(({ peer }) => peer)
+    )
+    if (online.length > 0 || this.#isSelf(text)) return online
+    return among([...members.map(({ peer }) => peer), ...(catalog.namedProviders?.() ?? [])])
+  }
+
+  #isSelf(text: string): boolean {
+    const { self, ownNickname } = this.#ports
+    return peersNamed(text, [{ peerId: self, nickname: ownNickname }]).length > 0
+  }
+
+  #noSuchPeerError(text: string): NodeError {
+    if (this.#isSelf(text))
+      return notFoundError(`${text} is this node, not a peer; list what it shares with: p2pnode shares`)
+    if (this.#ports.isRemovedFromGroup?.())
+      return notFoundError(
+        `${text} cannot be reached: this node was removed from the group`,
+        'removed-from-group'
+      )
+
+    const cause = this.#ports.host.contacts().length === 0 ? ' (this node is not connected to any peer)' : ''
+    return notFoundError(`no known peer is called ${text}; see: p2pnode peers${cause}`)
+  }
+}
+
+/** @throws NodeError `bad-input` */
+export function parseLinkOrThrow(text: string, advice = ''): Link {
+  try {
+    return parsePastedLink(text)
+  } catch (cause) {
+    throw cause instanceof ContentError ? badInputError('target', cause.message + advice, cause) : cause
+  }
+}
+
+/** Whether the text parses as a cid. A cid in a rare encoding otherwise looks like an ordinary word. */
+export function isCid(text: string): boolean {
+  return tryOrUndefined(ContentError, () => parseCid(text)) !== undefined
+}

@@ -1,0 +1,352 @@
+/**
+ * The query service for everything that this node shares: search, list and lookup by cid. Every read specifies a viewer: the user
+ * or peer whose access rights apply.
+ */
+import { posix } from 'node:path'
+import type { PeerKey } from '../../../base/ports.ts'
+import {
+  bestMatches,
+  entryId,
+  type FoundEntries,
+  matches,
+  type ParsedQuery,
+  type ProviderEntry,
+  rankEntries,
+  type SearchRange,
+  similarEntries
+} from '../../../catalog/index.ts'
+import { ContentError } from '../../../content/index.ts'
+import type { ServedFile } from '../../../swarm/index.ts'
+import type { Entry, ListedEntry } from '../../../wire/entry.ts'
+import type { FolderPage, FolderRequest } from '../../../wire/list-message.ts'
+import { uniqueName } from '../../../wire/list-message.ts'
+import type { ListingState } from '../../../wire/listing.ts'
+import { type TaggedEntry, withTags } from '../../../wire/tags.ts'
+import type { LocalContentItem } from '../local-content/local-content-registry.ts'
+import type { FileMetadata, LocalFile, Viewer } from '../local-content/ports.ts'
+import { FOLDER_MIME, folderPage, NO_CONTENT } from './folder-pages.ts'
+import type { FileIndex, FolderMatch } from './ports.ts'
+import {
+  type Collection,
+  collectionOf,
+  entriesSection,
+  type Visibility,
+  type VisibilityFilter,
+  visibilityFilterFor
+} from './viewers.ts'
+
+const STEP_MATCHES = 200
+
+export interface LibraryPorts {
+  self: PeerKey
+  index: FileIndex
+  isBlocked(cid: string): boolean
+  now?(): number
+  onError(error: unknown): void
+}
+
+export interface LibraryRange {
+  limit: number
+  cursor?: string | undefined
+  /** Whether files also match by their tags, and are returned with them. */
+  usesTags?: boolean | undefined
+  /** Whether to return only entries that are not in the catalog. */
+  isUnannounced?: boolean | undefined
+}
+
+export interface SharedPath {
+  path: string
+  isRestricted: boolean
+}
+
+type MatchOptions = Pick<LibraryRange, 'usesTags' | 'isUnannounced'>
+
+/** A local file whose digests are read from the index on demand. */
+class IndexedFile implements LocalFile {
+  readonly cid: string
+  readonly file: FileMetadata
+  readonly #index: FileIndex
+
+  constructor(index: FileIndex, cid: string, file: FileMetadata) {
+    this.cid = cid
+    this.file = file
+    this.#index = index
+  }
+
+  get digests(): Uint8Array | undefined {
+    return this.#index.digestsOf(this.cid)
+  }
+}
+
+export class Library {
+  readonly #ports: LibraryPorts
+  readonly #collections = new Map<string, Collection>()
+  readonly #uniqueNames = new Map<string, string>()
+  readonly #listeners: Array<() => void> = []
+  /** Directory nodes that are being read, by cid. */
+  readonly #reading = new Map<string, Promise<Uint8Array[]>>()
+
+  constructor(ports: LibraryPorts) {
+    this.#ports = ports
+  }
+
+  add(collection: Collection): Disposable {
+    this.#collections.set(collection.id, collection)
+    const hasRows = [collection.id, entriesSection(collection.id)].some(id => this.#ports.index.section(id))
+    // Listeners are not notified of an empty share, because they revisit every share, and each download adds an empty reshare.
+    if (hasRows) this.refresh()
+    return {
+      [Symbol.dispose]: () => {
+        if (this.#collections.get(collection.id) === collection) this.#collections.delete(collection.id)
+        this.refresh()
+      }
+    }
+  }
+
+  has(id: string): boolean {
+    return this.#collections.has(id)
+  }
+
+  /**
+   * Notifies the catalog and the transfers that the visibility of a share, a reshare or the replicas may have changed. Reads
+   * reflect such a change even without this call.
+   */
+  refresh(): void {
+    this.#uniqueNames.clear()
+    for (const listener of this.#listeners) listener()
+  }
+
+  onRefresh(listener: () => void): void {
+    this.#listeners.push(listener)
+  }
+
+  /**
+   * Returns the collections (shares, reshares and replicas) that the viewer may see, including those whose `isShown` is false.
+   *
+   * @param isUnannounced - return only the restricted ones
+   */
+  collections(viewer: Viewer, isUnannounced = false): Collection[] {
+    const filter = visibilityFilterFor(viewer, 'name')
+    return [...this.#collections.values()].filter(collection =>
+      isIncluded(filter(collection, false), isUnannounced)
+    )
+  }
+
+  /** Returns the combined listing state of the viewer's collections: `whole` if each of their files has an index row. */
+  listingState(viewer: Viewer, isUnannounced = false): ListingState {
+    const states = new Set(this.collections(viewer, isUnannounced).map(({ listing }) => listing))
+    return states.has('scanning') ? 'scanning' : states.has('partial') ? 'partial' : 'whole'
+  }
+
+  /** Whether the rows of a file index section belong in the catalog. */
+  isAnnounced(section: string): boolean {
+    return this.#visibilityOf(visibilityFilterFor('public', 'name'), section) !== undefined
+  }
+
+  /** Runs one step of a search: visits a bounded number of index rows, and returns the matches among them. */
+  search(
+    viewer: Viewer,
+    query: ParsedQuery,
+    { limit, cursor, usesTags = false, isUnannounced = false }: LibraryRange
+  ): FoundEntries {
+    const { self, index, isBlocked, onError } = this.#ports
+    const filter = visibilityFilterFor(viewer, 'name')
+    const found: ProviderEntry[] = []
+    try {
+      const next = index.search({
+        query,
+        cursor,
+        usesTags: usesTags && this.collections(viewer, isUnannounced).some(({ hasTags }) => hasTags),
+        includes: section => isIncluded(this.#visibilityOf(filter, section)?.visibility, isUnannounced),
+        visit: row => {
+          const visible = this.#visibilityOf(filter, row.section)
+          const entry: ListedEntry =
+            usesTags && visible?.collection.hasTags ? withTags(row.entry, row.tags) : row.entry
+          if (visible === undefined || isBlocked(entry.cid) || !matches(query, entry)) return true
+          if (found.length === limit) return false
+          if (visible.visibility === 'restricted') entry.restricted = true
+          return found.push({ provider: self, entry }) > 0
+        }
+      })
+      return next === undefined ? { matches: found } : { matches: found, cursor: next }
+    } catch (error) {
+      onError(error)
+      return { matches: [], isFailed: true }
+    }
+  }
+
+  /**
+   * Yields all matches in small batches, the best in the first batch. The viewer's access is checked for each batch.
+   *
+   * @throws if the index cannot be read
+   */
+  *matchingEntries(
+    viewer: Viewer,
+    query: ParsedQuery,
+    options: MatchOptions = {}
+  ): Generator<ListedEntry[], undefined> {
+    const range = { limit: STEP_MATCHES }
+    const store = this.#storeFor(viewer, options)
+    const checked = (found: FoundEntries): FoundEntries => {
+      if (found.isFailed) throw new Error('the file index cannot be read')
+      return found
+    }
+    let { matches, cursor } = checked(bestMatches(store, query, range, () => false))
+    const first = new Set(matches.map(({ entry }) => entryId(entry)))
+    yield query.pieces.length === 0
+      ? matches.map(({ entry }) => entry)
+      : rankEntries(query, matches, STEP_MATCHES)
+    while (cursor !== undefined) {
+      ;({ matches, cursor } = checked(store.search(query, { ...range, cursor })))
+      yield matches.flatMap(({ entry }) => (first.has(entryId(entry)) ? [] : entry))
+    }
+  }
+
+  /** Entries from which the viewer can derive suggestions for a query that has no match. */
+  suggestionEntries(viewer: Viewer, query: ParsedQuery, now: number, isUnannounced = false): TaggedEntry[] {
+    if (this.collections(viewer, isUnannounced).length === 0) return []
+    return similarEntries(this.#storeFor(viewer, { usesTags: true, isUnannounced }), query, {}, now)
+  }
+
+  #storeFor(
+    viewer: Viewer,
+    options: MatchOptions
+  ): { search(query: ParsedQuery, range: SearchRange): FoundEntries } {
+    return { search: (query, range) => this.search(viewer, query, { ...range, ...options }) }
+  }
+
+  /** Lists a folder. This node's own users also see blocked files, so that they can find and remove them. */
+  list(viewer: Viewer, request: FolderRequest): FolderPage {
+    const filter = visibilityFilterFor(viewer, 'name')
+    const shares = this.collections(viewer).flatMap(collection =>
+      collection.listedShares(viewer).map(share => ({
+        ...share,
+        ...(!collection.isShown && NO_CONTENT),
+        restricted: filter(collection, false) === 'restricted' || undefined,
+        isUnlisted: filter(collection, true) === undefined
+      }))
+    )
+    const isLocal = viewer === 'owner' || viewer === 'account'
+    const page = folderPage(shares, request, isLocal ? undefined : this.#ports.isBlocked)
+    return request.newest ? { ...page, now: this.#ports.now?.() } : page
+  }
+
+  /** Yields the files and folders with a cid, without checking that they exist on disk. */
+  *find(viewer: Viewer, cid: string): Generator<LocalContentItem> {
+    const { index, onError } = this.#ports
+    const filter = visibilityFilterFor(viewer, 'cid')
+    try {
+      for (const { section, file } of index.rowsWithCid(cid)) {
+        const options = this.#visibilityOf(filter, section)?.collection.holdOptions
+        if (options !== undefined && file !== undefined)
+          yield { content: new IndexedFile(index, cid, file), options }
+      }
+      for (const folder of index.foldersWithCid(cid)) {
+        const options = this.#visibilityOf(filter, folder.section)?.collection.holdOptions
+        if (options !== undefined) yield { content: this.#createServedFolder(folder, cid), options }
+      }
+    } catch (error) {
+      onError(error)
+    }
+  }
+
+  /** Whether a file that is served has this real path and this cid. */
+  hasCidAt(cid: string, absolute: string): boolean {
+    const filter = visibilityFilterFor('owner', 'cid')
+    return this.#ports.index
+      .rowsAt(absolute)
+      .some(row => row.cid === cid && row.withheld === undefined && this.#visibilityOf(filter, row.section))
+  }
+
+  /** Returns some entries with this cid, at least one from each share that has it. */
+  entriesWithCid(viewer: Viewer, cid: string): Entry[] {
+    const { index, isBlocked } = this.#ports
+    const filter = visibilityFilterFor(viewer, 'name')
+    const rows = isBlocked(cid) ? [] : [...index.rowsWithCid(cid)]
+    return rows.flatMap(row => (this.#visibilityOf(filter, row.section) ? row.entry : []))
+  }
+
+  /** Returns some paths at which the viewer can fetch a file or folder; more than one if a file has several. */
+  pathsWithCid(viewer: Viewer, cid: string): SharedPath[] {
+    const { index } = this.#ports
+    const filter = visibilityFilterFor(viewer, 'cid')
+    const files = Array.from(index.rowsWithCid(cid)).filter(({ section }) => collectionOf(section)[1])
+
+    return [...files, ...index.foldersWithCid(cid)].flatMap(({ section, path }) => {
+      const { collection, visibility } = this.#visibilityOf(filter, section) ?? {}
+      if (collection === undefined) return []
+      return {
+        path: posix.join(this.#uniqueNameOf(collection), path),
+        isRestricted: visibility === 'restricted'
+      }
+    })
+  }
+
+  /** Tells equally named shares apart, without revealing a restricted one in the name of a public one. */
+  #uniqueNameOf({ id, holdOptions }: Collection): string {
+    const known = this.#uniqueNames.get(id)
+    if (known !== undefined) return known
+
+    const { index } = this.#ports
+    const name = index.section(id)?.name ?? ''
+    const hasNamesake = this.collections(holdOptions.audience === 'all' ? 'public' : 'owner').some(
+      other => other.id !== id && index.section(other.id)?.name === name
+    )
+    const unique = hasNamesake ? uniqueName(name, id, index.row(id, '') !== undefined) : name
+    this.#uniqueNames.set(id, unique)
+    return unique
+  }
+
+  /** Builds an entry for a folder inside a share. Its size is the total size of its blocks, and its date is unknown. */
+  subfolder(viewer: Viewer, cid: string): Entry | undefined {
+    const { index, isBlocked } = this.#ports
+    const filter = visibilityFilterFor(viewer, 'cid')
+    for (const { section, path: inside, dagSize } of isBlocked(cid) ? [] : index.foldersWithCid(cid)) {
+      if (inside === '' || this.#visibilityOf(filter, section) === undefined) continue
+      const path = `${index.section(section)?.name}/${inside}`
+      return { cid, name: lastPartOf(path), path, size: dagSize, mime: FOLDER_MIME, modified: 0 }
+    }
+    return undefined
+  }
+
+  #visibilityOf(
+    filter: VisibilityFilter,
+    section: string
+  ): { collection: Collection; visibility: Visibility } | undefined {
+    const [id, isFile] = collectionOf(section)
+    const collection = this.#collections.get(id)
+    const visibility = collection?.isShown ? filter(collection, isFile) : undefined
+    return collection && visibility && { collection, visibility }
+  }
+
+  #createServedFolder(folder: FolderMatch, cid: string): ServedFile {
+    const name = lastPartOf(folder.path)
+    const read = async (slots?: readonly number[]): Promise<Uint8Array[]> => {
+      const nodes = await this.#ports.index.directoryNodes(folder, cid, slots)
+      if (nodes === undefined) throw new ContentError({ code: 'changed', name })
+      return nodes
+    }
+    return {
+      root: cid,
+      name,
+      size: folder.dagSize,
+      blocks: 0,
+      has: () => false,
+      innerNodes: () => {
+        const reading = this.#reading.get(cid) ?? read().finally(() => this.#reading.delete(cid))
+        this.#reading.set(cid, reading)
+        return reading
+      },
+      directoryNode: async slots => (await read(slots))[0],
+      read: () => Promise.reject(new RangeError('a folder has no blocks'))
+    }
+  }
+}
+
+function isIncluded(visibility: Visibility | undefined, isUnannounced: boolean): boolean {
+  return visibility !== undefined && !(isUnannounced && visibility === 'announced')
+}
+
+function lastPartOf(path: string): string {
+  return path.slice(path.lastIndexOf('/') + 1)
+}

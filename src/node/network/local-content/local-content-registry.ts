@@ -1,0 +1,163 @@
+/**
+ * The registry of complete content on this node, and of its audiences. Replicas and the `send` command register their content,
+ * and shares are looked up in the library. It is used to find the bytes of a cid.
+ */
+
+import { MultiMap } from '../../../base/multi-map.ts'
+import type { PeerKey } from '../../../base/ports.ts'
+import type { BlockSource, ServedFile } from '../../../swarm/index.ts'
+import type { FileReader, LocalFile, StaleFileListener, Viewer } from './ports.ts'
+
+export interface LocalTree {
+  files?: readonly LocalFile[]
+  folders?: readonly ServedFile[]
+}
+
+export interface LocalContentOptions {
+  /** The peers that may read the content, checked on every request. This node itself may always read it. */
+  audience: 'all' | ((requester: PeerKey) => boolean)
+  /** Whether the content belongs to a share. Accounts of this node may read a share, regardless of its audience. */
+  isShare?: boolean
+  isSend?: boolean
+  /** Whether the content's registration has ended, so that it is no longer served. */
+  isOver?: boolean
+  /** Called when a registered file has changed or is missing. The file is not served in that state. */
+  onStale?: StaleFileListener | undefined
+}
+
+export interface LocalContentItem {
+  content: LocalFile | ServedFile
+  options: LocalContentOptions
+}
+
+export interface SharedContentLookup {
+  find(viewer: Viewer, cid: string): Iterable<LocalContentItem>
+  hasCidAt(cid: string, absolute: string): boolean
+}
+
+export class LocalContentRegistry implements BlockSource {
+  readonly #self: PeerKey
+  readonly #reader: FileReader
+  readonly #onWithdrawn: (() => void) | undefined
+  readonly #shared: SharedContentLookup | undefined
+  /** The registrations of each cid. The same content may be registered at several paths, and one path by several owners. */
+  readonly #byCid = new MultiMap<string, LocalContentItem>()
+  /** Number of registrations at each path. */
+  readonly #paths = new Map<string, number>()
+
+  /** @param onWithdrawn - called after a registration of content has ended */
+  constructor(self: PeerKey, reader: FileReader, shared?: SharedContentLookup, onWithdrawn?: () => void) {
+    this.#self = self
+    this.#reader = reader
+    this.#shared = shared
+    this.#onWithdrawn = onWithdrawn
+  }
+
+  /** Serves content from now until the result is disposed. Other registrations of the same content are unaffected. */
+  register({ files = [], folders = [] }: LocalTree, options: LocalContentOptions): Disposable {
+    const held = [...files, ...folders].map(content => ({ content, options }))
+    for (const holding of held) this.#updateIndexes('add', holding)
+    return {
+      [Symbol.dispose]: () => {
+        for (const holding of held.splice(0)) this.#updateIndexes('delete', holding)
+        this.#onWithdrawn?.()
+      }
+    }
+  }
+
+  /** Called when shares have added or removed the index rows at these real paths. */
+  onRowsChanged(paths: Iterable<string>, isWithdrawal: boolean): void {
+    // The path may now refer to a different file than the cached handle.
+    for (const absolute of paths) this.#reader.release(absolute)
+    if (isWithdrawal) this.#onWithdrawn?.()
+  }
+
+  /**
+   * Opens content that `requester` may read. Prefers the newest registration with a restricted audience, so that the `send`
+   * command delivers the dates and modes of its own files.
+   */
+  async find(cid: string, requester: PeerKey): Promise<ServedFile | undefined> {
+    const all = [...this.#findVisibleContent(requester === this.#self ? 'owner' : { peer: requester }, cid)]
+    const { open = [], closed = [] } = Object.groupBy(all, ({ options }) =>
+      options.audience === 'all' ? 'open' : 'closed'
+    )
+    const served = await this.#openFirst([...closed, ...open])
+    const isSend = closed.some(({ options }) => options.isSend)
+    return served && { ...served, restricted: open.length === 0, isSend }
+  }
+
+  /** Opens public content only. Use it whenever a peer chose the cid and the bytes will be copied. */
+  async findPublic(cid: string): Promise<ServedFile | undefined> {
+    const served = await this.#openFirst(this.#findVisibleContent('public', cid))
+    return served && { ...served, restricted: false }
+  }
+
+  /**
+   * Reads a block of a large public file, by its sha2-256. The caller must verify the block.
+   *
+   * @throws if the file cannot be read
+   */
+  async publicBlock(digest: Uint8Array): Promise<Uint8Array | undefined> {
+    for (const { cid, block } of this.#reader.locate?.(digest) ?? []) {
+      const file = await this.findPublic(cid)
+      if (file?.has(block)) return await file.read(block)
+    }
+    return undefined
+  }
+
+  /** Whether a cid is registered as public. Does not check the disk. */
+  isPublic(cid: string): boolean {
+    return this.#findVisibleContent('public', cid).some(() => true)
+  }
+
+  /** Whether a cid is public or in a restricted share. False for content that only the `send` command serves. */
+  isShared(cid: string): boolean {
+    return this.#findVisibleContent('account', cid).some(() => true)
+  }
+
+  /** Whether a share serves this cid, to any audience. */
+  isInShare(cid: string): boolean {
+    return this.#findVisibleContent('owner', cid).some(({ options }) => options.isShare)
+  }
+
+  /** Whether a share serves this content from this path. */
+  isSharedAt(cid: string, absolute: string): boolean {
+    return this.#shared?.hasCidAt(cid, absolute) === true
+  }
+
+  /** Whether a file that was passed to `register` has this path. */
+  hasPath(absolute: string): boolean {
+    return this.#paths.has(absolute)
+  }
+
+  *#findVisibleContent(viewer: Viewer, cid: string): Generator<LocalContentItem> {
+    for (const holding of this.#byCid.get(cid).reverse()) if (mayRead(viewer, holding.options)) yield holding
+    yield* this.#shared?.find(viewer, cid) ?? []
+  }
+
+  async #openFirst(holdings: Iterable<LocalContentItem>): Promise<ServedFile | undefined> {
+    for (const { content, options } of holdings) {
+      const served = 'file' in content ? await this.#reader.open(content, options.onStale) : content
+      if (served !== undefined) return served
+    }
+    return undefined
+  }
+
+  #updateIndexes(operation: 'add' | 'delete', holding: LocalContentItem): void {
+    const { content } = holding
+    this.#byCid[operation]('file' in content ? content.cid : content.root, holding)
+    if (!('file' in content)) return
+    const { absolute } = content.file
+    const count = (this.#paths.get(absolute) ?? 0) + (operation === 'add' ? 1 : -1)
+    if (count > 0) this.#paths.set(absolute, count)
+    else this.#paths.delete(absolute)
+    this.#reader.release(absolute)
+  }
+}
+
+/** Whether a viewer may read content that it requests by cid. */
+export function mayRead(viewer: Viewer, { audience, isShare, isOver }: LocalContentOptions): boolean {
+  if (isOver) return false
+  if (audience === 'all' || viewer === 'owner') return true
+  return typeof viewer === 'object' ? audience(viewer.peer) : viewer === 'account' && isShare === true
+}

@@ -1,0 +1,335 @@
+/**
+ * The local networks that the owner trusts. This prevents accidents; it is not authentication.
+ */
+import type { Clock } from '../../../base/ports.ts'
+import type { Problem } from '../../../base/reasons.ts'
+import type { Lan } from '../../api/access-shapes.ts'
+import { badInputError, conflictError, notFoundError } from '../../api/errors.ts'
+import { KeyedTaskQueue } from '../../timing/keyed-task-queue.ts'
+import { containsSubnet, parseSubnet } from './subnet.ts'
+
+const UNKNOWN_GATEWAY = "its router's MAC address cannot be read"
+
+/** A network that this machine is on. */
+export interface LocalNetwork {
+  subnet: string
+  /** The network's scope. `public` applies to IPv4 only, because home networks also have public IPv6 addresses. */
+  scope: 'private' | 'public' | 'link-local'
+  /**
+   * Identifies this machine's current connection to the network. It changes when the machine leaves the network or sleeps. Null
+   * while there is no current information about the network.
+   */
+  attachment: number | null
+  /** The hardware address of the default gateway, if it is on this network and known. */
+  gateway: string | null
+  /** Whether the network has, or may have, a gateway whose hardware address cannot be read. */
+  isGatewayUnknown: boolean
+  /** All known hardware addresses on the network. They identify the router even when a VPN takes the default route. */
+  neighbours: readonly string[]
+}
+
+export interface SavedTrust {
+  /** Whether the trusted networks have been chosen, either by the owner or automatically on the first use of the LAN. */
+  isDecided: boolean
+  networks: Array<{
+    subnet: string
+    gateway: string | null
+    since: number
+    isInherited?: boolean | undefined
+  }>
+}
+
+/**
+ * A trusted network. A grant with `attachment` lasts only until the machine leaves the network or sleeps, and is not saved,
+ * because the network could not be distinguished from another with the same subnet.
+ */
+type Grant = SavedTrust['networks'][number] & { attachment?: number | null }
+
+export interface LanTrustPorts {
+  /** `load` returns undefined if nothing was ever saved. */
+  store: { load(): Promise<SavedTrust | undefined>; save(trust: SavedTrust): Promise<void> }
+  networks: {
+    list(): LocalNetwork[]
+    /** Returns the subnets of all local interfaces, including the IPv6 prefixes that `list` omits. */
+    subnets(): string[]
+    /** Refreshes the hardware addresses. Never rejects. */
+    refresh(): Promise<void>
+    hasPeers(network: LocalNetwork): boolean
+  }
+  /** The `--trust-lan` values: subnets, or `any`. They are not saved. */
+  configured: readonly string[]
+  /** Whether a node has run in this data folder before. */
+  hasRun: boolean
+  clock: Clock
+  onGranted(subnet: string): void
+  onError(error: unknown): void
+}
+
+export class LanTrust {
+  readonly #ports: LanTrustPorts
+  readonly #configured: string[]
+  readonly #changes = new KeyedTaskQueue<'trust'>(1)
+  readonly #listeners: Array<() => void> = []
+  #refreshing: Promise<void> | undefined
+  #saved: { isDecided: boolean; networks: Grant[] } = { isDecided: false, networks: [] }
+  /** True during the first start after an upgrade from a version that trusted every LAN. */
+  #isUpgrading = false
+  #isUsed = false
+  #lastTrusted = ''
+
+  /** @throws NodeError `bad-input` */
+  constructor(ports: LanTrustPorts) {
+    this.#ports = ports
+    this.#configured = ports.configured.flatMap(text =>
+      text === 'any' ? ['0.0.0.0/0', '::/0'] : checked(text)
+    )
+  }
+
+  async start(): Promise<void> {
+    const { store, hasRun, onError } = this.#ports
+    const saved = await store.load()
+    this.#saved = saved ?? this.#saved
+    this.#isUpgrading = saved === undefined && hasRun
+    if (saved === undefined && !hasRun) await store.save(this.#saved).catch(onError)
+  }
+
+  /**
+   * Ends the upgrade from a version that trusted every LAN. Call it when all features have loaded their state.
+   *
+   * @returns false if the trusted networks could not be saved
+   */
+  async finishMigration(): Promise<boolean> {
+    const saving = this.#isUpgrading ? this.#save(this.#saved) : Promise.resolve()
+    const isSaved = await saving.then(() => true, this.#ports.onError)
+    this.#isUpgrading = false
+    return isSaved === true
+  }
+
+  async stop(): Promise<void> {
+    await this.#changes.whenIdle()
+  }
+
+  /** @param ip - the address of a peer on the network, because `--trust-lan` may cover only part of the network */
+  isTrusted(network: LocalNetwork, ip?: string): boolean {
+    const inner = (ip && parseSubnet(ip)) ?? network.subnet
+    return (
+      this.#configured.some(
+        subnet => containsSubnet(subnet, network.subnet) || containsSubnet(subnet, inner)
+      ) || this.#saved.networks.some(saved => matchesNetwork(saved, network))
+    )
+  }
+
+  onChange(listener: () => void): void {
+    this.#listeners.push(listener)
+  }
+
+  /**
+   * Records that a feature depends on the LAN. The first call for a data folder trusts the current private networks. Never
+   * rejects.
+   */
+  async markLanInUse(): Promise<void> {
+    if (this.#isUsed && this.#saved.isDecided) return
+    this.#isUsed = true
+    await this.#changeGrants(present => {
+      if (this.#saved.isDecided) return undefined
+      if (this.#configured.length > 0) return []
+      const granted = preferRouted(present).filter(({ scope }) => scope !== 'public' || this.#isUpgrading)
+      for (const { subnet } of granted) this.#ports.onGranted(subnet)
+      return granted.map(network => ({ ...this.#newGrant(network), isInherited: network.scope === 'public' }))
+    }).catch(this.#ports.onError)
+  }
+
+  /** Detects a move to another network, and binds trusted networks to gateways that were previously unknown. Never rejects. */
+  async refresh(): Promise<void> {
+    if (this.#saved.networks.length === 0) return
+    this.#refreshing ??= this.#changeGrants(present => {
+      const before = this.#saved.networks
+      const after = before.flatMap((saved): Grant | Grant[] => {
+        const network = present.find(each => matchesNetwork(saved, each))
+        const { attachment, ...lasting } = saved
+        if (network === undefined) return attachment === undefined ? saved : []
+        return saved.gateway === null && network.gateway ? { ...lasting, gateway: network.gateway } : saved
+      })
+      return after.length === before.length && after.every(each => before.includes(each)) ? undefined : after
+    })
+      .catch(this.#ports.onError)
+      .finally(() => {
+        this.#refreshing = undefined
+      })
+    await this.#refreshing
+  }
+
+  async trust(text?: string): Promise<void> {
+    await this.#changeGrants(present => {
+      const chosen =
+        text === undefined
+          ? preferRouted(present).filter(({ scope }) => scope !== 'public')
+          : present.filter(({ subnet }) => containsSubnet(checked(text), subnet))
+      if (chosen.length === 0) {
+        const which = text === undefined ? 'a private network' : checked(text)
+        throw badInputError('subnet', `this machine is not on ${which}; choose a subnet from: p2pnode lan ls`)
+      }
+      const others = this.#saved.networks.filter(
+        saved => !chosen.some(network => matchesNetwork(saved, network))
+      )
+      return [...others, ...chosen.map(network => this.#newGrant(network))]
+    })
+  }
+
+  async forget(text?: string): Promise<void> {
+    await this.#changeGrants(present => {
+      const subnets = text === undefined ? present.map(({ subnet }) => subnet) : [checked(text)]
+      const fixed = subnets.find(subnet => this.#configured.some(each => overlaps(each, subnet)))
+      if (fixed !== undefined)
+        throw conflictError(
+          `${fixed} is trusted because of the --trust-lan option; to stop trusting the network, restart the node without that option`
+        )
+      const kept = this.#saved.networks.filter(saved =>
+        text === undefined
+          ? !present.some(
+              network =>
+                matchesNetwork(saved, network) ||
+                (network.isGatewayUnknown && network.subnet === saved.subnet)
+            )
+          : !containsSubnet(checked(text), saved.subnet)
+      )
+      if (text !== undefined && kept.length === this.#saved.networks.length)
+        throw notFoundError(`${text} is not a trusted network; see: p2pnode lan ls`)
+      return kept
+    })
+  }
+
+  async view(): Promise<Lan> {
+    await this.#ports.networks.refresh()
+    const present = this.#ports.networks.list()
+    const absent = this.#saved.networks.filter(
+      saved => saved.attachment === undefined && !present.some(network => matchesNetwork(saved, network))
+    )
+    return {
+      networks: [
+        ...present.map(network => ({
+          subnet: network.subnet,
+          gateway: network.gateway,
+          since: this.#saved.networks.find(saved => matchesNetwork(saved, network))?.since,
+          isPresent: true,
+          isTrusted: this.isTrusted(network)
+        })),
+        ...absent.map(({ subnet, gateway, since }) => ({
+          subnet,
+          gateway,
+          since,
+          isPresent: false,
+          isTrusted: true
+        }))
+      ],
+      warnings: this.warnings().map(({ message }) => message)
+    }
+  }
+
+  warnings(): Problem[] {
+    const { networks, configured } = this.#ports
+    if (!this.#isUsed && configured.length === 0) return []
+    const present = networks.list()
+    const local = [...present.map(({ subnet }) => subnet), ...networks.subnets()]
+    const unmatched = configured
+      .filter(text => text !== 'any' && !local.some(subnet => overlaps(subnet, checked(text))))
+      .map(
+        (text): Problem => ({
+          reason: 'untrusted-network',
+          message: `--trust-lan ${text} has no effect, because this node is not on that network; in a container, use --network host, and do not trust the container's own subnet or "any", which can give every peer LAN access; to list the local networks: p2pnode lan ls`
+        })
+      )
+    if (!this.#isUsed) return unmatched
+    const untrusted = present.filter(network => !this.isTrusted(network))
+    // Container bridges are transient, so they get no warning while they have no peers.
+    const withheld = untrusted.filter(
+      network =>
+        untrusted.length === present.length ||
+        network.gateway !== null ||
+        network.isGatewayUnknown ||
+        networks.hasPeers(network)
+    )
+    const temporary = present.filter(network =>
+      this.#saved.networks.some(saved => saved.attachment !== undefined && matchesNetwork(saved, network))
+    )
+    return [
+      ...unmatched,
+      ...withheld.map(({ subnet, isGatewayUnknown }): Problem => {
+        const why = isGatewayUnknown ? ` (${UNKNOWN_GATEWAY}, so the network cannot be recognised)` : ''
+        // If a `--trust-lan` subnet matches no current network, this network may be a container bridge, so do not suggest
+        // trusting it.
+        const advice = unmatched.length > 0 ? '' : `; to trust the network: p2pnode lan trust ${subnet}`
+        return {
+          reason: 'untrusted-network',
+          message: `the network ${subnet} is not trusted${why}: its peers get no LAN shares, no space pledged to the LAN, and no copies${advice}`
+        }
+      }),
+      ...temporary.map(
+        ({ subnet }): Problem => ({
+          reason: 'temporary-trust',
+          message: `the network ${subnet} is trusted only until this machine leaves it or sleeps, or the node restarts, because ${UNKNOWN_GATEWAY}; to trust every network with this subnet, start the node with --trust-lan ${subnet}`
+        })
+      ),
+      ...this.#saved.networks
+        .filter(({ isInherited }) => isInherited)
+        .map(
+          ({ subnet }): Problem => ({
+            reason: 'public-network-trusted',
+            message: `the public network ${subnet} is trusted as a LAN and may include unknown devices; to stop trusting it: p2pnode lan forget ${subnet}; to keep trusting it: p2pnode lan trust ${subnet}`
+          })
+        )
+    ]
+  }
+
+  #newGrant({ subnet, gateway, attachment, isGatewayUnknown }: LocalNetwork): Grant {
+    const isTemporary = isGatewayUnknown || attachment === null
+    return { subnet, gateway, since: this.#ports.clock.now(), ...(isTemporary && { attachment }) }
+  }
+
+  async #save({ isDecided, networks }: { isDecided: boolean; networks: Grant[] }): Promise<void> {
+    await this.#ports.store.save({
+      isDecided,
+      networks: networks.filter(({ attachment }) => attachment === undefined)
+    })
+  }
+
+  /** @param decide - returns the new list of trusted networks, or undefined for no change */
+  #changeGrants(decide: (present: LocalNetwork[]) => Grant[] | undefined): Promise<void> {
+    return this.#changes.run('trust', async () => {
+      await this.#ports.networks.refresh()
+      const present = this.#ports.networks.list()
+      const networks = decide(present)
+      if (networks !== undefined) {
+        await this.#save({ isDecided: true, networks })
+        this.#saved = { isDecided: true, networks }
+      }
+      const trusted = present.flatMap(network => (this.isTrusted(network) ? network.subnet : [])).join()
+      if (trusted !== this.#lastTrusted || networks !== undefined)
+        for (const listener of this.#listeners) listener()
+      this.#lastTrusted = trusted
+    })
+  }
+}
+
+function matchesNetwork({ subnet, gateway, attachment }: Grant, network: LocalNetwork): boolean {
+  if (subnet !== network.subnet || network.attachment === null) return false
+  if (attachment !== undefined) return attachment === network.attachment
+  return gateway === null ? !network.isGatewayUnknown : network.neighbours.includes(gateway)
+}
+
+function overlaps(one: string, other: string): boolean {
+  return containsSubnet(one, other) || containsSubnet(other, one)
+}
+
+/** Removes link-local networks unless there are no others, because they are indistinguishable from each other. */
+function preferRouted(networks: LocalNetwork[]): LocalNetwork[] {
+  const routed = networks.filter(({ scope }) => scope !== 'link-local')
+  return routed.length > 0 ? routed : networks
+}
+
+function checked(text: string): string {
+  const subnet = parseSubnet(text)
+  if (subnet === undefined)
+    throw badInputError('subnet', `${text} is not a subnet; use a value such as 192.168.1.0/24`)
+  return subnet
+}

@@ -1,0 +1,481 @@
+/**
+ * Keeps this node connected: collects the facts for `planOverlay`, and carries out its dials, links and drops.
+ */
+
+import type { Clock, DebugLog, PeerKey, Random } from '../../../base/ports.ts'
+import type { Warning } from '../../../base/reasons.ts'
+import { OnDemandInterval } from '../../timing/on-demand-interval.ts'
+import { timeLimit } from '../../timing/time-limit.ts'
+import type { AccessPolicy } from './access.ts'
+import { type CandidateSource, DialBook, type DialCandidate } from './dial-book.ts'
+import { NeighbourHistory } from './neighbour-history.ts'
+import { type OverlayFacts, type PlannedLink, planOverlay, TARGET_NEIGHBOURS } from './overlay-plan.ts'
+import { type Contacts, type DialTarget, type SupervisedLinks, UnsupportedTransportError } from './ports.ts'
+
+const DIAL_TIMEOUT_MS = 10_000
+const TICK_MS = 1_000
+/** The delay before reopening a search link, after a failure and after a refusal by the peer respectively, in ms. */
+const LINK_RETRY_MS = 5_000
+const REFUSED_RETRY_MS = 60_000
+const MAX_REFUSED_RETRY_MS = 10 * 60_000
+/**
+ * How long after startup a first neighbour is expected, in ms: on the LAN (two rounds of mDNS), and with a bootstrap peer, which
+ * may start late.
+ */
+const LAN_JOIN_MS = 3_000
+const BOOTSTRAP_JOIN_MS = 30_000
+
+const SOURCE_TEXTS: Readonly<Record<CandidateSource, string>> = {
+  user: 'manual',
+  neighbour: 'former neighbour',
+  lan: 'LAN',
+  memory: 'remembered',
+  referral: 'referral'
+}
+
+export interface SupervisorOptions {
+  self: PeerKey
+  /** Addresses that are redialled indefinitely. */
+  bootstrap: string[]
+  /** Addresses from a group's invitation. Dialed like `bootstrap`, but members are often offline, so failures are not reported. */
+  members?: string[] | undefined
+  /** If false, only bootstrap addresses, `members` and peers passed to `connect` are dialled. */
+  dial: boolean
+  /** Whether LAN discovery is running. */
+  discovers?: boolean
+  /** The number of neighbours that this node aims for. Default: TARGET_NEIGHBOURS. */
+  maxChosen?: number | undefined
+  /** Records the peers that the owner has specified by address, or has disconnected. */
+  access?: Pick<AccessPolicy, 'named' | 'disconnected'>
+  contacts: Contacts
+  links: SupervisedLinks
+  clock: Clock
+  random: Random
+  /** Returns the PeerId at the end of a multiaddr, if there is one. */
+  peerOf(address: string): PeerKey | undefined
+  log: DebugLog
+  /** Reports a warning to the user. */
+  warn(message: string): void
+}
+
+export class ConnectionSupervisor {
+  readonly #options: SupervisorOptions
+  readonly #book: DialBook
+  readonly #history = new NeighbourHistory()
+  readonly #dialling = new Set<string>()
+  readonly #linking = new Map<PeerKey, Promise<void>>()
+  readonly #linkAt = new Map<PeerKey, number>()
+  /** Connected peers that have accepted or refused a link since one of their connections last closed. */
+  readonly #answered = new Set<PeerKey>()
+  /** Peers that the user disconnected. They are neither dialled nor accepted until the user reconnects them. */
+  readonly #disconnected: Set<PeerKey>
+  /** Connected peers that have no free neighbour slot. */
+  readonly #full = new Set<PeerKey>()
+  /** Why the last dial of each bootstrap address, and of each member in the invitation, failed. */
+  readonly failures = new Map<string, Error>()
+  #signal: AbortSignal | undefined
+  #wasRefused = false
+  #startedAt = 0
+  #retriedAt = Number.NEGATIVE_INFINITY
+  #draw: number
+  #isSettled = false
+  readonly #ticks: OnDemandInterval
+  readonly #work = new Set<Promise<void>>()
+
+  constructor(options: SupervisorOptions) {
+    this.#options = options
+    this.#disconnected = options.access?.disconnected ?? new Set()
+    this.#book = new DialBook(options.random)
+    this.#draw = options.random.next()
+    this.#ticks = new OnDemandInterval(options.clock, {
+      intervalMs: TICK_MS,
+      task: () => this.tick(),
+      hasWork: () => !this.#isSettled || this.#history.isPending
+    })
+  }
+
+  async start(signal: AbortSignal): Promise<void> {
+    this.#signal = signal
+    this.#startedAt = this.#options.clock.timers.uptime()
+    const now = this.#options.clock.steadyNow()
+    for (const address of this.#options.bootstrap) this.#addAddress(address, now)
+    // Add members by PeerId, so that all their addresses are tried, including those learned later.
+    for (const [peer, addresses] of Map.groupBy(this.#options.members ?? [], this.#options.peerOf)) {
+      if (peer === undefined) continue
+      await this.#options.contacts.remember(peer, addresses)
+      this.#book.add({ peer, source: 'user' }, now)
+    }
+    if (this.#options.dial) {
+      for (const { peer, role } of await this.#options.contacts.storedPeers()) {
+        this.#book.add({ peer, source: 'memory', wasNeighbour: role !== 'none' }, now)
+        if (role !== 'none') this.#history.onLost(peer, now)
+        if (role === 'replacement') this.#history.onReplacement(peer)
+      }
+    }
+    this.#ticks.start()
+    this.tick()
+  }
+
+  async stop(): Promise<void> {
+    this.#ticks.stop()
+    this.#signal = undefined
+    await Promise.allSettled(this.#work)
+  }
+
+  /**
+   * Returns how long to wait for a first neighbour before calling this again, in ms. Zero or negative once no neighbour is
+   * expected.
+   */
+  remainingJoinMs(): number {
+    // A node that gets no neighbour can still search through the word index.
+    if (this.#wasRefused || this.#maxChosen === 0) return 0
+    const { bootstrap, discovers } = this.#options
+    const windowMs = bootstrap.length > 0 ? BOOTSTRAP_JOIN_MS : discovers === true ? LAN_JOIN_MS : 0
+    const isConnecting =
+      this.#linking.size > 0 ||
+      (this.#dialling.size > 0 && this.#options.clock.timers.uptime() - this.#startedAt < LAN_JOIN_MS)
+    return isConnecting
+      ? TICK_MS
+      : Math.min(TICK_MS, this.#startedAt + windowMs - this.#options.clock.timers.uptime())
+  }
+
+  warnings(): Warning[] {
+    if (this.#full.size === 0 || this.#options.links.neighbours().length > 0) return []
+    return [
+      {
+        reason: 'peers-full',
+        message:
+          'all reachable peers are at their neighbour limit, so this node has no neighbours and cannot search the network; wait for the automatic retry, or add another public node with: p2pnode connect ADDRESS'
+      }
+    ]
+  }
+
+  /** Handles a peer that was discovered on the LAN, or referred by the peer `from`. */
+  async onDiscovered(peer: PeerKey, addresses: string[], from: PeerKey | 'lan'): Promise<void> {
+    if (!this.#options.dial || peer === this.#options.self) return
+    if (!(await this.#options.contacts.addDiscoveredAddresses(peer, addresses, from))) return
+    const source = from === 'lan' ? 'lan' : 'referral'
+    const how = from === 'lan' ? 'found on the LAN' : `referred by ${from}`
+    if (!this.#book.has(peer)) this.#options.log(`discovery: ${peer}, ${how}`)
+
+    this.#book.add({ peer, source, fresh: from === 'lan' }, this.#options.clock.steadyNow())
+    this.tick()
+  }
+
+  /** Dials an address that the user supplied, and redials the peer whenever it disconnects. */
+  async connect(address: string, signal: AbortSignal): Promise<PeerKey> {
+    const known = this.#options.peerOf(address)
+    if (known !== undefined) this.#disconnected.delete(known)
+    const onReached = (peer: PeerKey): void => {
+      this.#disconnected.delete(peer)
+      this.#onNamedPeer(peer)
+    }
+    const peer = await this.#dialAndLog({ address, onReached }, SOURCE_TEXTS.user, signal)
+    await this.#openLink(peer, signal)
+    // A peer that rejects this node closes the connection once the handshake has identified it.
+    if (!this.#options.contacts.list().some(contact => contact.peer === peer)) {
+      throw new Error(
+        'it closed the connection immediately; its user may have disconnected or blocked this node'
+      )
+    }
+
+    // The peer store has the IP address that worked, but a host name may lead to another one later.
+    const withPeerId = known === undefined ? `${address}/p2p/${peer}` : address
+    const name = address.startsWith('/dns') ? withPeerId : undefined
+    this.#book.add({ peer, address: name, source: 'user' }, this.#options.clock.steadyNow())
+    return peer
+  }
+
+  async disconnect(peer: PeerKey): Promise<void> {
+    this.#disconnected.add(peer)
+    this.#book.remove(peer)
+    this.#forgetNeighbour(peer)
+    await this.#options.contacts.hangUp(peer)
+  }
+
+  /** Called for every connection, because a link can end with its connection while another one stays open. */
+  onConnectionClosed(peer: PeerKey): void {
+    this.#answered.delete(peer)
+    this.#history.onConnectionClosed(peer, this.#options.clock.steadyNow())
+    this.#ticks.wake()
+  }
+
+  /** Called when the peer's last connection has closed. */
+  onDisconnected(peer: PeerKey): void {
+    this.#linkAt.delete(peer)
+    this.#full.delete(peer)
+    this.#book.onDisconnected(peer, this.#options.clock.steadyNow())
+    this.#ticks.wake()
+  }
+
+  /** Resets all dial backoffs, e.g. after a network change, because unreachable peers may now be reachable. */
+  resetBackoffs(): void {
+    this.#book.resetBackoffs(this.#options.clock.steadyNow())
+    this.tick()
+  }
+
+  /** Says how this node found a connected peer. `outbound`: another component dialled it, such as the DHT or a download. */
+  foundVia(peer: PeerKey): string {
+    const { contacts, access } = this.#options
+    const candidate = this.#book.candidateFor(peer)
+    const isInbound = contacts.list().find(contact => contact.peer === peer)?.direction === 'inbound'
+
+    // Two nodes on a LAN discover each other, and either may dial first.
+    if (isInbound && candidate?.source !== 'lan') return 'inbound'
+    if (candidate !== undefined) return this.#sourceText(candidate)
+    return access?.named.has(peer) ? SOURCE_TEXTS.user : 'outbound'
+  }
+
+  onNeighbour(peer: PeerKey): void {
+    const { dial, clock } = this.#options
+    this.#answered.add(peer)
+    if (!dial || this.#disconnected.has(peer)) return
+
+    this.#book.add({ peer, source: 'neighbour' }, clock.steadyNow())
+    this.#history.onLinked(peer)
+    this.#storeNeighbour(peer)
+    this.#ticks.wake()
+  }
+
+  onNeighbourLeft(peer: PeerKey): void {
+    this.#history.onUnlinked(peer, this.#options.clock.steadyNow())
+    this.#ticks.wake()
+  }
+
+  /** Carries out the current plan. Cheap; called on every change, and once per second until the plan is settled. */
+  tick(): void {
+    const signal = this.#signal
+    if (signal === undefined || signal.aborted) return
+
+    const { clock, random, links, log } = this.#options
+    const now = clock.steadyNow()
+    for (const peer of this.#history.expire(now)) this.#forgetNeighbour(peer)
+    const plan = planOverlay(this.#takeFacts(), now)
+    this.#isSettled = plan.isSettled
+
+    for (const candidate of plan.dial) this.#run(this.#dial(candidate, signal))
+    if (plan.retry !== undefined) {
+      this.#retriedAt = now
+      this.#draw = random.next()
+      this.#run(this.#dial(plan.retry, signal))
+    }
+
+    for (const link of plan.link) this.#run(this.#openPlannedLink(link, signal))
+    for (const peer of plan.drop) {
+      log(`neighbour: link to ${peer}, dropped because a lost neighbour has returned`)
+      this.#forgetNeighbour(peer)
+      links.close(peer)
+    }
+
+    this.#ticks.wake()
+  }
+
+  #takeFacts(): OverlayFacts {
+    const { self, contacts, links, clock } = this.#options
+    return {
+      contacts: contacts.list().map(({ peer, direction, speaks, path, since }) => ({
+        peer,
+        direction,
+        speaks,
+        path,
+        // `since` is a wall-clock time, and the clock may have been set back.
+        ageMs: Math.abs(clock.now() - since),
+        linkAt: this.#linkAt.get(peer) ?? 0,
+        hasAnswered: this.#answered.has(peer)
+      })),
+      neighbours: new Set(links.neighbours()),
+      linking: new Set(this.#linking.keys()),
+      candidates: this.#book.candidates(),
+      dialling: this.#dialling,
+      excluded: new Set([self, ...this.#disconnected]),
+      lost: this.#history.lost,
+      retriedAt: this.#retriedAt,
+      replacements: this.#history.replacements,
+      returned: this.#history.takeReturned(),
+      target: this.#maxChosen,
+      capacity: links.capacity(),
+      draw: this.#draw
+    }
+  }
+
+  #forgetNeighbour(peer: PeerKey): void {
+    this.#history.forget(peer)
+    this.#track(this.#options.contacts.storeNeighbour(peer, 'none'))
+  }
+
+  #storeNeighbour(peer: PeerKey): void {
+    const role = this.#history.isReplacement(peer) ? 'replacement' : 'neighbour'
+    this.#track(this.#options.contacts.storeNeighbour(peer, role))
+  }
+
+  get #maxChosen(): number {
+    return this.#options.maxChosen ?? TARGET_NEIGHBOURS
+  }
+
+  #addAddress(address: string, now: number): void {
+    const peer = this.#options.peerOf(address)
+    if (peer !== undefined) this.#options.access?.named.add(peer)
+    this.#book.add({ peer, address, source: 'user' }, now)
+  }
+
+  #onNamedPeer(peer: PeerKey): void {
+    this.#options.access?.named.add(peer)
+    // An address without a PeerId may lead to a peer that the user disconnected.
+    if (this.#disconnected.has(peer)) this.#track(this.#options.contacts.hangUp(peer))
+  }
+
+  async #dialAndLog(target: DialTarget, source: string, signal: AbortSignal): Promise<PeerKey> {
+    const { contacts, log } = this.#options
+    const subject = `dial: ${target.address ?? target.peer} (${source})`
+    log(`${subject}, started`)
+
+    try {
+      return await contacts.dial(target, signal)
+    } catch (error) {
+      log(`${subject}, failed`, error)
+      throw error
+    }
+  }
+
+  #sourceText({ peer, addresses, source }: DialCandidate): string {
+    const { bootstrap, members = [], peerOf } = this.#options
+    if (addresses.some(address => bootstrap.includes(address))) return 'bootstrap'
+    return members.some(member => peerOf(member) === peer) ? 'invitation' : SOURCE_TEXTS[source]
+  }
+
+  async #dial(candidate: DialCandidate, signal: AbortSignal): Promise<void> {
+    const { contacts, clock, log } = this.#options
+    const { key } = candidate
+    this.#dialling.add(key)
+    this.#history.onDial(key, clock.steadyNow())
+
+    const peer = await this.#dialEveryAddress(candidate, signal)
+    this.#dialling.delete(key)
+    if (signal.aborted) return
+    if (peer !== undefined) {
+      for (const each of [key, ...candidate.addresses]) this.failures.delete(each)
+      this.#book.onConnected(key, peer, clock.steadyNow())
+      if (this.#disconnected.has(peer)) await contacts.hangUp(peer)
+      return
+    }
+
+    if (candidate.failures === 0) this.#warnOfFailures(candidate)
+    const isGivenUp = this.#book.onFailed(key, clock.steadyNow())
+    if (isGivenUp) log(`dial: ${key}, given up`)
+    if (isGivenUp && candidate.peer !== undefined) await contacts.forget(candidate.peer)
+  }
+
+  /** Dials the addresses that the user gave, and then the stored ones. Returns undefined if all fail, and never rejects. */
+  async #dialEveryAddress(candidate: DialCandidate, signal: AbortSignal): Promise<PeerKey | undefined> {
+    const { contacts, clock, log } = this.#options
+    const { peer, addresses } = candidate
+    if (addresses.length === 0) return await this.#attempt(candidate, { peer }, signal)
+
+    const tried = new Set<string>()
+    for (const address of addresses) {
+      const reached = await this.#attempt(candidate, { address, tried }, signal)
+      if (reached !== undefined || signal.aborted) return reached
+    }
+    if (peer === undefined) return undefined
+
+    try {
+      using limit = timeLimit(clock, DIAL_TIMEOUT_MS, signal)
+      return (await contacts.dialRemaining(peer, tried, limit.signal)) ? peer : undefined
+    } catch (error) {
+      log(`dial: ${peer} (stored addresses), failed`, error)
+      return undefined
+    }
+  }
+
+  /** Dials one target with its own timeout, and records a failure. */
+  async #attempt(
+    candidate: DialCandidate,
+    target: DialTarget,
+    signal: AbortSignal
+  ): Promise<PeerKey | undefined> {
+    const { key, source } = candidate
+    const { address = key } = target
+    const naming = source === 'user' && { onReached: (peer: PeerKey) => this.#onNamedPeer(peer) }
+
+    try {
+      using limit = timeLimit(this.#options.clock, DIAL_TIMEOUT_MS, signal)
+      return await this.#dialAndLog({ ...target, ...naming }, this.#sourceText(candidate), limit.signal)
+    } catch (error) {
+      if (source === 'user') this.failures.set(address, error as Error)
+      if (error instanceof UnsupportedTransportError) {
+        this.#options.warn(`cannot connect to ${address}: ${error.message}`)
+        this.#book.removeAddress(key, address)
+      }
+      return undefined
+    }
+  }
+
+  /** Warns that a bootstrap peer was not reached, because a mistyped address would otherwise look like an empty network. */
+  #warnOfFailures({ addresses }: DialCandidate): void {
+    const { bootstrap, warn } = this.#options
+    for (const address of addresses.filter(each => bootstrap.includes(each)))
+      warn(`cannot connect to ${address} yet, retrying: ${this.failures.get(address)?.message}`)
+  }
+
+  async #openPlannedLink({ peer, isReplacement }: PlannedLink, signal: AbortSignal): Promise<void> {
+    await this.#openLink(peer, signal)
+    if (!isReplacement || !this.#options.links.neighbours().includes(peer)) return
+
+    this.#history.onReplacement(peer)
+    this.#storeNeighbour(peer)
+  }
+
+  /** Opens a search link, or joins the attempt in flight. Resolves when the peer has responded or the attempt has failed. */
+  #openLink(peer: PeerKey, signal: AbortSignal): Promise<void> {
+    if (this.#options.links.neighbours().includes(peer)) return Promise.resolve()
+    const inFlight = this.#linking.get(peer)
+    if (inFlight !== undefined) return inFlight
+    const attempt = this.#requestLink(peer, signal).finally(() => this.#linking.delete(peer))
+    this.#linking.set(peer, attempt)
+    return attempt
+  }
+
+  async #requestLink(peer: PeerKey, signal: AbortSignal): Promise<void> {
+    try {
+      using limit = timeLimit(this.#options.clock, DIAL_TIMEOUT_MS, signal)
+      const outcome = await this.#options.links.open(peer, limit.signal)
+      const delayMs = outcome === 'neighbour' ? LINK_RETRY_MS : refusalDelayMs(outcome.retryAfterS)
+      if (outcome !== 'neighbour' && outcome.refused === 'full') this.#full.add(peer)
+      else this.#full.delete(peer)
+      this.#linkAt.set(peer, this.#options.clock.steadyNow() + delayMs)
+      if (outcome !== 'neighbour') await this.#onRefused(peer, outcome.refused, outcome.addresses)
+    } catch (err) {
+      this.#linkAt.set(peer, this.#options.clock.steadyNow() + LINK_RETRY_MS)
+      this.#options.log(`neighbour: link to ${peer}, failed`, err)
+    }
+  }
+
+  async #onRefused(peer: PeerKey, reason: string, addresses: string[]): Promise<void> {
+    this.#wasRefused = true
+    this.#answered.add(peer)
+    if (this.#history.lost.has(peer)) this.#forgetNeighbour(peer)
+    this.#options.log(`neighbour: link to ${peer}, refused: ${reason}`)
+    for (const address of addresses) {
+      const other = this.#options.peerOf(address)
+      if (other !== undefined) await this.onDiscovered(other, [address], peer)
+    }
+  }
+
+  /** Tracks work that changes the facts, and plans again when it ends. */
+  #run(work: Promise<void>): void {
+    this.#track(work.finally(() => this.tick()))
+  }
+
+  /** Lets `stop` wait for the work, and logs its failure. */
+  #track(work: Promise<void>): void {
+    const done: Promise<void> = work
+      .catch(err => this.#options.log('supervisor', err))
+      .finally(() => this.#work.delete(done))
+    this.#work.add(done)
+  }
+}
+
+function refusalDelayMs(retryAfterS: number | undefined): number {
+  if (retryAfterS === undefined) return REFUSED_RETRY_MS
+  return Math.min(MAX_REFUSED_RETRY_MS, Math.max(LINK_RETRY_MS, retryAfterS * 1_000))
+}

@@ -1,0 +1,90 @@
+/**
+ * Derives the network checks of `doctor` from a node's status. Pure.
+ */
+import { addressesForJoining } from '../../../base/join-addresses.ts'
+import { withReason } from '../../../base/reasons.ts'
+import type { DoctorCheck, Status } from '../../api/api.ts'
+import {
+  bootstrapAdvice,
+  firewallAdvice,
+  LISTEN_ADVICE,
+  mayBeFirewalled,
+  type ReachabilityStatus
+} from './reachability-view.ts'
+
+const ONLINE = 'not needed now, because this node is connected to other peers. Before the next start, '
+
+const NO_MEMBER =
+  'no other member of the group is running on this LAN or at its last address, and members at new addresses cannot be found'
+const NO_NEIGHBOUR_ADVICE = {
+  open: 'start another node on this LAN, or start this one with --bootstrap and the address of a running node',
+  removed: 'this node was removed from its group',
+  off: NO_MEMBER,
+  unanswered: NO_MEMBER,
+  failing: NO_MEMBER,
+  on: 'no other member of the group has been found, on this LAN or through the DHT; check that one is running'
+}
+
+export function networkChecks(
+  { addresses, neighbours, reach, warningDetails }: Status,
+  reachStatus: ReachabilityStatus
+): DoctorCheck[] {
+  const unreached = bootstrapAdvice(reachStatus)
+  const firewall = mayBeFirewalled(reachStatus)
+    ? `; if other nodes cannot join this one, ${firewallAdvice(reachStatus)}`
+    : ''
+  const lan = reachStatus.internet?.state === 'removed' ? '' : lanAdvice(addresses, reachStatus)
+  const noNeighbourReason =
+    (reachStatus.bootstrap ?? []).length === 0 && unreached === undefined
+      ? NO_NEIGHBOUR_ADVICE[reachStatus.internet?.state ?? 'open'] + firewall
+      : (unreached ?? 'the bootstrap node is connected, but has not accepted this node as a neighbour')
+  const listening =
+    addresses.join(', ') ||
+    'the node is not listening on any address: check the --listen option and whether the port is in use'
+  // Listening only on loopback is valid for a node that has neighbours on the same machine.
+  const isIsolated = reachStatus.isLoopbackOnly === true && !reachStatus.hasAddress && neighbours === 0
+  // Omit advice about an unreachable bootstrap address, because the neighbours or bootstrap check already gives it.
+  const advice = reach.advice === unreached ? null : reach.advice
+  return [
+    {
+      name: 'listening',
+      ok: addresses.length > 0 && !isIsolated,
+      detail: isIsolated
+        ? `${listening}. To accept connections from other machines, ${LISTEN_ADVICE}`
+        : listening
+    },
+    {
+      name: 'neighbours',
+      ok: neighbours > 0,
+      detail: neighbours > 0 ? `${neighbours}` : `none yet: ${noNeighbourReason}${lan}`
+    },
+    ...(neighbours > 0 && unreached !== undefined
+      ? [
+          {
+            name: 'bootstrap',
+            ok: reachStatus.isOnline,
+            detail: reachStatus.isOnline ? `${ONLINE}${unreached}` : unreached
+          }
+        ]
+      : []),
+    {
+      name: 'reachable',
+      ok: reach.test?.succeeded !== false || reach.by === 'relay' || reach.by === 'rendezvous',
+      detail: advice === null ? reach.detail : `${reach.detail}. To improve this, ${advice}`
+    },
+    ...warningDetails.map(({ message, reason }) => ({
+      name: 'warning',
+      ok: false,
+      detail: message,
+      ...withReason(reason)
+    }))
+  ]
+}
+
+/** Names what keeps nodes on one LAN apart. Empty if this node has no LAN address. */
+function lanAdvice(addresses: readonly string[], { port = 4801 }: ReachabilityStatus): string {
+  const { lan } = addressesForJoining(addresses.filter(address => address.startsWith('/ip')))
+  if (lan === undefined) return ''
+
+  return `. If another node is running on this LAN, allow TCP port ${port} and UDP port 5353 in the firewalls of both machines. Guest and campus Wi-Fi often isolate their devices; if so, use another network, such as a phone's hotspot. To connect without discovery, run on the other machine: p2pnode connect ${lan}`
+}

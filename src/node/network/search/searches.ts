@@ -1,0 +1,747 @@
+/**
+ * Runs this node's searches and responds to its neighbours' queries, driving both with real timers.
+ */
+
+import { EventEmitter, on } from 'node:events'
+import { setImmediate as yieldToOthers } from 'node:timers/promises'
+import { abortable } from '../../../base/abort.ts'
+import { Counters } from '../../../base/counters.ts'
+import type { Clock, PeerKey, Random } from '../../../base/ports.ts'
+import { TokenBucket } from '../../../base/token-bucket.ts'
+import type { EntryStore, ParsedQuery } from '../../../catalog/index.ts'
+import { matches } from '../../../catalog/index.ts'
+import {
+  type FindResponse,
+  type Forward,
+  HitLocations,
+  LocalResponder,
+  mergeStageReports,
+  type PageLocations,
+  type PreparedQuery,
+  type ProvidersToSearch,
+  Reputation,
+  type SearchAction,
+  type SearchDoneEvent,
+  SearchEngine,
+  type SearchIndex,
+  type SearchPorts,
+  SearchProgress,
+  SearchRun,
+  StoreSearch
+} from '../../../search/index.ts'
+import type { Entry, ListedEntry } from '../../../wire/entry.ts'
+import { encodeSearchMessage, type SearchMessage, type WireHit } from '../../../wire/search-message.ts'
+import type { Hit, NodeEvent, SearchEvent, SearchOptions, SearchQuery } from '../../api/api.ts'
+import { badInputError, NodeError, stoppingError } from '../../api/errors.ts'
+import { REDACTED_TEXT } from '../../secrets.ts'
+import { ChangeSignal } from '../../timing/change-signal.ts'
+import { OnDemandInterval } from '../../timing/on-demand-interval.ts'
+import { realTimeMs } from '../../timing/real-time.ts'
+import { StallAwareClock } from '../../timing/stall-aware-clock.ts'
+import { timeLimit } from '../../timing/time-limit.ts'
+import { KEEP_ALIVE } from '../../timing/timers.ts'
+import type { CatalogSync } from '../announce/catalog-sync.ts'
+import type { OfflineMemberLibrary } from '../library/offline-member-library.ts'
+import { ResponseCpuBudget } from '../peers/response-cpu-budget.ts'
+import type { RestrictedListings } from '../restricted/restricted-listings.ts'
+import { type IndexSearch, wordFrequency } from '../word-index/index-search.ts'
+import type { LibraryLinks, ProviderCheck, ReceiptSigner, SearchLinks } from './ports.ts'
+import { ProviderQueries } from './provider-queries.ts'
+import { QueryLog, type QueryLogPorts } from './query-log.ts'
+import { RecentHitEntries } from './recent-hit-entries.ts'
+import { SearchContinuations } from './search-continuations.ts'
+import {
+  parseSearchText,
+  similarSearchOf,
+  type ValidatedSearch,
+  validateContinuation,
+  validateSearch
+} from './search-request.ts'
+import { SearchResponder, type SearchResponderPorts } from './search-responder.ts'
+import { suggestionsFor } from './search-suggestions.ts'
+import { UnlistedMatches } from './unlisted-matches.ts'
+
+/** The maximum number of concurrent searches. */
+export const MAX_RUNNING_SEARCHES = 64
+/** Polling interval for deadlines. A search may overrun by this much, ms. */
+const TICK_MS = 25
+/** How long one read of the catalog may block the event loop, ms. */
+const SLICE_MS = 25
+/** How often unreachable providers and stored search continuations are checked, ms. */
+const UPKEEP_MS = 1_000
+/** The flood rate limit shared by all background searches. */
+const BACKGROUND_FLOODS = { perSecond: 1 / 5, burst: 1 }
+
+export interface SearchesOptions extends Pick<SearchResponderPorts, 'folderPage' | 'near'>, QueryLogPorts {
+  self: PeerKey
+  /** This node's nickname, at most MAX_NICKNAME_BYTES. */
+  nickname: string
+  store: Pick<EntryStore, 'search' | 'count' | 'byCid'>
+  /** The stored catalogs of offline members, and a store that combines them with `store`. Only this node's own searches read them. */
+  kept?:
+    | { library: Pick<OfflineMemberLibrary, 'providers' | 'fileCountOf'>; store: SearchesOptions['store'] }
+    | undefined
+  catalog: Pick<CatalogSync, 'ownCatalogSummary' | 'census' | 'readPages'>
+  links: SearchLinks
+  library: LibraryLinks
+  seal: ReceiptSigner
+  /** Looks up a public subfolder by cid, since subfolders have no catalog entry. */
+  subfolder?: ((cid: string) => Entry | undefined) | undefined
+  /** Yields this node's matching shared files that are not in any catalog, in small groups. */
+  unlisted?: ((viewer: 'owner' | 'account', query: ParsedQuery) => Iterable<ListedEntry[]>) | undefined
+  /** Returns the number of nodes that this node has discovered other than through their catalog heads. */
+  knownNodeCount?: (() => number) | undefined
+  /** @param id - a PeerId or a cid */
+  isBlocked?: ((id: string) => boolean) | undefined
+  /** Returns how much longer a search should wait for the node's first neighbour, in ms. Default: 0. */
+  remainingJoinMs?: (() => number) | undefined
+  /** Called when a search starts, unless it runs in the background. */
+  onUserSearch?: (() => void) | undefined
+  /** The word index. Undefined if there is none to query. */
+  index?: (SearchIndex & Pick<IndexSearch, 'request'>) | undefined
+  /** Confirms third-party hits with their providers. If undefined, hits are not confirmed. */
+  providers?: ProviderCheck | undefined
+  /** Returns the hit for a query that looks up one of this node's active transfer codes, which no catalog lists. */
+  sent?: ((text: string) => WireHit | undefined) | undefined
+  /** If undefined, only public shares are searched. */
+  restricted?: RestrictedListings | undefined
+  /** The CPU budget shared by all of this node's responses. If undefined, a separate budget is created. */
+  responseBudget?: ResponseCpuBudget | undefined
+  /** Chooses the recipients of flooded queries. A result of `guardForward`. */
+  forward?: Forward | undefined
+  clock: Clock
+  random: Random
+  emit?: (event: NodeEvent) => void
+  /** Reports an expected failure, such as a peer that has disconnected. */
+  onRequestFailed?: (error: unknown) => void
+  onError?: (error: unknown) => void
+}
+
+export interface InternalSearchOptions extends Omit<SearchOptions, 'terminal'> {
+  /** Whether this is a background search, whose floods are rate-limited. */
+  isBackground?: boolean | undefined
+  /** Whether the search's `done` event suggests similar queries if nothing matches. */
+  suggests?: boolean | undefined
+  /** Whether the search text must not leave this node. */
+  isLocal?: boolean | undefined
+  /** Finds this node's downloaded files that it does not share. Not used with `publicOnly`. */
+  findCopies?: ((query: ParsedQuery) => AsyncIterable<ListedEntry[]>) | undefined
+  /** Called at the end of each result page with all paths of its hits. */
+  onLocations?: ((page: PageLocations) => void) | undefined
+}
+
+/** The state of a search across all its result pages. */
+interface Search extends Omit<InternalSearchOptions, 'signal'> {
+  checked: ValidatedSearch
+  progress: SearchProgress
+  local: Pick<StoreSearch, 'find'> & Partial<Pick<UnlistedMatches, 'start'>>
+  /** Set if the search also reads the stored catalogs of offline members. */
+  kept: SearchesOptions['kept']
+  /** Set if the search reads only this member's stored catalog, in place of this node's own catalog. */
+  keptFrom?: PeerKey
+  /** Whether the search is for a restricted cid, which only the providers of restricted shares may see. */
+  isPrivate: boolean
+  /** `next` if a search for similar words may follow this one, and `now` if this is that search. */
+  similar?: 'next' | 'now' | undefined
+}
+
+export class Searches {
+  readonly finds: ProviderQueries
+  /** The catalog plus the hits of this node's searches. Never sent to peers, because it reveals what was searched for. */
+  readonly found: RecentHitEntries
+  /** The catalog plus the hits that this node has relayed. */
+  readonly relayed: RecentHitEntries
+  readonly #options: SearchesOptions
+  /** The clock for all deadlines, so that a stall of this node does not count against peers. */
+  readonly #clock: StallAwareClock
+  readonly #store: StoreSearch
+  readonly #responder: SearchResponder
+  readonly #engine: SearchEngine<PeerKey>
+  readonly #log: QueryLog
+  readonly #running = new Set<SearchRun>()
+  readonly #continuations: SearchContinuations<Search>
+  readonly #counts = new Counters()
+  readonly #reputation: Reputation
+  readonly #backgroundFloods: TokenBucket
+  readonly #joins = new ChangeSignal()
+  #stopTicking: (() => void) | undefined
+  readonly #upkeep: OnDemandInterval
+  #ended = new AbortController()
+
+  constructor(options: SearchesOptions) {
+    const { self, store, catalog, links, seal, clock, random } = options
+    const now = clock.steadyNow()
+    this.#options = options
+    this.#clock = new StallAwareClock({ now: () => clock.steadyNow() })
+    this.#reputation = new Reputation(now)
+    this.#backgroundFloods = new TokenBucket(BACKGROUND_FLOODS, now)
+    this.#continuations = new SearchContinuations(random)
+    this.#log = new QueryLog(options)
+    this.finds = new ProviderQueries({ ...options, log: this.#log })
+    this.#upkeep = new OnDemandInterval(clock, {
+      intervalMs: UPKEEP_MS,
+      task: () => this.#runUpkeep(),
+      hasWork: () => this.#running.size > 0 || this.#continuations.size > 0 || this.finds.absences.size > 0
+    })
+    this.found = new RecentHitEntries(store)
+    this.relayed = new RecentHitEntries(store)
+    this.#store = this.#searchOf(store)
+    const own = new LocalResponder({
+      ...options,
+      store: this.#store,
+      ownListing: () => catalog.ownCatalogSummary(),
+      hasEntries: () => store.count(self) > 0,
+      sign: payload => seal.sign(payload)
+    })
+    const budget = options.responseBudget ?? new ResponseCpuBudget(clock.now())
+    this.#responder = new SearchResponder({
+      ...options,
+      store: this.#store,
+      own,
+      budget,
+      counts: this.#counts
+    })
+    this.#engine = new SearchEngine(
+      {
+        self,
+        respond: (...query) => this.#responder.respondToQuery(...query),
+        respondWithReceipt: (...query) => this.#responder.respondWithReceipt(...query),
+        linkOf: peer => links.infoOf(peer),
+        onQuery: handling => this.#log.onFloodedQuery(handling),
+        forward: options.forward,
+        sizeOf,
+        random
+      },
+      now
+    )
+  }
+
+  #searchOf(store: SearchesOptions['store'], further: () => PeerKey[] = () => []): StoreSearch {
+    const { links, catalog } = this.#options
+    const cached = (): PeerKey[] =>
+      catalog.census().providers.flatMap(({ peer }) => (store.count(peer) > 0 ? peer : []))
+    return new StoreSearch({
+      ...this.#options,
+      store,
+      livePeers: () =>
+        new Set(links.neighbours().flatMap(({ peer }) => (this.#engine.isUnresponsive(peer) ? [] : peer))),
+      cachedProviders: () => [...new Set([...cached(), ...further()])],
+      beginSlice
+    })
+  }
+
+  async start(signal?: AbortSignal): Promise<void> {
+    this.#ended = new AbortController()
+    // Abort early, because the connections close before this service stops, and a running search would blame its peers for that.
+    signal?.addEventListener('abort', () => this.#ended.abort(stoppingError()), {
+      signal: this.#ended.signal
+    })
+    const { links, library } = this.#options
+    for (const { peer } of links.neighbours()) this.#engine.addNeighbour(peer, this.#now())
+    links.onJoin(peer => {
+      this.#engine.addNeighbour(peer, this.#now())
+      this.finds.absences.forgetAll()
+      this.#joins.notify()
+    })
+    links.onLeave(peer => this.#perform(this.#engine.removeNeighbour(peer, this.#now())))
+    links.onMessage((peer, message) => {
+      if (this.#engine.isUnresponsive(peer)) this.finds.absences.forgetAll()
+      this.#perform(this.#engine.onMessage(peer, message, this.#now()))
+    })
+    library.serve((from, request) => {
+      const response = this.#responder.respondToRequest(from, request)
+      if (request.type === 'find') this.#log.onDirectQueryReceived(from, response)
+      return response
+    })
+    this.#upkeep.start()
+  }
+
+  /** Aborts the running searches, whose callers receive an error. */
+  async stop(): Promise<void> {
+    this.#ended.abort(new Error('the node is stopping'))
+    this.#options.library.serve(undefined)
+    this.#upkeep.stop()
+    this.#stopTicking?.()
+    this.#stopTicking = undefined
+  }
+
+  /** Returns the counts of dropped messages, by reason, and of responses. */
+  stats(): Record<string, number> {
+    return { ...this.#counts.toJSON(), ...this.#engine.drops.toJSON() }
+  }
+
+  /**
+   * Yields hits as they arrive, then `done`. The search starts when the first event is requested. It ends early if `signal`
+   * aborts (rejecting with its reason) or the caller stops iterating.
+   *
+   * @param request - its `from` is a PeerId, and its `after` a token
+   * @throws NodeError synchronously: `bad-input`, or `conflict` if too many searches are running
+   */
+  search(
+    request: SearchQuery,
+    { signal, onLocations, ...options }: InternalSearchOptions
+  ): AsyncIterable<SearchEvent> {
+    const search =
+      request.after === undefined
+        ? this.#beginSearch(request, options)
+        : this.#continueSearch(request.after, request, options)
+    this.#checkCapacity()
+
+    const { progress, checked } = search
+    progress.locations = onLocations && (progress.locations ?? new HitLocations(checked.query))
+    return this.#runResultPages(
+      search,
+      request.all === true,
+      AbortSignal.any([signal, this.#ended.signal]),
+      onLocations
+    )
+  }
+
+  /** Returns the parsed query of a request that `search` has accepted. */
+  queryOf({ text = '', after }: SearchQuery): ParsedQuery {
+    const now = this.#options.clock.now()
+    return after === undefined
+      ? parseSearchText(text, now).query
+      : this.#continuations.get(after, now).checked.query
+  }
+
+  /** Returns whether a request that `search` has accepted is for similar words, and whether it may neither flood nor dial. */
+  kindOf({ after }: SearchQuery): { isSimilar: boolean; isNearby: boolean } {
+    const search = after === undefined ? undefined : this.#continuations.get(after, this.#options.clock.now())
+    return { isSimilar: search?.similar === 'now', isNearby: search?.checked.options.isNearby === true }
+  }
+
+  /** Reserves `count` row numbers that the caller has assigned after a result page, so that the next page skips them. */
+  skipRows(token: string, count: number): void {
+    this.#continuations.get(token, this.#options.clock.now()).progress.nextRow += count
+  }
+
+  #beginSearch(request: SearchQuery, options: Omit<InternalSearchOptions, 'signal'>): Search {
+    const { store, clock, restricted } = this.#options
+    const checked = validateSearch(request, clock.now(), wordFrequency(store, clock))
+    const isPrivate = checked.isRestrictedLink || checked.query.cids.some(cid => restricted?.cids.get(cid))
+    if (options.isLocal) checked.options.isWithheld = true
+    if (isPrivate) Object.assign(checked.options, { strategy: 'auto', from: undefined })
+    const kept = request.offline === true && !isPrivate ? this.#options.kept : undefined
+    const similar = request.rows && request.strategy === undefined && !isPrivate ? 'next' : undefined
+    return this.#withStore({ ...options, checked, progress: new SearchProgress(), isPrivate, kept, similar })
+  }
+
+  /** Adds the store from which a search reads its local hits. */
+  #withStore(search: Omit<Search, 'local'>): Search {
+    const { kept, checked } = search
+    const stored = kept ? this.#searchOf(kept.store, () => kept.library.providers()) : this.#store
+    const { from } = checked.options
+    if (from !== undefined && kept?.library.providers().includes(from))
+      return {
+        ...search,
+        keptFrom: from,
+        local: { find: (query, _, cursor, accepts) => stored.find(query, from, cursor, accepts) }
+      }
+
+    if ((this.#options.unlisted ?? search.findCopies) === undefined) return { ...search, local: stored }
+    const unlisted = this.#findUnlistedFiles(checked.query, search)
+    return { ...search, local: new UnlistedMatches(stored, unlisted, this.#options) }
+  }
+
+  /** Stores the search for similar words, once a search has shown its last exact result. Returns its token. */
+  #offerSimilar(search: Search, { gaps }: SearchDoneEvent, hasMore: boolean): string | undefined {
+    const { store, clock } = this.#options
+    const { shown, nextRow } = search.progress
+    const mayShowMore = hasMore && (shown.size > 0 || gaps.some(({ reason }) => reason === 'more'))
+    if (search.similar !== 'next' || mayShowMore) return undefined
+
+    const checked = similarSearchOf(search.checked, shown.size > 0, clock.now(), wordFrequency(store, clock))
+    if (checked === undefined) return undefined
+
+    const progress = Object.assign(new SearchProgress(), { nextRow, excluded: new Set(shown.keys()) })
+    return this.#continuations.add(
+      { ...search, checked, progress, similar: 'now', suggests: false },
+      clock.now()
+    )
+  }
+
+  async *#findUnlistedFiles(
+    query: ParsedQuery,
+    { findCopies, publicOnly }: Omit<InternalSearchOptions, 'signal'>
+  ): AsyncGenerator<ListedEntry[]> {
+    const { unlisted } = this.#options
+    for (const groups of [
+      unlisted?.(publicOnly ? 'account' : 'owner', query),
+      publicOnly ? undefined : findCopies?.(query)
+    ])
+      for await (const group of groups ?? []) yield group.filter(entry => matches(query, entry))
+  }
+
+  #continueSearch(
+    token: string,
+    request: SearchQuery,
+    { publicOnly }: Omit<InternalSearchOptions, 'signal'>
+  ): Search {
+    const now = this.#options.clock.now()
+    const earlier = this.#continuations.get(token, now)
+    if (publicOnly && !earlier.publicOnly)
+      throw badInputError('after', 'another account started this search, so you cannot continue it')
+    const checked = validateContinuation(request, earlier.checked, now)
+    const progress = earlier.progress.copy()
+    const isBlocked = (id: string): boolean => this.#options.isBlocked?.(id) === true
+    for (const { entry, providers } of [...progress.pool.values()])
+      if (isBlocked(entry.cid) || providers.every(({ peerId }) => isBlocked(peerId)))
+        progress.pool.delete(entry.cid)
+    progress.locations?.removeBlocked(isBlocked)
+    const search = { ...earlier, checked, progress }
+    // A search for similar words has not read the store yet.
+    return progress.pages === 0 ? this.#withStore(search) : search
+  }
+
+  /** Yields the hits of one result page, or of every page with `isAll`, followed by a single `done`. */
+  async *#runResultPages(
+    search: Search,
+    isAll: boolean,
+    signal: AbortSignal,
+    onLocations: InternalSearchOptions['onLocations']
+  ): AsyncGenerator<SearchEvent> {
+    const { self, links, emit, clock } = this.#options
+    const { checked, progress } = search
+    const { timeoutMs, isWithheld } = checked.options
+    if (!search.isBackground) this.#options.onUserSearch?.()
+    let pageMs = links.neighbours().length === 0 ? await this.#waitToJoin(timeoutMs, signal) : timeoutMs
+    const text = isWithheld ? REDACTED_TEXT : checked.query.text
+    const total: Pick<SearchDoneEvent, 'hits' | 'stages' | 'elapsedMs'> = {
+      hits: 0,
+      stages: [],
+      elapsedMs: 0
+    }
+    signal.throwIfAborted()
+    emit?.({ type: 'search:started', text })
+    try {
+      for (;;) {
+        const { done, hasMore } = yield* this.#runResultPage(search, pageMs, signal, hit => {
+          if (hit.type === 'hit') total.hits++
+          return { ...hit, elapsedMs: total.elapsedMs + hit.elapsedMs }
+        })
+        if (progress.locations) onLocations?.(progress.locations.page)
+        total.stages = mergeStageReports(total.stages, done.stages)
+        total.elapsedMs += done.elapsedMs
+        if (!isAll || !hasMore || progress.isStuck) {
+          const next = hasMore ? this.#continuations.add(search, clock.now()) : undefined
+          const similar = this.#offerSimilar(search, done, hasMore)
+          this.#upkeep.wake()
+          const isEmpty = search.suggests && progress.shown.size === 0
+          const suggestions = isEmpty
+            ? await suggestionsFor(
+                search,
+                { ...this.#options, store: search.kept?.store ?? this.#options.store },
+                { self, signal }
+              )
+            : []
+          return yield {
+            ...done,
+            ...total,
+            coverage: this.#withOfflineMembers(search, done.coverage),
+            ...(next !== undefined && { next }),
+            ...(similar !== undefined && { similar }),
+            ...(search.similar === 'now' && { similarText: checked.query.text }),
+            ...(suggestions.length > 0 && { suggestions })
+          }
+        }
+        pageMs = timeoutMs
+        await yieldToOthers()
+      }
+    } finally {
+      emit?.({ type: 'search:ended', text, hits: total.hits })
+    }
+  }
+
+  /** Extends a search's coverage report with the offline members whose stored catalogs were searched. */
+  #withOfflineMembers(
+    { kept, checked: { options } }: Search,
+    coverage: SearchDoneEvent['coverage']
+  ): SearchDoneEvent['coverage'] {
+    if (kept === undefined || options.from !== undefined || options.strategy === 'flood') return coverage
+    const counted = new Set(this.#options.catalog.census().providers.map(({ peer }) => peer))
+    const peers = kept.library.providers().filter(peer => !counted.has(peer))
+    const files = peers.reduce((sum, peer) => sum + kept.library.fileCountOf(peer), 0)
+    return {
+      providers: coverage.providers + peers.length,
+      covered: coverage.covered + peers.length,
+      files: coverage.files + files,
+      filesCovered: coverage.filesCovered + files
+    }
+  }
+
+  async *#runResultPage(
+    search: Search,
+    timeoutMs: number,
+    signal: AbortSignal,
+    onHit: (hit: Exclude<SearchEvent, SearchDoneEvent>) => SearchEvent
+  ): AsyncGenerator<SearchEvent, { done: SearchDoneEvent; hasMore: boolean }> {
+    const { checked, progress, accepts, local } = search
+    if (local.start && progress.pages === 0) await abortable(local.start(), signal)
+    signal.throwIfAborted()
+    this.#checkCapacity()
+    const { self, nickname, nicknameOf, isBlocked } = this.#options
+    const emitter = new EventEmitter()
+    const events = on(emitter, 'event', { signal }) as AsyncIterable<[SearchEvent, Promise<void> | undefined]>
+    const onEvent = (event: SearchEvent): void =>
+      void emitter.emit('event', event, event.type === 'done' ? undefined : this.#recordHit(event))
+    const run = new SearchRun({
+      query: checked.query,
+      session: {
+        self,
+        nickname,
+        reputation: this.#reputation,
+        absences: this.finds.absences,
+        ...checked.options,
+        ...(search.keptFrom !== undefined && { from: self }),
+        timeoutMs
+      },
+      progress,
+      accepts:
+        progress.excluded.size === 0
+          ? accepts
+          : entry => !progress.excluded.has(entry.cid) && accepts?.(entry) !== false,
+      store: local,
+      nicknameOf,
+      isBlocked,
+      counts: this.#counts,
+      ports: { ...this.#portsOf(search), onEvent }
+    })
+    this.#running.add(run)
+    this.#upkeep.wake()
+    try {
+      run.start()
+      this.#keepTicking()
+      for await (const [event, saving] of events) {
+        if (event.type === 'done') return { done: event, hasMore: run.hasMore }
+        await saving
+        yield onHit(event)
+      }
+      throw new Error('the search ended without a result')
+    } catch (error) {
+      signal.throwIfAborted()
+      throw error
+    } finally {
+      this.#running.delete(run)
+      run.stop()
+      this.#keepTicking()
+    }
+  }
+
+  /** Records a hit. A restricted cid is saved as restricted before the caller sees it, so that it is never flooded. */
+  #recordHit({ cid, name, path, size, mime, providers, restricted }: Hit): Promise<void> | undefined {
+    const others = providers.flatMap(({ peerId }) => (peerId === this.#options.self ? [] : peerId))
+    if (restricted && others.length > 0) return this.#options.restricted?.cids.add(others, [{ cid, name }])
+    for (const { peerId, how, denied, path: at = path } of providers)
+      if (how !== 'own' && !denied)
+        this.found.add({
+          provider: peerId,
+          entry: { cid, name: at.slice(at.lastIndexOf('/') + 1), path: at, size, mime, modified: 0 }
+        })
+    return undefined
+  }
+
+  /** Waits for the first neighbour of a node that is still joining. @returns the remainder of `timeoutMs` */
+  async #waitToJoin(timeoutMs: number, signal: AbortSignal): Promise<number> {
+    const deadline = this.#options.clock.timers.uptime() + timeoutMs
+    const waitMs = (): number =>
+      Math.min(this.#options.remainingJoinMs?.() ?? 0, deadline - this.#options.clock.timers.uptime())
+    while (this.#joins.count === 0 && waitMs() > 0 && !signal.aborted) {
+      using limit = timeLimit(this.#options.clock, Math.max(1, waitMs()), signal)
+      await this.#joins.waitForChange(0, limit.signal)
+    }
+    // A search that queries no peer does no I/O, so a caller that repeats it would block the event loop.
+    await yieldToOthers()
+    return Math.max(1, Math.ceil(deadline - this.#options.clock.timers.uptime()))
+  }
+
+  #checkCapacity(): void {
+    if (this.#running.size < MAX_RUNNING_SEARCHES) return
+    const message = `${MAX_RUNNING_SEARCHES} searches are already running; wait for one to finish`
+    throw new NodeError({ code: 'conflict', message })
+  }
+
+  #portsOf(search: Search): Omit<SearchPorts, 'onEvent'> {
+    const { links, library, catalog, seal, index, providers, restricted, random, knownNodeCount } =
+      this.#options
+    const { isPrivate, publicOnly, isBackground, kept, keptFrom } = search
+    const { isNearby } = search.checked.options
+    const own = (): ProvidersToSearch['own'] =>
+      kept && keptFrom
+        ? { files: kept.library.fileCountOf(keptFrom), listing: 'whole' }
+        : catalog.ownCatalogSummary()
+    const isOutOfReach = (peer: PeerKey): boolean =>
+      kept?.library.providers().includes(peer) === true || (isNearby === true && !library.isConnected(peer))
+    const has: ProviderCheck['has'] = async (peer, cid, signal) =>
+      isOutOfReach(peer) ? null : ((await providers?.has(peer, cid, signal)) ?? null)
+    return {
+      now: () => this.#now(),
+      random,
+      providersToSearch: () =>
+        isPrivate || keptFrom !== undefined
+          ? { own: own(), providers: [], isJoining: false, hasHorizon: false }
+          : { ...this.#providersToSearch(), ...(isNearby && { isJoining: false }) },
+      knownNodeCount: () => knownNodeCount?.() ?? 0,
+      neighbours: () => (isPrivate || isNearby ? [] : links.neighbours()),
+      restrictedProviders: () => (publicOnly ? [] : (restricted?.providers() ?? [])),
+      isConnected: peer => library.isConnected(peer),
+      canDial: library.canDial && !isNearby,
+      isBackground,
+      mayFlood: () => !isBackground || this.#backgroundFloods.take(1, this.#now()),
+      prepareQuery: (...query) => this.#prepareQuery(...query),
+      cancel: id => this.#perform(this.#engine.cancel(id, this.#now())),
+      find: (...request) =>
+        void this.#request(
+          () => this.#find(search, ...request),
+          response => request[2].onResponse(response ?? { kind: 'unreachable' })
+        ),
+      verify: (...signed) => seal.verify(...signed),
+      index: isPrivate || isNearby ? undefined : index,
+      queryServer: (peer, decoy, { onResponse, ...options }) =>
+        void this.#request(async () => index?.request(peer, decoy, options), onResponse),
+      confirm:
+        providers &&
+        (({ peer, cid }, signal, onAnswered) => void this.#request(() => has(peer, cid, signal), onAnswered))
+    }
+  }
+
+  #providersToSearch(): ProvidersToSearch {
+    const { catalog, links, remainingJoinMs } = this.#options
+    const census = catalog.census(peer => this.#engine.isUnresponsive(peer))
+    return links.neighbours().length === 0 && (remainingJoinMs?.() ?? 0) > 0
+      ? { ...census, isJoining: true }
+      : census
+  }
+
+  async #find(
+    { checked }: Search,
+    ...[{ peer, isRestricted }, request, handlers]: Parameters<SearchPorts['find']>
+  ): Promise<FindResponse | undefined> {
+    const { wide, from } = checked.options
+    const triesFrozenPeer = wide || from !== undefined || request.cursor !== undefined
+    if (this.#engine.isUnresponsive(peer) && !triesFrozenPeer) return { kind: 'silent' }
+    if (isRestricted) {
+      const response = await this.#options.restricted?.find(
+        peer,
+        request,
+        handlers.signal,
+        wide || from !== undefined
+      )
+      if (response) this.#log.onDirectQueryEnded(peer, response, handlers.signal)
+      return response
+    }
+    const response = await this.finds.find(peer, request, handlers, from !== undefined)
+    if (response.kind === 'silent') this.#perform(this.#engine.markUnresponsive(peer, this.#now()))
+    return response
+  }
+
+  #prepareQuery(...[query, isQueried]: Parameters<SearchPorts['prepareQuery']>): PreparedQuery {
+    const exclude = this.#options.links.neighbours().flatMap(({ peer }) => (isQueried(peer) ? [] : [peer]))
+    const { actions, ...prepared } = this.#engine.startFlood({ ...query, exclude }, this.#now())
+    return { ...prepared, send: () => this.#perform(actions) }
+  }
+
+  /** Runs a request. Never rejects; `onResponse` receives null if there is no response. */
+  async #request<T>(
+    request: () => Promise<T | null | undefined>,
+    onResponse: (response: T | null) => void
+  ): Promise<void> {
+    const response = await request().catch(error => {
+      this.#counts.add('request-failed')
+      this.#options.onRequestFailed?.(error)
+    })
+    this.#runAndReportErrors(() => onResponse(response ?? null))
+    // A request can outlast its search, and then record a missing provider.
+    this.#upkeep.wake()
+  }
+
+  /** Executes the actions that the search engine returned. */
+  #perform(actions: readonly SearchAction<PeerKey>[]): void {
+    for (const action of actions) {
+      if (action.kind === 'send') this.#send(action.to, action.message)
+      else if (action.kind === 'strike') this.#options.links.strike(action.peer, action.reason)
+      else if (!this.#running.values().some(run => run.onFloodEvent(action)) && action.kind === 'ended')
+        // The search that started this flooded query has ended.
+        this.#perform(this.#engine.cancel(action.id, this.#now()))
+    }
+    this.#keepTicking()
+  }
+
+  #send(to: PeerKey, message: SearchMessage): void {
+    const { self, links } = this.#options
+    if (message.type === 'hits')
+      for (const { entry, providers } of message.hits)
+        for (const { peer, how } of providers)
+          if (how === 'own' && peer !== self) this.relayed.add({ provider: peer, entry })
+    if (links.send(to, message)) return
+    this.#perform(this.#engine.onSendFailed(to, message, this.#now()))
+  }
+
+  /** Runs a single tick timer, only while a search is running or the engine has deadlines. */
+  #keepTicking(): void {
+    const isNeeded = this.#running.size > 0 || this.#engine.hasDeadlines
+    if (!isNeeded || this.#ended.signal.aborted) {
+      this.#stopTicking?.()
+      this.#stopTicking = undefined
+      return
+    }
+    this.#stopTicking ??= everyAfterIo(this.#options.clock, TICK_MS, () => this.#tick(), this.#clock)
+  }
+
+  #tick(): void {
+    this.#runAndReportErrors(() => this.#perform(this.#engine.tick(this.#now())))
+    for (const search of [...this.#running]) this.#runAndReportErrors(() => search.tick())
+  }
+
+  #runUpkeep(): void {
+    this.#continuations.expire(this.#options.clock.now())
+    this.finds
+      .retryMissingProvider(this.#now(), this.#ended.signal)
+      .catch(error => this.#options.onError?.(error))
+  }
+
+  /** Catches and reports errors, because a timer has no caller, and one search's failure must not end the others. */
+  #runAndReportErrors(work: () => void): void {
+    try {
+      work()
+    } catch (error) {
+      this.#counts.add('failed')
+      this.#options.onError?.(error)
+    }
+  }
+
+  #now(): number {
+    return this.#clock.now()
+  }
+}
+
+function beginSlice(): () => boolean {
+  const endsAt = realTimeMs() + SLICE_MS
+  return () => realTimeMs() < endsAt
+}
+
+/** Returns the encoded size of a message, including its varint length prefix. */
+function sizeOf(message: SearchMessage): number {
+  const { length } = encodeSearchMessage(message)
+  return length + (length < 0x80 ? 1 : length < 0x4000 ? 2 : 3)
+}
+
+/** Runs `task` periodically, each time after pending I/O, so that responses received during a stall do not time out. */
+function everyAfterIo(clock: Clock, ms: number, task: () => void, stalls: StallAwareClock): () => void {
+  let next: NodeJS.Immediate | undefined
+  stalls.expectTick(ms)
+  const cancelTimer = clock.timers.every(
+    ms,
+    () => {
+      stalls.expectTick(ms)
+      clearImmediate(next)
+      next = setImmediate(task)
+    },
+    KEEP_ALIVE
+  )
+  return () => {
+    stalls.stopExpectingTick()
+    cancelTimer()
+    clearImmediate(next)
+  }
+}
