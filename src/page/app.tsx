@@ -239,7 +239,7 @@ function Notices() {
   return (
     <div class={connectionState.value === 'gone' ? 'notices gone' : 'notices'} role="alert">
       {connectionState.value === 'gone' && (
-        <p>
+        <p class="verbatim">
           <b>{wasNodeStopped.value ? w.stopped : w.gone}</b> {w.goneHelp}
         </p>
       )}
@@ -248,7 +248,7 @@ function Notices() {
       )}
       {isAdmin.value && <IncomingOfferPrompts />}
       {warnings.map(warning => (
-        <p key={warning.message} class={warning.message.startsWith('/') ? 'from-path' : ''}>
+        <p key={warning.message} class={warning.message.startsWith('/') ? 'verbatim' : ''}>
           {explainWarning(warning)}{' '}
           {warning.reason === 'path-missing' && sharesWithError(warning.reason).length > 0 && (
             <a href={pathTo('myShares')}>{w.myShares}</a>

@@ -2,7 +2,7 @@
  * A newcomer's everyday tasks on the page, each with its number of clicks.
  */
 import assert from 'node:assert/strict'
-import { readdir, readFile, rm } from 'node:fs/promises'
+import { readdir, readFile, rename, rm } from 'node:fs/promises'
 import type { Locator, Page } from 'playwright-core'
 import { eventually, type ProcessNode } from '../../src/testnet/index.ts'
 import { findChromium, PHONE } from '../support/chromium.ts'
@@ -63,6 +63,21 @@ describe(`a newcomer on the page${chromium === undefined ? ' [skipped: no chromi
     await inspect(ben, 'updated')
   })
 
+  it('learns of a conflict on the page of the folder, and does not download a renamed folder again', async () => {
+    await writeFiles(pages.path(BEN, 'downloads/Course'), { 'exam.txt': 'my note' })
+    await writeFiles(pages.path(ANA, 'Course'), { 'exam.txt': 'Tuesday' })
+    await node(ANA).cli('scan')
+    await ben.goto(`${node(BEN).api}/#/browse?at=${node(ANA).peerId}&path=Course`)
+    await button(ben, 'Update').click()
+    await ben.getByText('your edits conflict with the owner’s in 1 file').waitFor()
+
+    await rename(pages.path(BEN, 'downloads/Course'), pages.path(BEN, 'downloads/Maths'))
+    await link(ben, 'Transfers').click()
+    await button(ben, 'Update: Course').click()
+    await ben.getByText('Course was moved, changed or deleted').waitFor()
+    assert.deepEqual(await readdir(pages.path(BEN, 'downloads')), ['Maths'])
+  })
+
   it('forms a group with short codes, which are not saved as downloads', async () => {
     await link(ana, 'Create or join a group').click()
     await enter(ana.getByLabel('Name of the group'), 'Class')
@@ -77,7 +92,7 @@ describe(`a newcomer on the page${chromium === undefined ? ' [skipped: no chromi
       await page.getByRole('heading', { name: 'Join “Class”?' }).waitFor()
       await button(page, 'Join the group').click()
       await page.locator('.company').getByRole('link', { name: 'ana' }).waitFor()
-      await ana.getByText('The invitation has arrived.').waitFor()
+      await ana.getByText('The code has been used.').waitFor()
       await ana.keyboard.press('Escape')
     }
     assert.deepEqual(await node(CLEO).downloads(), [])
@@ -95,6 +110,18 @@ describe(`a newcomer on the page${chromium === undefined ? ' [skipped: no chromi
     await button(ben, 'Add files: Homework').click()
     await (await choosing).setFiles({ name: 'essay.pdf', mimeType: '', buffer: Buffer.from('%PDF-1.1') })
     await ben.getByText('essay.pdf: received').waitFor()
+  })
+
+  it('is offered to locate an inbox that has been moved', async () => {
+    await rename(pages.path(ANA, 'downloads/Homework'), pages.path(ANA, 'Moved'))
+    await writeFiles(pages.path(BEN, 'downloads/Homework/ben'), { 'late.txt': 'late' })
+    await ana.route(/v1\/folders\??$/, route =>
+      route.continue({ url: new URL(`?path=${pages.path(ANA, 'Moved')}`, route.request().url()).href })
+    )
+    await link(ana, 'Home').click()
+    await ana.getByRole('button', { name: /^Locate/ }).click()
+    await ana.locator('dialog .main', { hasText: 'Moved' }).click()
+    await eventually(() => readFile(pages.path(ANA, 'Moved/ben/late.txt')), SOON)
   })
 
   it('shares a folder with two people', async () => {

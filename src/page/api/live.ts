@@ -375,6 +375,13 @@ export function peerNameOf(peer: string): string {
   )
 }
 
+/** Returns the name under which the founder invited a device. Only the founder knows it. */
+export function invitedNameOf(peer: string): string | undefined {
+  return (
+    members.value.find(member => member.devices.some(({ peerId }) => peerId === peer))?.label ?? undefined
+  )
+}
+
 export function isOnline(peer: string): boolean {
   return peer === status.value?.peerId || peers.value.some(({ peerId }) => peerId === peer)
 }

@@ -112,7 +112,11 @@ function FolderRow({ folder }: { folder: GroupFolder }) {
   const paths = [own, ...members].map(part => part?.path)
   const latest = arrivals.value?.find(({ path, author }) => author !== undefined && paths.includes(path))
   const canAdd = own?.share != null && problem === undefined && isGroupMember.value
-  const isMissing = problem?.reason === 'own-subfolder-unshared' && own?.share !== null
+  // The creator of an inbox has no subfolder, so only the follows notice that it is gone.
+  const isMissing =
+    own === null
+      ? members.some(member => currentFollowOf(member)?.reason === 'path-missing')
+      : problem?.reason === 'own-subfolder-unshared' && own.share !== null
   const share = shares.value.find(share => share.id === own?.share)
   const leftOut = isMissing ? 0 : (share?.errors.length ?? 0)
   return (
@@ -142,7 +146,7 @@ function FolderRow({ folder }: { folder: GroupFolder }) {
         <div class="acts">
           {!isJoined && isGroupMember.value && opener('join', w.join, 'main')}
           <AddToFolder folder={folder} audience={audience} />
-          {isJoined && own?.share && <ShowInFolder id={own.share} name={name} />}
+          {isJoined && !isMissing && <ShowInFolder id={id} name={name} />}
           {isJoined && opener('leave', w.leave, 'link')}
         </div>
         {isInbox &&
@@ -238,10 +242,14 @@ function Strays({ folder: { id, name, path, strays } }: { folder: GroupFolder })
   )
 }
 
+/** Prefers the entry in `follows`, which events keep current. */
+function currentFollowOf({ follow }: Member): Member['follow'] {
+  return follows.value.find(({ id }) => id === follow?.id) ?? follow
+}
+
 function MemberLine({ member }: { member: Member }) {
   const { peerId, state, problem } = member
-  // Prefer the entry in `follows`, which events keep current.
-  const follow = follows.value.find(({ id }) => id === member.follow?.id) ?? member.follow
+  const follow = currentFollowOf(member)
   if (hiddenDevices.value.has(peerId) && !(follow && needsUserDecision(follow))) return null
   return (
     <li>

@@ -81,7 +81,7 @@ function Values() {
       )
     )
     setProblems(failed)
-    setState(Object.keys(failed).length === 0 ? 'saved' : 'editing')
+    setState(Object.keys(failed).length < changed.length ? 'saved' : 'editing')
   }
   const restart = async (): Promise<void> => {
     if (state === 'restarting') return
@@ -121,6 +121,9 @@ function Values() {
         </button>
         <p role="status">
           {state === 'saved' && changed.length === 0 && <b>{w.manage.saved} </b>}
+          {state === 'saved' && changed.some(({ name }) => name in problems) && (
+            <b>{w.manage.savedPartly} </b>
+          )}
           {needsRestart && w.manage.restartHelp}
         </p>
         {needsRestart && (

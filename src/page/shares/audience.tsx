@@ -4,7 +4,7 @@
 import { useEffect, useState } from 'preact/hooks'
 import type { Audience } from '../../node/api/api.ts'
 import { isAdmin } from '../api/client.ts'
-import { devices, peerNameOf, peers, status } from '../api/live.ts'
+import { devices, invitedNameOf, peerNameOf, peers, status } from '../api/live.ts'
 import { useErrorCapture } from '../ui/attempt.ts'
 import { Dialog } from '../ui/parts.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
@@ -19,7 +19,11 @@ function peopleChoices(current: readonly string[]): Array<{ peerId: string; labe
   return ids.slice(0, Math.max(MAX_PEERS, current.length)).map(peerId => {
     const name = peerNameOf(peerId)
     const isUnique = names.indexOf(name) === names.lastIndexOf(name)
-    return { peerId, label: isUnique ? name : `${name}~${peerId.slice(-4)}` }
+    const label = isUnique ? name : `${name}~${peerId.slice(-4)}`
+    // Anyone can choose any name.
+    const invited = invitedNameOf(peerId) ?? name
+    const isRenamed = invited.toLowerCase() !== name.toLowerCase()
+    return { peerId, label: isRenamed ? uiStrings.value.audience.invitedAs(label, invited) : label }
   })
 }
 

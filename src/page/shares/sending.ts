@@ -47,6 +47,15 @@ let running: AbortController | undefined
 /** The recipient to resend the files to. Set when `resend` stops the running transfer. */
 let nextRecipient: RecipientScope | undefined
 
+addEventListener('beforeunload', event => {
+  if (runningSendName() !== undefined) event.preventDefault()
+})
+
+function runningSendName(): string | undefined {
+  const { name, isOver, failure } = currentSend.value ?? {}
+  return isOver || failure !== undefined ? undefined : name
+}
+
 export function recipientScopeChoices(): RecipientScope[] {
   return status.value?.group ? ['network', 'outside', 'internet'] : ['network', 'internet']
 }
@@ -64,8 +73,8 @@ export function consumeRecipientScope(): RecipientScope {
  */
 export async function confirmReplacingSend(): Promise<boolean> {
   const w = uiStrings.value
-  const { name, isOver, failure } = currentSend.value ?? { isOver: true }
-  return isOver || failure !== undefined || (await ask(w.sure(`${w.stopSending} ${name}`), w.stopSending))
+  const name = runningSendName()
+  return name === undefined || (await ask(w.sure(`${w.stopSending} ${name}`), w.stopSending))
 }
 
 /** Sends the files. Resolves when they are no longer needed, i.e. after any `resend` has ended too. */

@@ -6,7 +6,7 @@ import type { ComponentChild } from 'preact'
 import { useState } from 'preact/hooks'
 import { remoteFolderPath } from '../../base/hit-folders.ts'
 import type { Download, UpdateReport } from '../../node/api/api.ts'
-import { ApiError, checkTicket, isAdmin, isViewer, requestPreviewUrl } from '../api/client.ts'
+import { ApiError, callApi, checkTicket, isAdmin, isViewer, requestPreviewUrl } from '../api/client.ts'
 import { arrivals, groupSubfolders } from '../api/folders.ts'
 import {
   cancelDownload,
@@ -239,9 +239,14 @@ function UpdateButton({ download: { name, path, place, names, filtered } }: { do
   if (place === undefined || names !== undefined || filtered || !isAdmin.value) return null
 
   const update = { path, target: remoteFolderPath(place.peerId, place.path), parents: false, output: path }
-  return (
-    <ActionButton label={uiStrings.value.update.action} name={name} onClick={() => startUpdate(update)} />
-  )
+  // An update of a missing folder would download it again.
+  const start = async (): Promise<void> => {
+    await callApi('GET /folders', { query: { path } }).catch(error => {
+      throw asMissing(error, 'bad-input', name)
+    })
+    await startUpdate(update)
+  }
+  return <ActionButton label={uiStrings.value.update.action} name={name} onClick={start} />
 }
 
 /** Lists the files that phones have uploaded outside group folders. */
@@ -271,9 +276,14 @@ async function openFile({ id, path }: Download): Promise<void> {
     await checkTicket(url)
     window.open(`${url}&pdf=true`, '_blank', 'noopener')
   } catch (error) {
-    const isMissing = error instanceof ApiError && error.code === 'not-found'
-    throw isMissing ? new TranslatedError(uiStrings.value.fileMissing(name)) : error
+    throw asMissing(error, 'not-found', name)
   }
+}
+
+/** @param code - the code with which the route reports a missing path */
+function asMissing(error: unknown, code: string, name: string): unknown {
+  const isMissing = error instanceof ApiError && error.code === code
+  return isMissing ? new TranslatedError(uiStrings.value.fileMissing(name)) : error
 }
 
 /** Shows where a finished download was saved, and which of its files were skipped or renamed. */
@@ -310,8 +320,8 @@ function updateSummary({
   isOwnerUnavailable
 }: UpdateReport): string {
   const w = uiStrings.value.update
-  const changed = replaced.length + moved.length + conflicts.length
-  if (added + changed + removed.length > 0) return w.done(added, changed, removed.length)
+  const changed = replaced.length + moved.length
+  if (added + changed + removed.length + conflicts.length > 0) return w.done(added, changed, removed.length)
   return isOwnerUnavailable ? w.unconfirmed : w.current
 }
 

@@ -1,15 +1,39 @@
 /**
  * Updates saved folders, and asks before an update that the node holds for confirmation.
  */
-import { signal } from '@preact/signals'
+import { effect, signal } from '@preact/signals'
 import type { GetRequest, ListingItem } from '../../node/api/api.ts'
 import { allDownloads, cancelDownload, download } from '../api/live.ts'
 import { Confirm } from '../ui/confirm.tsx'
-import { showErrorToast } from '../ui/toast.tsx'
+import { pathTo } from '../ui/routes.ts'
+import { showErrorToast, showWarningToast } from '../ui/toast.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
 
-/** The unconfirmed updates that this browser tab has requested, by download id. */
+/** The unfinished updates that this browser tab has requested, by download id. */
 const requests = signal<ReadonlyMap<string, GetRequest>>(new Map())
+
+// A conflict leaves the user's version under the file's name, so it is reported in whichever view started the update.
+effect(() => {
+  const finished = allDownloads.value.find(({ id, state }) => state === 'done' && requests.value.has(id))
+  if (finished === undefined) return
+
+  const { id, name, updated } = finished
+  const w = uiStrings.value
+  forget(id)
+  if (updated?.conflicts.length)
+    showWarningToast(
+      w.update.conflicts(name, updated.conflicts.length),
+      <a href={pathTo('transfers')}>{w.transfers}</a>
+    )
+})
+
+function isUnconfirmed(id: string): boolean {
+  return requests.value.has(id) && !requests.value.get(id)?.yes
+}
+
+function forget(id: string): void {
+  requests.value = new Map([...requests.value].filter(([each]) => each !== id))
+}
 
 export async function startUpdate({
   path: _,
@@ -22,21 +46,20 @@ export async function startUpdate({
 
 export function UpdateConfirmation() {
   const w = uiStrings.value
-  const held = allDownloads.value.find(({ id, confirmation }) => confirmation && requests.value.has(id))
+  const held = allDownloads.value.find(({ id, confirmation }) => confirmation && isUnconfirmed(id))
   const request = held && requests.value.get(held.id)
   if (held === undefined || request === undefined) return null
 
-  const forget = (): void => {
-    requests.value = new Map([...requests.value].filter(([id]) => id !== held.id))
-  }
   const confirm = async (): Promise<void> => {
-    await download(request.target, { ...request, yes: true })
-    forget()
+    const confirmed = { ...request, yes: true }
+    const { id } = await download(request.target, confirmed)
+    forget(held.id)
+    requests.value = new Map(requests.value).set(id, confirmed)
   }
   const close = (): void => {
-    const isDeclined = requests.value.has(held.id)
-    forget()
-    if (isDeclined) cancelDownload(held.id).catch(showErrorToast)
+    if (!isUnconfirmed(held.id)) return
+    forget(held.id)
+    cancelDownload(held.id).catch(showErrorToast)
   }
 
   return (

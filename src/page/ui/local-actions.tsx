@@ -30,7 +30,7 @@ export function SaveToDevice({ label, save }: { label: string; save(): void }) {
   )
 }
 
-/** @param id - a download, share or follow */
+/** @param id - a download, share, follow or group folder */
 export function ShowInFolder({ id, name }: { id: string; name: string }) {
   const w = uiStrings.value
   if (!isLocalhost || !isAdmin.value) return null

@@ -4,7 +4,7 @@
 import type { Reason } from '../../base/reasons.ts'
 
 export const CAUSES: Readonly<Partial<Record<Reason, string>>> = {
-  'unknown-code': 'Nobody is sending with this code: check its number and first words',
+  'unknown-code': 'This code is mistyped, used or cancelled. Check it, or ask for a new one',
   'sender-not-found':
     'The sender was not found. If they are on another network, ask for a code for “Anywhere”',
   'misplaced-secret': 'This looks like a code, a key or an invitation, and others would see it here',

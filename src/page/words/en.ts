@@ -121,7 +121,7 @@ export const en = {
 
   group: {
     noCode: 'No short code is available.',
-    codeUsed: 'The invitation has arrived.',
+    codeUsed: 'The code has been used.',
     codeHelp:
       'On this local network, they can type this code into their search field. It works once, while this window is open.',
     start: 'Create or join a group',
@@ -559,6 +559,8 @@ export const en = {
       `Updated: ${f.number(added)} added, ${f.number(changed)} changed, ${f.number(removed)} removed.`,
     unconfirmed: 'Nothing has changed, but the owner could not confirm that this is the current version.',
     current: 'Already up to date.',
+    conflicts: (name: string, n: number) =>
+      `${name} was updated, but your edits conflict with the owner’s in ${files(n)}. Your version was kept.`,
     action: 'Update',
     help: (path: string) => `The owner has changed this. Update your copy in ${path}`,
     sure: (name: string) => `Update ${name}?`,
@@ -574,7 +576,7 @@ export const en = {
   loadingPreview: 'Loading the preview…',
   moreActions: 'More actions',
   showInFolder: 'Show in folder',
-  savedAt: (path: string) => `It is saved as ${path}`,
+  savedAt: (path: string) => `Saved as ${path}`,
   noneOnline: 'Nobody who has this file is online.',
   resharing: {
     notice: 'Public downloads are reshared, so others can download them from you.',
@@ -769,6 +771,7 @@ export const en = {
     none: 'None',
     save: 'Save',
     saved: 'Saved.',
+    savedPartly: 'Saved, except for the fields with an error.',
     reset: 'Restore the default',
     examples: { rate: 'Enter a limit such as 10MB.', size: 'Enter a size such as 10GB.' },
     fixedBy: (source: string) => `Set with ${source} at startup.`,
@@ -881,6 +884,7 @@ export const en = {
     all: 'Everyone',
     lan: 'Local network',
     some: 'Or only these people:',
+    invitedAs: (name: string, label: string) => `${name} (invited as ${label})`,
     group: (name: string) => `Everyone in ${name}`,
     groupLan: 'Members on the local network'
   },

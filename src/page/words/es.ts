@@ -71,8 +71,8 @@ export const es: UiStrings = {
   sure: action => `¿${action}?`,
   details: 'Detalles',
   languageLabel: 'Idioma',
-  colours: 'Colores',
-  colourNames: { auto: 'Como el sistema', light: 'Claros', dark: 'Oscuros' },
+  colours: 'Tema',
+  colourNames: { auto: 'Como el sistema', light: 'Claro', dark: 'Oscuro' },
   downloadsFolder: 'Lo que descargas se guarda en',
   version: 'Versión',
   leave: 'Cerrar sesión',
@@ -116,7 +116,7 @@ export const es: UiStrings = {
 
   group: {
     noCode: 'No hay código corto disponible.',
-    codeUsed: 'La invitación ha llegado.',
+    codeUsed: 'El código ya se ha usado.',
     codeHelp:
       'En esta red local, puede escribir este código en su campo de búsqueda. Sirve una vez, mientras esta ventana siga abierta.',
     start: 'Crear un grupo o unirse a uno',
@@ -556,6 +556,8 @@ export const es: UiStrings = {
       `Actualizada. Añadidos: ${f.number(added)}; cambiados: ${f.number(changed)}; eliminados: ${f.number(removed)}.`,
     unconfirmed: 'No ha cambiado nada, pero el propietario no pudo confirmar que sea la versión actual.',
     current: 'Ya estaba al día.',
+    conflicts: (name, n) =>
+      `${name} se actualizó, pero tus cambios chocan con los del propietario en ${files(n)}. Se conservó tu versión.`,
     action: 'Actualizar',
     help: path => `El propietario lo ha cambiado. Actualiza tu copia en ${path}`,
     sure: name => `¿Actualizar ${name}?`,
@@ -572,7 +574,7 @@ export const es: UiStrings = {
   loadingPreview: 'Cargando la vista previa…',
   moreActions: 'Más acciones',
   showInFolder: 'Mostrar en la carpeta',
-  savedAt: path => `Está guardado en ${path}`,
+  savedAt: path => `Guardado en ${path}`,
   noneOnline: 'Nadie que tenga este archivo está en línea.',
   resharing: {
     notice: 'Las descargas públicas se comparten, así que otros pueden descargarlas de tu equipo.',
@@ -768,6 +770,7 @@ export const es: UiStrings = {
     none: 'Nada',
     save: 'Guardar',
     saved: 'Guardado.',
+    savedPartly: 'Guardado, excepto los campos con un error.',
     reset: 'Restablecer',
     examples: { rate: 'Escribe un límite, por ejemplo 10MB.', size: 'Escribe un tamaño, por ejemplo 10GB.' },
     fixedBy: source => `Definido con ${source} al iniciar.`,
@@ -871,7 +874,7 @@ export const es: UiStrings = {
   fileMissing: name => `${name} se movió, cambió o se eliminó después de descargarse.`,
   inQueue: (name, before) =>
     `En la cola de ${name}, detrás de ${before === 1 ? 'otra persona' : `otras ${f.number(before)} personas`}.`,
-  arrived: (size, folder) => `Descargado. ${size}, en ${folder}.`,
+  arrived: (size, folder) => `Descargado. ${size} guardados en ${folder}.`,
   savedPartly: folder => `Guardado en ${folder}, excepto:`,
   savedAs: (name, path) => `${name} se guardó como ${path}`,
   filesWait:
@@ -901,6 +904,7 @@ export const es: UiStrings = {
     all: 'Todos',
     lan: 'Red local',
     some: 'O solo estas personas:',
+    invitedAs: (name, label) => `${name} (invitación de ${label})`,
     group: name => `Todos en ${name}`,
     groupLan: 'Miembros en la red local'
   },

@@ -22,9 +22,11 @@ export function revealHandlers(node: NodeApi, responses: StreamedResponses, { ac
         )
 
       const { id, path: inner = '' } = request.body
-      const root = [...node.downloads(), ...node.shares(), ...node.follows.list()].find(
-        each => each.id === id
-      )?.path
+      const pathIn = (items: ReadonlyArray<{ id: string; path: string | null }>): string | undefined =>
+        items.find(each => each.id === id)?.path ?? undefined
+      const root =
+        pathIn([...node.downloads(), ...node.shares(), ...node.follows.list()]) ??
+        pathIn(await node.groupFolders.list())
       if (root === undefined) throw new HttpError('not-found', 'there is no such download or share')
 
       const path = await resolveInside(root, inner)
