@@ -84,7 +84,7 @@ describe(`the web UI for group folders${chromium === undefined ? ' [skipped: no 
       await page.getByLabel(w.welcome.name).waitFor()
       if (person !== cy) await checkView(person, 'name')
       await page.keyboard.type(`${name}\n`)
-      await see(page, w.group.start)
+      await page.getByLabel(w.welcome.name).waitFor({ state: 'detached' })
       if (person !== cy) await checkView(person, 'alone')
     }
 

@@ -25,14 +25,7 @@ const GroupFolders = lazy(async () => (await import('../home/group-folders.tsx')
 const ConnectPeerDialog = lazy(async () => (await import('./connect-peer-dialog.tsx')).ConnectPeerDialog)
 
 export function StartPage() {
-  if (firstRunStep.value === 'unknown') return null
-  return firstRunStep.value === 'over' ? (
-    <Home />
-  ) : (
-    <Welcome>
-      <LookupStatus />
-    </Welcome>
-  )
+  return firstRunStep.value === 'unknown' ? null : <Home />
 }
 
 function Home() {
@@ -41,6 +34,7 @@ function Home() {
   return (
     <div class="home">
       <LookupStatus />
+      {firstRunStep.value !== 'over' && <Welcome />}
       <People />
       {showsGroupFolders.value && <GroupFolders />}
       {newFolders.length > 0 && <NewFolders rows={newFolders} />}

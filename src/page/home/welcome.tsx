@@ -1,8 +1,7 @@
 /**
- * The welcome screen, which asks for the user's name.
+ * The welcome at the top of Home, which asks for the user's name.
  */
 
-import type { ComponentChildren } from 'preact'
 import { useLayoutEffect, useRef } from 'preact/hooks'
 import { callApi } from '../api/client.ts'
 import { firstRunStep } from '../api/first-run.ts'
@@ -10,28 +9,20 @@ import { refreshState, status } from '../api/live.ts'
 import { RestoreBackupButton } from '../group/restore.tsx'
 import { ErrorMessage } from '../ui/async-value.tsx'
 import { useAction } from '../ui/attempt.ts'
-import { ActivityIndicator, PeerAvatar, WavyBorder } from '../ui/parts.tsx'
+import { ActivityIndicator } from '../ui/parts.tsx'
 import { LANGUAGES, language, setLanguage, uiStrings } from '../words/ui-strings.ts'
 
-/** @param children - the status of a search or code that was entered meanwhile */
-export function Welcome({ children }: { children: ComponentChildren }) {
+export function Welcome() {
   const w = uiStrings.value
   return (
-    <div class="home welcome">
-      {children}
-      <section class="company">
-        <div>
-          <h1>{w.welcome.title}</h1>
-          <Name />
-          <div>
-            {w.restore.title}{' '}
-            <RestoreBackupButton class="link" asksName onDone={() => (firstRunStep.value = 'over')} />
-          </div>
-        </div>
-        <div class="islands">{status.value && <PeerAvatar seed={status.value.peerId} size={220} sea />}</div>
-      </section>
-      <WavyBorder />
-    </div>
+    <section class="welcome">
+      <h1>{w.welcome.title}</h1>
+      <Name />
+      <div>
+        {w.restore.title}{' '}
+        <RestoreBackupButton class="link" asksName onDone={() => (firstRunStep.value = 'over')} />
+      </div>
+    </section>
   )
 }
 
