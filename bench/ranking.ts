@@ -68,8 +68,10 @@ export async function main(args: string[]): Promise<void> {
   await eventually(
     async () => {
       const { coverage, gaps } = (await wait(1_000, await requester.search('size:>1GB'))).done
-      // A share leaves out files that look like keys.
-      assert.ok(coverage.files > 0.999 * paths.length && gaps.length === 0)
+      // A share leaves out files that look like keys, so the providers' own counts are the measure.
+      const shares = (await Promise.all(providers.map(provider => provider.shares()))).flat()
+      assert.ok(shares.every(({ cid }) => cid !== null))
+      assert.deepEqual([coverage.files, gaps], [shares.reduce((sum, { files }) => sum + files, 0), []])
     },
     { within: 10_000 + paths.length }
   )
