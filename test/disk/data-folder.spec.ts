@@ -63,7 +63,13 @@ describe('openDataFolder', () => {
     await using folder = await temporaryFolder()
     const first = await openDataFolder(folder.path)
     await assert.rejects(openDataFolder(folder.path), /another node uses the data folder/)
-    assert.deepEqual(await readdir(folder.path), ['datastore', 'format.json', 'group-datastore', 'peers'])
+    assert.deepEqual(await readdir(folder.path), [
+      '.gitignore',
+      'datastore',
+      'format.json',
+      'group-datastore',
+      'peers'
+    ])
     await first.close()
   })
 
@@ -75,7 +81,13 @@ describe('openDataFolder', () => {
     // On Windows, LevelDB reports every failure to open its lock file as a held lock.
     const reason = IS_WINDOWS ? /another node uses/ : /cannot be used: .*LOCK: Is a directory/
     await assert.rejects(openDataFolder(folder.path), reason)
-    assert.deepEqual(await readdir(folder.path), ['datastore', 'format.json', 'group-datastore', 'peers'])
+    assert.deepEqual(await readdir(folder.path), [
+      '.gitignore',
+      'datastore',
+      'format.json',
+      'group-datastore',
+      'peers'
+    ])
   })
 
   it('fails on Windows on ARM, and advises installing the x64 version of Node.js', async () => {

@@ -62,12 +62,12 @@ export async function openDataFolder(path: string, onError?: (error: unknown) =>
     const message = `the data folder ${path} cannot be created: ${(cause as Error).message}`
     throw new NodeError({ code: 'disk', message }, { cause })
   }
-  if (!hasFormat) await hideFromGit(path).catch(error => onError?.(error))
   const damage = await retireOldStores(path).catch(async error => {
     throw error instanceof NodeError ? error : await toOpenError(path, error)
   })
   const store = await openOrRecreate(path, dataPath(path, 'peers'))
   if (!hasFormat) await writeFormatVersion(path).catch(error => onError?.(error))
+  if (!hasFormat) await hideFromGit(path).catch(error => onError?.(error))
   const folderGuard = new DataFolderGuard(path, [dataPath(path, 'format.json'), dataPath(path, 'key')], () =>
     folderLostError(path)
   )
