@@ -80,7 +80,6 @@ async function runSteps(net: Testnet, report: Reporter, signal: AbortSignal): Pr
 
   for (const [a, b] of net.edges) report.step('link', { from: b, to: a })
   report.say(
-    '',
     '1. Discovery: a node dials an address that it knows, and gains a neighbour',
     ...linkLines(net.edges)
   )
