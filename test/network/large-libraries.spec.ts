@@ -206,7 +206,7 @@ describe('A node whose catalog is too large for peers to cache', function () {
     const { hits, done } = await requester.search({ text: 'waltz', timeoutMs: 60_000 })
     assert.deepEqual([hits.length, done.truncated], [1, true])
     // Gossip can overtake the message that gives the provider's distance.
-    assert.match(String(reasonsOf(done)), /^((unreachable|horizon),)+node2$/)
+    assert.match(String(reasonsOf(done)), /^(unreachable|horizon),node2$/)
     net.restore(0, 1)
     await eventually(
       async () => assert.equal((await requester.search('waltz')).hits.length, CACHED + 2),

@@ -133,15 +133,6 @@ describe(`the web interface of a node among music-sharing peers${chromium === un
       }; undefined`)
     await searchFor(page, 'meadowlerk')
     await page.getByRole('link', { name: 'meadowlark', exact: true }).click()
-    await page.getByText(/files found\./).waitFor()
-    // A holder has two seconds to describe its folder, which a busy machine can miss.
-    await eventually(async () => {
-      if (!(await button(page, 'Play Meadowlark').isVisible())) {
-        await searchFor(page, 'tides')
-        await searchFor(page, 'meadowlark')
-      }
-      await button(page, 'Play Meadowlark').waitFor({ timeout: 5_000 })
-    }, SOON)
     await button(page, 'Play Meadowlark').click()
     await plays(page, 'Dawn')
     await page.locator('.player').getByText(`Meadowlark · ${MARKUP}`).waitFor()
