@@ -193,12 +193,16 @@ export class CoverageTracker {
     const byReason = new Map(unknown.map(reason => [reason, new Map<PeerKey, string>()]))
     const addToGap = (reason: GapReason, peer: PeerKey, nickname: string): void =>
       void byReason.set(reason, (byReason.get(reason) ?? new Map()).set(peer, nickname))
+    const reasonOf = (state: Exclude<SearchedProvider['state'], 'covered'>): GapReason => {
+      // A node that is cut off reaches no provider, whatever its distance.
+      if (state === 'horizon' && unknown.includes('unreachable')) return 'unreachable'
+      return state === 'open' || state === 'cached' ? 'more' : state
+    }
     const isCovered = new Map<PeerKey, boolean>()
     const coverage = { providers: 0, covered: 0, files: 0, filesCovered: 0 }
     for (const { peer, nickname, files, state, isUnlisted, isRestricted } of this.all()) {
       const isAlreadyUnreachable = state === 'timeout' && this.#public.get(peer)?.state === 'unreachable'
-      if (state !== 'covered' && !isAlreadyUnreachable)
-        addToGap(state === 'open' || state === 'cached' ? 'more' : state, peer, nickname)
+      if (state !== 'covered' && !isAlreadyUnreachable) addToGap(reasonOf(state), peer, nickname)
       if (isUnlisted) addToGap('unlisted', peer, nickname)
       if (files > 0 || isRestricted || isUnlisted || state !== 'covered')
         isCovered.set(peer, state === 'covered' && !isUnlisted && isCovered.get(peer) !== false)

@@ -114,6 +114,12 @@ describe('A search (a gap is a reported reason why its results may be incomplete
     assert.deepEqual(outcomeOf(await net.search(SONG)), [0, 'horizon n8'])
   })
 
+  it('reports a distant provider as unreachable while this node is cut off', async () => {
+    await using net = netOf([...new Array(8).fill(0), 2], NO_DIAL)
+    net.node(0).isCutOff = true
+    assert.deepEqual(outcomeOf(await net.search(SONG)), [0, 'unreachable n8'])
+  })
+
   it('queries a provider for the remaining hits if its cached catalog was replaced between two result pages @slow', async () => {
     await using net = netOf([0, 1_100])
     net.gossip(() => true)

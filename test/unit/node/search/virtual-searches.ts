@@ -89,6 +89,7 @@ export class VirtualNode {
   listing: ListingState = 'whole'
   isJoining = false
   hasHorizon = false
+  isCutOff = false
   /** Whether the node keeps its connections open but sends nothing. */
   isFrozen = false
   isDialable = true
