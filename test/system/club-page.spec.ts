@@ -131,7 +131,14 @@ describe(`the web interface of a node among music-sharing peers${chromium === un
         keys[name] = handler
         MediaSession.prototype.setActionHandler.call(this, name, handler)
       }; undefined`)
+    await page.evaluate(`window.places = new Set()
+      new MutationObserver(() => {
+        const link = document.querySelector('.suggestions a')
+        if (link) places.add(link.offsetTop)
+      }).observe(document.body, { childList: true, subtree: true }); undefined`)
     await searchFor(page, 'meadowlerk')
+    await page.getByRole('heading', { name: /meadowlerk/ }).waitFor()
+    assert.equal(await page.evaluate('places.size'), 1, 'the suggestion moved under the pointer')
     await page.getByRole('link', { name: 'meadowlark', exact: true }).click()
     await button(page, 'Play Meadowlark').click()
     await plays(page, 'Dawn')

@@ -99,7 +99,7 @@ function SearchStatus() {
           </button>
         )}
       </p>
-      {isUnfiltered && search.suggestions.value.length > 0 && (
+      {isUnfiltered && !isSearching && search.suggestions.value.length > 0 && (
         <p class="suggestions">
           {w.didYouMean}
           {search.suggestions.value.map(text => (
