@@ -104,7 +104,7 @@ export async function crowd({ contents, sizes, kbit, runs, against, only }: Crow
           medianOf('cpuSeconds', 2),
           medianOf('peakMiB', 0),
           medianOf('privateMiB', 0),
-          medianOf('copies', 1),
+          medianOf('copies', 2),
           all.reduce((sum, each) => sum + each.failed, 0)
         )
       }
