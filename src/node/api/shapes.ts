@@ -81,6 +81,8 @@ export const diagnosticCheckSchema = z
     ok: z.boolean(),
     /** The result of the check and, if it failed, the remedy. */
     detail: z.string(),
+    /** Only the remedy of a network check, which may name commands and flags. */
+    advice: z.string().optional(),
     reason: reasonSchema.optional()
   })
   .meta({ id: 'DoctorCheck' })

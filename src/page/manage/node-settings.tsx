@@ -10,6 +10,7 @@ import { PauseResumeAllButtons } from '../transfers/pause-resume-all.tsx'
 import { ifAgreed } from '../ui/ask.tsx'
 import { ErrorMessage, useAsyncValue } from '../ui/async-value.tsx'
 import { type ErrorText, explainError, explainWarning, useErrorCapture } from '../ui/attempt.ts'
+import { UntranslatedMessage } from '../ui/message-parts.tsx'
 import { ActivityIndicator } from '../ui/parts.tsx'
 import { pathTo } from '../ui/routes.ts'
 import { showToast } from '../ui/toast.tsx'
@@ -151,7 +152,7 @@ function Doctor() {
       : w.manage.checkResults[name]?.[ok ? 0 : 1]
   const listOf = (checks: typeof failed) => (
     <ul class="checks">
-      {checks.map(({ name, ok, detail, reason }) => (
+      {checks.map(({ name, ok, detail, advice, reason }) => (
         <li key={`${name} ${detail}`}>
           <span role="img" class={ok ? '' : 'trouble'} aria-label={ok ? w.manage.ok : w.manage.problem}>
             {ok ? '✓' : '!'}
@@ -160,8 +161,12 @@ function Doctor() {
             <b class={ok ? '' : 'trouble'}>{w.manage.checkNames[name] ?? name}</b>{' '}
             {reason === 'internet-consent' ? (
               <a href={pathTo('group')}>{w.internet.question}</a>
-            ) : (
+            ) : advice === undefined ? (
               explainWarning({ message: detail, reason }, resultOf(name, ok))
+            ) : (
+              <>
+                {resultOf(name, ok)}.<UntranslatedMessage text={advice} />
+              </>
             )}
           </p>
         </li>

@@ -49,28 +49,26 @@ export function networkChecks(
     {
       name: 'listening',
       ok: addresses.length > 0 && !isIsolated,
-      detail: isIsolated
-        ? `${listening}. To accept connections from other machines, ${LISTEN_ADVICE}`
-        : listening
+      ...described(listening, '. To accept connections from other machines, ', isIsolated && LISTEN_ADVICE)
     },
     {
       name: 'neighbours',
       ok: neighbours > 0,
-      detail: neighbours > 0 ? `${neighbours}` : `none yet: ${noNeighbourReason}${lan}`
+      ...described(`${neighbours || 'none yet'}`, ': ', neighbours === 0 && noNeighbourReason + lan)
     },
     ...(neighbours > 0 && unreached !== undefined
       ? [
           {
             name: 'bootstrap',
             ok: reachStatus.isOnline,
-            detail: reachStatus.isOnline ? `${ONLINE}${unreached}` : unreached
+            ...described(reachStatus.isOnline ? ONLINE : '', '', unreached)
           }
         ]
       : []),
     {
       name: 'reachable',
       ok: reach.test?.succeeded !== false || reach.by === 'relay' || reach.by === 'rendezvous',
-      detail: advice === null ? reach.detail : `${reach.detail}. To improve this, ${advice}`
+      ...described(reach.detail, '. To improve this, ', advice)
     },
     ...warningDetails.map(({ message, reason }) => ({
       name: 'warning',
@@ -79,6 +77,14 @@ export function networkChecks(
       ...withReason(reason)
     }))
   ]
+}
+
+function described(
+  cause: string,
+  separator: string,
+  advice: string | false | null
+): Pick<DoctorCheck, 'detail' | 'advice'> {
+  return advice ? { detail: cause + separator + advice, advice } : { detail: cause }
 }
 
 /** Names what keeps nodes on one LAN apart. Empty if this node has no LAN address. */

@@ -140,9 +140,10 @@ describe('the `doctor` command diagnoses connectivity in the case of', () => {
       const reachStatus = { ...none, ...given }
       const reach = reachabilityView(reachStatus, String, NOW)
       const status = { addresses: ['here'], neighbours: 0, reach, warningDetails: [] } as unknown as Status
-      const text = networkChecks(status, reachStatus)
-        .map(({ detail }) => detail)
-        .join('\n')
+      const checks = networkChecks(status, reachStatus)
+      for (const { detail, advice = '' } of checks)
+        assert.doesNotMatch(detail.replace(advice, ''), /p2pnode |--[a-z]/)
+      const text = checks.map(({ detail }) => detail).join('\n')
       assert.match(text, expected)
       assert.doesNotMatch(text, absent)
     })
