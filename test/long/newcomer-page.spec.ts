@@ -5,7 +5,7 @@ import assert from 'node:assert/strict'
 import { readdir, readFile, rename, rm } from 'node:fs/promises'
 import type { Locator, Page } from 'playwright-core'
 import { eventually, type ProcessNode } from '../../src/testnet/index.ts'
-import { findChromium, PHONE } from '../support/chromium.ts'
+import { findChromium, PHONE, pressInHeader } from '../support/chromium.ts'
 import { button, enter, GroupPages, inspect, SOON } from '../support/group-pages.ts'
 import { picture, writeFiles } from '../support/page-samples.ts'
 
@@ -154,6 +154,32 @@ describe(`a newcomer on the page${chromium === undefined ? ' [skipped: no chromi
     assert.equal(await ben.locator('.islands li').count(), 3)
     assert.equal(await ben.evaluate('document.documentElement.scrollHeight'), SCREEN.height)
     await inspect(ben, 'home')
+  })
+
+  it('sees the invited name of a member who uses another one', async () => {
+    const eve = await pages.net.add([], { name: 'teacher', dial: true })
+    await eve.group.join((await node(ANA).group.invite('eve')).link)
+    await ana.getByLabel('Visible to: Course').click()
+    await ana.getByRole('dialog').getByLabel('teacher (invited as eve)').waitFor()
+    await ana.keyboard.press('Escape')
+  })
+
+  it('learns that only the valid settings were saved', async () => {
+    await link(ana, 'Settings').click()
+    await ana.getByLabel('Upload limit', { exact: true }).fill('fast')
+    await enter(ana.getByLabel('Download limit', { exact: true }), '10MB')
+    await ana.getByText('Saved, except for the fields with an error.').waitFor()
+  })
+
+  it('is asked before leaving the page only while a send is waiting', async () => {
+    const mayLeave = () => ana.evaluate("dispatchEvent(new Event('beforeunload', { cancelable: true }))")
+    assert.equal(await mayLeave(), true)
+    await pressInHeader(ana, 'Send')
+    await button(ana, 'Send text').click()
+    await ana.getByRole('dialog').getByRole('textbox').fill('hello')
+    await ana.getByRole('dialog').locator('button.main').click()
+    await ana.locator('[data-code]').waitFor()
+    assert.equal(await mayLeave(), false)
   })
 
   it('has Share, Send and the content of each tab on the first screen of a phone', async () => {

@@ -76,7 +76,7 @@ describe(`the Spanish web UI${chromium === undefined ? ' [skipped: no chromium i
     await page.goto(`${own.api}/#/settings`)
     await page.getByText(/comprobaciones correctas/).click()
     await shows(/data: .*GB free/, /^carpeta de datos (Se puede escribir|Queda poco espacio)/)
-    await shows(/^\/ip4\//, /^escucha El nodo acepta/)
+    await shows(/^\/ip4\//, /^escucha Este equipo acepta/)
     await page.getByPlaceholder('Sin límite').first().fill('1')
     await page.keyboard.press('Enter')
     await shows(/must be a rate/, /^La velocidad debe ser de al menos 8 KiB\/s/)

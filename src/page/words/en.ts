@@ -41,7 +41,7 @@ export const en = {
   readableLogin: 'This connection is not encrypted: others on this network could read your password.',
   viewerTitle: 'View-only access',
   viewerHelp:
-    'You can view this node’s shares, transfers and peers. To search and download files, ask the administrator for permission.',
+    'You can view this node’s shares, transfers and connections. To search and download files, ask the administrator for permission.',
   roles: {
     viewer: 'You have view-only access.',
     user: 'You can search, download and upload files.',
@@ -166,13 +166,13 @@ export const en = {
     values: (names: string) => `Members can aggregate your values: ${names}.`,
     showAll: (n: number) => `Show all ${f.number(n)}`,
     stranding: 'Switching networks would make the last copy of a file unreachable.',
-    strandedOwn: (name: string) => `${name} is stored only on other nodes.`,
+    strandedOwn: (name: string) => `${name} is stored only on other computers.`,
     strandedHeld: (name: string) => `This node may hold the last copy of ${name}.`,
     restore: 'Get my files back',
     restored: (folder: string) => `Your files are in ${folder}.`,
     handOver: 'Pass the backups to others',
     handedOver: 'Others now have the backups.',
-    notHandedOver: (names: string) => `No other node accepted ${names}.`,
+    notHandedOver: (names: string) => `No other computer accepted ${names}.`,
     force: 'Proceed anyway, and accept that these files may be lost',
     joinTitle: 'Join a group',
     joinHelp:
@@ -857,7 +857,7 @@ export const en = {
   waitingOffline: (names: string[]) =>
     names.length === 1
       ? `Waiting for ${names[0]}, who is offline.`
-      : `Waiting for ${f.number(names.length)} offline peers.`,
+      : `Waiting for ${f.number(names.length)} offline computers.`,
   fileMissing: (name: string) => `${name} was moved, changed or deleted after it was downloaded.`,
   inQueue: (name: string, before: number) => `Waiting in ${name}’s upload queue, behind ${others(before)}.`,
   arrived: (size: string, folder: string) => `Downloaded. ${size} saved in ${folder}.`,

@@ -161,13 +161,13 @@ export const es: UiStrings = {
     values: names => `Los miembros pueden agregar tus valores: ${names}.`,
     showAll: n => `Mostrar los ${f.number(n)}`,
     stranding: 'Cambiar de red dejaría fuera de alcance la última copia de un archivo.',
-    strandedOwn: name => `Solo otros nodos tienen tu ${name}.`,
+    strandedOwn: name => `Solo otros equipos tienen tu ${name}.`,
     strandedHeld: name => `Este nodo podría tener la última copia de ${name}.`,
     restore: 'Recuperar mis archivos',
     restored: folder => `Tus archivos están en ${folder}.`,
     handOver: 'Pasar las copias de seguridad a otros',
     handedOver: 'Otros ya tienen las copias de seguridad.',
-    notHandedOver: names => `Ningún otro nodo aceptó ${names}.`,
+    notHandedOver: names => `Ningún otro equipo aceptó ${names}.`,
     force: 'Continuar de todos modos y aceptar que estos archivos pueden perderse',
     joinTitle: 'Unirse a un grupo',
     joinHelp:
@@ -509,7 +509,7 @@ export const es: UiStrings = {
   tellMe: 'Avisarme',
   told: 'Esta página te avisará cuando aparezca.',
   wantIsLocal:
-    'Las etiquetas musicales y las bibliotecas grandes de otros nodos solo se revisan si tu nodo sigue enviando esta búsqueda.',
+    'Las etiquetas musicales y las bibliotecas grandes de otros equipos solo se revisan si el tuyo sigue enviando esta búsqueda.',
   sendWant: 'Seguir buscando en otros equipos',
   waitingFor: text => `Esperando «${text}»`,
   appeared: name => `Ha aparecido ${name}.`,
@@ -639,7 +639,8 @@ export const es: UiStrings = {
     hasPart: 'Ya tienes algunos de estos archivos',
     states: { queued: 'En cola', finding: 'En espera', paused: 'En pausa', failed: 'Error' },
     large: (n, size) => `Vas a descargar ${files(n)} (${size}).`,
-    unknownSize: 'Se desconoce el tamaño porque el otro nodo no ha respondido. La descarga puede ser grande.',
+    unknownSize:
+      'Se desconoce el tamaño porque el otro equipo no ha respondido. La descarga puede ser grande.',
     queuing: names => `Añadiendo ${names} a Transferencias.`,
     tooMany: most =>
       `Se pueden añadir como máximo ${f.number(most)} elementos a la vez. Selecciona menos elementos o la carpeta que los contiene.`,
@@ -713,7 +714,7 @@ export const es: UiStrings = {
     next: 'Siguiente',
     playAll: 'Reproducir todo',
     savingZip: 'Tu navegador está guardando el archivo ZIP.',
-    zipNeedsPeer: 'El otro nodo debe seguir en línea hasta que termine.'
+    zipNeedsPeer: 'El otro equipo debe seguir en línea hasta que termine.'
   },
 
   receive: {
@@ -786,14 +787,14 @@ export const es: UiStrings = {
       'data folder': ['Se puede escribir en ella', 'No se puede escribir en ella'],
       downloads: ['Se puede escribir en la carpeta', 'No se puede escribir en la carpeta'],
       bootstrap: ['Algún nodo de arranque no responde', 'No se pudo conectar con el nodo de arranque'],
-      listening: ['El nodo acepta conexiones', 'El nodo no acepta conexiones de otros equipos'],
+      listening: ['Este equipo acepta conexiones', 'Otros equipos no pueden conectarse a este'],
       neighbours: [
-        'Hay conexión con otros nodos',
-        'Aún no hay vecinos: inicia otro nodo en esta red o conéctate a uno'
+        'Hay conexión con otros equipos',
+        'Aún no hay nadie conectado. Inicia p2pnode en otro equipo de esta red, revisa ambos cortafuegos o conéctate por dirección'
       ],
       reachable: [
         'No se detectó ningún fallo de acceso',
-        'Otro nodo no pudo conectarse a este: revisa el router y el cortafuegos'
+        'Otro equipo no pudo conectarse a este: revisa el router y el cortafuegos'
       ]
     },
     checkNames: {
@@ -1036,7 +1037,7 @@ export const es: UiStrings = {
     ownHelp:
       'Las copias siguen disponibles hasta 90 días mientras no estás. Cualquiera en la red puede encontrarlas y leerlas, salvo que estén cifradas.',
     stayPublic:
-      'Las copias que guardan otros nodos siguen siendo públicas hasta que elijas «Eliminar las copias».',
+      'Las copias que guardan otros equipos siguen siendo públicas hasta que elijas «Eliminar las copias».',
     keptTitle: 'Copias de seguridad que guardas para otros',
     room: (used, free) => `${used} en uso, ${free} libres.`,
     count: (copies, wanted) => `${copies} de ${wanted} ${wanted === 1 ? 'copia' : 'copias'}.`,
@@ -1064,7 +1065,7 @@ export const es: UiStrings = {
   sendHere: (name, member) => (member ? `Enviar la carpeta «${name}» a ${member}` : `Enviar ${name}`),
   pickFolder: 'Elige una carpeta para compartir',
   pickHere: name => `Compartir ${name}`,
-  up: 'Subir',
+  up: 'Carpeta superior',
   emptyFolder: 'No hay nada en esta carpeta.',
   moreFiles: n => `Y ${f.number(n)} más.`,
 
