@@ -4,8 +4,8 @@
 import { createHash, randomBytes } from 'node:crypto'
 import type { Random } from '../base/ports.ts'
 import { seededRandom } from '../base/random.ts'
+import { TARGET_NEIGHBOURS } from '../node/network/discovery/overlay-plan.ts'
 import { MAX_NEIGHBOURS } from '../node/network/peers/link-rules.ts'
-import { TARGET_NEIGHBOURS } from '../node/network/peers/overlay-plan.ts'
 import type { StartOptions } from './memory-node.ts'
 import type { Edge } from './topology.ts'
 

@@ -2,15 +2,15 @@
  * Wires the components that discover peers, dial them and make them neighbours.
  */
 import { peerIdFromString } from '@libp2p/peer-id'
+import { LanDiscovery, mdnsServiceName } from '../../adapters/libp2p/discovery/lan-discovery.ts'
 import { parseAddress } from '../../adapters/libp2p/host/addresses.ts'
 import { HostContacts } from '../../adapters/libp2p/host/contacts.ts'
 import { trailingPeerId } from '../../adapters/libp2p/host/dial-policy.ts'
 import { listenAddresses } from '../../adapters/libp2p/host/host.ts'
-import { LanDiscovery, mdnsServiceName } from '../../adapters/libp2p/host/lan-discovery.ts'
 import { HOP_PROTOCOL, networkOf } from '../../adapters/libp2p/reach/circuits.ts'
 import { Libp2pSearchLinks, SEARCH_PROTOCOL } from '../../adapters/libp2p/search/search-links.ts'
+import { ConnectionSupervisor } from '../../node/network/discovery/supervisor.ts'
 import { MAX_NEIGHBOURS } from '../../node/network/peers/link-rules.ts'
-import { ConnectionSupervisor } from '../../node/network/peers/supervisor.ts'
 import { MAX_PUBLIC_NEIGHBOURS } from '../../reach/limits.ts'
 import type { GuardedHost, GuardedHostPorts } from './guarded-host.ts'
 import type { HostContext } from './node-context.ts'

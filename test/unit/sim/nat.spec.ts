@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { seededRandom } from '../../../src/base/random.ts'
-import { TARGET_NEIGHBOURS } from '../../../src/node/network/peers/overlay-plan.ts'
+import { TARGET_NEIGHBOURS } from '../../../src/node/network/discovery/overlay-plan.ts'
 import {
   DEFAULT_RELAY_BYTES,
   MAX_PUBLIC_NEIGHBOURS,

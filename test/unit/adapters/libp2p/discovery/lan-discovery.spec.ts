@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
+import { isOnLink } from '../../../../../src/adapters/libp2p/discovery/lan-discovery.ts'
 import { type InterfaceAddress, zoneOf } from '../../../../../src/adapters/libp2p/host/addresses.ts'
-import { isOnLink } from '../../../../../src/adapters/libp2p/host/lan-discovery.ts'
 
 const common = { name: 'eth0', mac: '02:00:00:00:00:01', netmask: '', internal: false }
 const V4: InterfaceAddress = { ...common, family: 'IPv4', address: '10.1.1.5', cidr: '10.1.1.5/24' }

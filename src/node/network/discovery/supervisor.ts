@@ -1,16 +1,22 @@
 /**
- * Keeps this node connected: collects the facts for `planOverlay`, and carries out its dials, links and drops.
+ * Joins the network through bootstrap addresses and discovered peers, and keeps this node connected: collects the facts for
+ * `planOverlay`, and carries out its dials, links and drops.
  */
 
 import type { Clock, DebugLog, PeerKey, Random } from '../../../base/ports.ts'
 import type { Warning } from '../../../base/reasons.ts'
 import { OnDemandInterval } from '../../timing/on-demand-interval.ts'
 import { timeLimit } from '../../timing/time-limit.ts'
-import type { AccessPolicy } from './access.ts'
+import type { AccessPolicy } from '../peers/access.ts'
+import {
+  type Contacts,
+  type DialTarget,
+  type SupervisedLinks,
+  UnsupportedTransportError
+} from '../peers/ports.ts'
 import { type CandidateSource, DialBook, type DialCandidate } from './dial-book.ts'
 import { NeighbourHistory } from './neighbour-history.ts'
 import { type OverlayFacts, type PlannedLink, planOverlay, TARGET_NEIGHBOURS } from './overlay-plan.ts'
-import { type Contacts, type DialTarget, type SupervisedLinks, UnsupportedTransportError } from './ports.ts'
 
 const DIAL_TIMEOUT_MS = 10_000
 const TICK_MS = 1_000

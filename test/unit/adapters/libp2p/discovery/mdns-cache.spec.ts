@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { MdnsCache } from '../../../../../src/adapters/libp2p/host/mdns-cache.ts'
+import { MdnsCache } from '../../../../../src/adapters/libp2p/discovery/mdns-cache.ts'
 import { TokenBucket } from '../../../../../src/base/token-bucket.ts'
 
 const TTL = 4_500

@@ -1,5 +1,8 @@
 import assert from 'node:assert/strict'
-import { type MdnsQuestion, MdnsSchedule } from '../../../../../src/adapters/libp2p/host/mdns-schedule.ts'
+import {
+  type MdnsQuestion,
+  MdnsSchedule
+} from '../../../../../src/adapters/libp2p/discovery/mdns-schedule.ts'
 
 const SECOND = 1_000
 const HOUR = 60 * 60 * SECOND

@@ -25,12 +25,12 @@ import {
   isLinkLocal,
   scopeOf,
   zoneOf
-} from './addresses.ts'
-import { LOCAL_NETWORK_HINT } from './dial-failure.ts'
-import { trailingPeerId } from './dial-policy.ts'
+} from '../host/addresses.ts'
+import { LOCAL_NETWORK_HINT } from '../host/dial-failure.ts'
+import { trailingPeerId } from '../host/dial-policy.ts'
+import { withoutPeerId } from '../host/reported-addresses.ts'
 import { MdnsCache } from './mdns-cache.ts'
 import { MdnsSchedule } from './mdns-schedule.ts'
-import { withoutPeerId } from './reported-addresses.ts'
 
 export const MDNS_SERVICE_NAME = '_p2pnode._udp.local'
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { seededRandom } from '../../../../src/base/random.ts'
-import { DialBook } from '../../../../src/node/network/peers/dial-book.ts'
+import { DialBook } from '../../../../src/node/network/discovery/dial-book.ts'
 
 const keysDue = (book: DialBook, now: number): string[] =>
   book

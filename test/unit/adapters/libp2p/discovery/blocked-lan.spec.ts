@@ -5,9 +5,12 @@
 import assert from 'node:assert/strict'
 import type { Socket } from 'node:dgram'
 import { EventEmitter } from 'node:events'
+import {
+  LanDiscovery,
+  MDNS_SERVICE_NAME
+} from '../../../../../src/adapters/libp2p/discovery/lan-discovery.ts'
 import type { InterfaceAddress } from '../../../../../src/adapters/libp2p/host/addresses.ts'
 import { userFacingDialError } from '../../../../../src/adapters/libp2p/host/dial-failure.ts'
-import { LanDiscovery, MDNS_SERVICE_NAME } from '../../../../../src/adapters/libp2p/host/lan-discovery.ts'
 import { eventually } from '../../../../../src/testnet/eventually.ts'
 import { PEER } from '../../../wire/samples.ts'
 

@@ -2,9 +2,9 @@
  * Decides whom to dial, whom to link and which links to drop. Pure; SPEC.md states the rules under "The overlay".
  */
 import type { PeerKey } from '../../../base/ports.ts'
+import type { ConnectedPeer } from '../peers/ports.ts'
 import type { DialCandidate } from './dial-book.ts'
 import type { Loss } from './neighbour-history.ts'
-import type { ConnectedPeer } from './ports.ts'
 
 /** Below this number of neighbours, a node dials any peer that it knows. */
 export const MIN_NEIGHBOURS = 6
