@@ -56,8 +56,9 @@ describe(`clock skew${ifRouters}`, () => {
       await findsAndFetches(ana, ben, 300_000)
       await findsAndFetches(server, ana, 300_000)
       await findsAndFetches(ana, server, 300_000)
+      const skew = `this machine's clock is ${Math.abs(hours)} hours ${hours > 0 ? 'ahead' : 'behind'}`
       const reportsSkew = async (): Promise<void> =>
-        assert.match(JSON.stringify((await ana.cli('doctor')).objects), /this machine's clock is \d+ minutes/)
+        assert.match(JSON.stringify((await ana.cli('doctor')).objects), new RegExp(skew))
       await eventually(reportsSkew, WITHIN)
     })
   }
