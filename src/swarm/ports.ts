@@ -16,6 +16,8 @@ export interface ServedFile extends FileAttributes {
   restricted?: boolean
   /** Whether the file is served for a send, which leaves no record on disk. */
   isSend?: boolean
+  /** Some paths at which the requester can fetch the file, if it is in a share. */
+  sharedPaths?: readonly SharedPath[] | undefined
   has(block: number): boolean
   /** Returns the inner nodes of the file's hash tree from the root down, breadth first. Empty if the root is the only leaf. */
   innerNodes(): Promise<Uint8Array[]>
@@ -44,4 +46,9 @@ export interface ServedFile extends FileAttributes {
 export interface BlockSource {
   /** Returns undefined both if `root` is unknown and if `requester` may not access it: the two cases must be indistinguishable. */
   find(root: string, requester: PeerKey): Promise<ServedFile | undefined>
+}
+
+export interface SharedPath {
+  path: string
+  isRestricted: boolean
 }

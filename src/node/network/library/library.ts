@@ -16,7 +16,7 @@ import {
   similarEntries
 } from '../../../catalog/index.ts'
 import { ContentError } from '../../../content/index.ts'
-import type { ServedFile } from '../../../swarm/index.ts'
+import type { ServedFile, SharedPath } from '../../../swarm/index.ts'
 import type { Entry, ListedEntry } from '../../../wire/entry.ts'
 import type { FolderPage, FolderRequest } from '../../../wire/list-message.ts'
 import { uniqueName } from '../../../wire/list-message.ts'
@@ -52,11 +52,6 @@ export interface LibraryRange {
   usesTags?: boolean | undefined
   /** Whether to return only entries that are not in the catalog. */
   isUnannounced?: boolean | undefined
-}
-
-export interface SharedPath {
-  path: string
-  isRestricted: boolean
 }
 
 type MatchOptions = Pick<LibraryRange, 'usesTags' | 'isUnannounced'>
@@ -236,10 +231,12 @@ export class Library {
     const { index, onError } = this.#ports
     const filter = visibilityFilterFor(viewer, 'cid')
     try {
-      for (const { section, file } of index.rowsWithCid(cid)) {
+      for (const row of index.rowsWithCid(cid)) {
+        const { section, file } = row
         const options = this.#visibilityOf(filter, section)?.collection.holdOptions
-        if (options !== undefined && file !== undefined)
-          yield { content: new IndexedFile(index, cid, file), options }
+        if (options === undefined || file === undefined) continue
+        const sharedPath = collectionOf(section)[1] ? this.#sharedPathOf(filter, row) : undefined
+        yield { content: new IndexedFile(index, cid, file), options, sharedPath }
       }
       for (const folder of index.foldersWithCid(cid)) {
         const options = this.#visibilityOf(filter, folder.section)?.collection.holdOptions
@@ -272,14 +269,19 @@ export class Library {
     const filter = visibilityFilterFor(viewer, 'cid')
     const files = Array.from(index.rowsWithCid(cid)).filter(({ section }) => collectionOf(section)[1])
 
-    return [...files, ...index.foldersWithCid(cid)].flatMap(({ section, path }) => {
-      const { collection, visibility } = this.#visibilityOf(filter, section) ?? {}
-      if (collection === undefined) return []
-      return {
-        path: posix.join(this.#uniqueNameOf(collection), path),
-        isRestricted: visibility === 'restricted'
-      }
-    })
+    return [...files, ...index.foldersWithCid(cid)].flatMap(row => this.#sharedPathOf(filter, row) ?? [])
+  }
+
+  #sharedPathOf(
+    filter: VisibilityFilter,
+    { section, path }: Pick<FolderMatch, 'section' | 'path'>
+  ): SharedPath | undefined {
+    const { collection, visibility } = this.#visibilityOf(filter, section) ?? {}
+    if (collection === undefined) return undefined
+    return {
+      path: posix.join(this.#uniqueNameOf(collection), path),
+      isRestricted: visibility === 'restricted'
+    }
   }
 
   /** Tells equally named shares apart, without revealing a restricted one in the name of a public one. */

@@ -5,7 +5,7 @@
 
 import { MultiMap } from '../../../base/multi-map.ts'
 import type { PeerKey } from '../../../base/ports.ts'
-import type { BlockSource, ServedFile } from '../../../swarm/index.ts'
+import type { BlockSource, ServedFile, SharedPath } from '../../../swarm/index.ts'
 import type { FileReader, LocalFile, StaleFileListener, Viewer } from './ports.ts'
 
 export interface LocalTree {
@@ -28,6 +28,7 @@ export interface LocalContentOptions {
 export interface LocalContentItem {
   content: LocalFile | ServedFile
   options: LocalContentOptions
+  sharedPath?: SharedPath | undefined
 }
 
 export interface SharedContentLookup {
@@ -83,7 +84,8 @@ export class LocalContentRegistry implements BlockSource {
     )
     const served = await this.#openFirst([...closed, ...open])
     const isSend = closed.some(({ options }) => options.isSend)
-    return served && { ...served, restricted: open.length === 0, isSend }
+    const paths = all.flatMap(({ sharedPath }) => sharedPath ?? [])
+    return served && { ...served, restricted: open.length === 0, isSend, sharedPaths: paths[0] && paths }
   }
 
   /** Opens public content only. Use it whenever a peer chose the cid and the bytes will be copied. */

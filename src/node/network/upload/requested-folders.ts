@@ -4,14 +4,16 @@
 import { folderOf } from '../../../base/hit-folders.ts'
 import type { PeerKey } from '../../../base/ports.ts'
 import { setMostRecent } from '../../../base/set-most-recent.ts'
-import type { ServedFile } from '../../../swarm/index.ts'
+import type { ServedFile, SharedPath } from '../../../swarm/index.ts'
 import type { FolderUpload } from '../../api/upload-history-shapes.ts'
-import type { SharedPath } from '../library/library.ts'
 
 const MAX_PEERS = 256
 const MAX_FOLDERS_PER_PEER = 256
 
-export type UploadedContent = Pick<ServedFile, 'root' | 'name' | 'size' | 'restricted' | 'isSend'>
+export type UploadedContent = Pick<
+  ServedFile,
+  'root' | 'name' | 'size' | 'restricted' | 'isSend' | 'sharedPaths'
+>
 export type UploadPlace = Pick<FolderUpload, 'kind' | 'folder'> & { name: string }
 
 export class RequestedFolders {
@@ -32,10 +34,10 @@ export class RequestedFolders {
     setMostRecent(this.#requested, peer, folders, MAX_PEERS)
   }
 
-  placeOf(peer: PeerKey, { root, name, restricted, isSend }: UploadedContent): UploadPlace {
+  placeOf(peer: PeerKey, { root, name, restricted, isSend, sharedPaths }: UploadedContent): UploadPlace {
     if (isSend) return { kind: 'send', folder: null, name }
 
-    const paths = this.#pathsOf(peer, root)
+    const paths = sharedPaths ?? this.#pathsOf(peer, root)
     const [first] = paths
     if (first === undefined) return { kind: restricted ? 'restricted' : 'public', folder: null, name }
 
