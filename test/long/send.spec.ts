@@ -37,7 +37,7 @@ describe('a long-running `send` transfer', () => {
     const { nodes, hub, run } = commands
     const names = Array.from({ length: 10_000 }, (_, i) => `IMG_${i}.jpg`)
     for (const name of names) await nodes.write(name, name)
-    const sending = run('ann', ['send', '--json', ...names], { cwd: join(nodes.folder, 'files') })
+    const sending = run('ann', ['send', '--json', ...names], { cwd: nodes.folder })
     const { path } = await getSent(hub, await codeOf(sending), SOON_MS)
     assert.deepEqual((await readdir(path)).sort(), names.sort())
     assert.equal((await sending.ended).code, EXIT_CODES.done)
