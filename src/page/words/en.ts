@@ -857,7 +857,7 @@ export const en = {
   waitingOffline: (names: string[]) =>
     names.length === 1
       ? `Waiting for ${names[0]}, who is offline.`
-      : `Waiting for ${f.number(names.length)} offline computers.`,
+      : `Waiting for ${f.number(names.length)} offline peers.`,
   fileMissing: (name: string) => `${name} was moved, changed or deleted after it was downloaded.`,
   inQueue: (name: string, before: number) => `Waiting in ${name}’s upload queue, behind ${others(before)}.`,
   arrived: (size: string, folder: string) => `Downloaded. ${size} saved in ${folder}.`,
