@@ -57,7 +57,7 @@ for (const [release, fixture, names] of RELEASES)
         }, WITHIN)
       })
 
-    if (fixture === 'data-7') {
+    if (fixture === 'data-7' || fixture === 'data-8') {
       /** Starts Ana, waits for Ben's queued folders, and returns a function that gets one of her folders. */
       async function finishQueue(
         ben: TestApi
@@ -91,7 +91,7 @@ for (const [release, fixture, names] of RELEASES)
         )
       })
 
-      for (const fate of ['lost', 'damaged'])
+      for (const fate of fixture === 'data-7' ? ['lost', 'damaged'] : [])
         it(`publishes nothing that was unshared or restricted after placed.db is ${fate}`, async () => {
           await (await startAndVerify('ben')).end('SIGTERM')
           await (fate === 'lost'
