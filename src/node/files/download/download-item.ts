@@ -331,7 +331,8 @@ export class DownloadItem {
     record.copy = request.copy ?? record.copy
     if (target.restricted) this.markRestricted()
     // A new run retries its sources immediately, instead of after their backoff.
-    if (this.#run?.hasLostSources || becomesUpdate || (sources ?? record.sourcePolicy) !== undefined) {
+    const hasLostSources = this.#run?.hasLostSources || this.job?.pool.isUnreachable
+    if (hasLostSources || becomesUpdate || (sources ?? record.sourcePolicy) !== undefined) {
       record.sourcePolicy = sources
       await this.interrupt('its sources have changed')
       await this.#run?.ended.promise

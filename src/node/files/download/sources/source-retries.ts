@@ -91,11 +91,13 @@ export class SourceRetries {
     return (this.#retries.get(peer)?.at ?? 0) <= now
   }
 
-  /** Ends the backoff of useful sources that have a new connection. */
+  /** Ends the backoff of the sources with a new connection that were useful, or failed without a connection. */
   resetBackoffIfReconnected(connectedAt: (peer: PeerKey) => number | undefined): void {
-    for (const [peer, retry] of this.#retries)
-      if (retry.isUseful && (connectedAt(peer) ?? retry.connectedAt) !== retry.connectedAt)
-        Object.assign(retry, { at: 0, failures: 0 })
+    for (const [peer, retry] of this.#retries) {
+      if (!retry.isUseful && retry.connectedAt !== undefined) continue
+      if ((connectedAt(peer) ?? retry.connectedAt) === retry.connectedAt) continue
+      Object.assign(retry, retry.isUseful ? { at: 0, failures: 0 } : { at: 0, awaitsPath: true })
+    }
   }
 
   /** Returns the sources that were useful or are waiting for a network path, and whose backoff has expired. */

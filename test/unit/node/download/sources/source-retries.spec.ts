@@ -58,4 +58,18 @@ describe('SourceRetries', () => {
     for (let i = 0; i < 4; i++) retries.onLeft('ann', 'refused', false, 0)
     assert.equal(retries.mayTry('ann', 29_000), false)
   })
+
+  it('retries a source that could not be dialled as soon as it is connected', () => {
+    const retries = new SourceRetries()
+    retries.onLeft('a', 'closed', false, 0)
+    retries.resetBackoffIfReconnected(() => undefined)
+    assert.deepEqual(retries.peersToRetry(1), [])
+
+    retries.resetBackoffIfReconnected(() => 1)
+    assert.deepEqual(retries.peersToRetry(1), ['a'])
+
+    retries.onLeft('a', 'closed', false, 2, 1)
+    retries.resetBackoffIfReconnected(() => 3)
+    assert.equal(retries.mayTry('a', 3), false)
+  })
 })
