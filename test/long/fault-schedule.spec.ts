@@ -25,9 +25,9 @@ const collectGarbage = () => gc({ type: 'major', execution: 'sync', flavor: 'las
 async function resourcesOf(net: Testnet) {
   const traced = tryOrUndefined(RangeError, () => net.trace().length) ?? TRACE.maxMessages
 
-  // A periodic DHT query briefly holds many timers.
+  // Each periodic DHT query holds many timers for ten seconds, and the nodes take turns.
   let timers = Infinity
-  for (let i = 0; i < 3; i++) {
+  for (let i = 0; i < 12; i++) {
     await net.sleep(15_000).then(collectGarbage)
     timers = Math.min(timers, VirtualTime.current!.pendingTimers)
   }
@@ -58,5 +58,5 @@ describe(`Sixteen nodes during ${ROUNDS} rounds of faults (seed ${SEED})`, () =>
         last.heapMiB - (ROUNDS - 2) * RETAINED_MIB_PER_ROUND <= early.heapMiB * 1.05,
         JSON.stringify(samples)
       )
-    }).timeout(ROUNDS * 300_000)
+    }).timeout(ROUNDS * 600_000)
 })
