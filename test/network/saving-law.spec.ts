@@ -302,6 +302,8 @@ describe('A folder in which a program is writing', () => {
     assert.deepEqual([waitingFiles, updated?.unavailable], [2, [join(path, 'about.txt')]])
     assert.deepEqual(await net.read('ben/downloads/Course'), COURSE)
     assert.equal((await get('Course/Week 1')).waitingFiles, undefined)
+    const update = await ben.cli('get', '--update', `${ana.peerId}/Course`)
+    assert.match(update.err, /files that the owner cannot offer now: 2/)
     const { code, err } = await ben.cli('get', '--quiet', `${ana.peerId}/Course`, '-o', net.path('second'))
     assert.deepEqual([code, /cannot offer them now: 2/.test(err)], [0, true])
   })

@@ -443,6 +443,8 @@ export const SPANISH: Readonly<Record<string, string>> = {
     'conflicto: se conserva el archivo local {}; la versión nueva se guarda como {}',
   'conflict: kept the local {}; the new version of the folder no longer contains this file':
     'conflicto: se conserva el archivo local {}; la versión nueva ya no lo tiene',
+  'files that the owner cannot offer now: {}; try again later':
+    'archivos que su propietario no puede ofrecer ahora: {}; inténtalo más tarde',
   'files missing because the owner cannot offer them now: {}; try again later with --update':
     'archivos que faltan porque su propietario no puede ofrecerlos ahora: {}; inténtalo más tarde con --update',
   'added {}': 'añadido: {}',

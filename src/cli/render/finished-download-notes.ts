@@ -30,7 +30,9 @@ export function finishedDownloadNotes({
       : [t`the files that the new version replaced are in ${escapeForTerminal(trash)}`]),
     ...(waitingFiles
       ? [
-          t`files missing because the owner cannot offer them now: ${waitingFiles}; try again later with --update`
+          updated === undefined
+            ? t`files missing because the owner cannot offer them now: ${waitingFiles}; try again later with --update`
+            : t`files that the owner cannot offer now: ${waitingFiles}; try again later`
         ]
       : []),
     ...unmatched.map(pattern => t`nothing in the folder matches ${escapeForTerminal(pattern)}`),
