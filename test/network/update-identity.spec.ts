@@ -5,7 +5,7 @@ import type { RunningNode } from '../../src/daemon.ts'
 import type { GetRequest } from '../../src/node/api/api.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { writeTree } from '../support/file-tree.ts'
-import { LocalNodes } from './local-nodes.ts'
+import { LocalNodes, WITHIN } from './local-nodes.ts'
 
 const { signal } = new AbortController()
 const [ALPHA, BETA] = ['Music/Alpha/Disc', 'Music/Beta/Disc']
@@ -115,5 +115,51 @@ describe('An update of an earlier download', function () {
     assert.deepEqual(await texts(), ['x'])
     await get(await link('y/Disc'), { update: true, yes: true })
     assert.deepEqual(await texts(), ['y'])
+  })
+})
+
+describe('A shared folder of which other nodes have copies', () => {
+  for (const [author, follower] of [
+    ['ana', 'cy'],
+    ['cy', 'ana']
+  ] as const)
+    it(`is updated from its author by a row of a piped search (author: ${author})`, async () => {
+      await using net = await LocalNodes.inMemory()
+      const peers = { ana: await net.join('ana'), cy: await net.join('cy') }
+      const ben = await net.join('ben')
+      await net.write('Physics/date.txt', 'old')
+      await peers[author].share(net.path('Physics'))
+      await ben.get({ target: `${author}/Physics` })
+      await peers[follower].follow({ target: `${author}/Physics` })
+
+      await net.write('Physics/date.txt', 'corrected')
+      await peers[author].scan()
+      const lines = await eventually(async () => {
+        const { out } = await ben.cli('search', 'physics')
+        const found = [...out.matchAll(/^ *(\d+) +9 B +(\S+) +2 of 2 reachable +(\w+)/gm)]
+        assert.equal(found.length, 2, out)
+        return found.map(([, row, name, holder]) => ({ row, name, holder }))
+      }, WITHIN)
+      await ben.get({ target: lines.find(({ name }) => name === 'Physics')!.row!, update: true })
+
+      assert.equal((await net.read('ben/downloads/Physics'))['date.txt'], 'corrected')
+      assert.deepEqual(
+        lines.map(({ holder }) => holder),
+        [author, author]
+      )
+    })
+
+  it("marks this node's outdated copy when a name is ambiguous", async () => {
+    await using net = await LocalNodes.inMemory()
+    const [ana, ben] = [await net.join('ana'), await net.join('ben')]
+    await net.write('Physics/date.txt', 'old')
+    await ana.share(net.path('Physics'))
+    await ben.get({ target: 'ana/Physics' })
+    await net.write('Physics/date.txt', 'corrected')
+    await ana.scan()
+
+    await eventually(async () =>
+      assert.match((await ben.cli('get', '--update', 'Physics')).err, /PEER\/PATH:.*Physics +this node$/ms)
+    )
   })
 })

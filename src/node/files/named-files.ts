@@ -161,11 +161,11 @@ export function requireSingleFile(
   }
   if (files.length === 1) return first
   const choices = files.slice(0, MAX_LISTED).map(({ cid, path, size, providers }) => {
-    const owners = providers.slice(0, 3).map(peerName)
+    const owners = providers.slice(0, 3).map(each => (each.how === 'own' ? 'this node' : peerName(each)))
     return `\n  ${cid}  ${formatBytes(size)}  ${path}  ${owners.join(', ')}`
   })
   if (files.length > MAX_LISTED) choices.push(`\n  and ${files.length - MAX_LISTED} more`)
   if (hasSubfolders) choices.push('\nsubfolders also have this name; to see them, run: p2pnode search WORDS')
-  const message = `${hasMore(gaps) ? 'at least ' : ''}${files.length} different ${what}s are named ${name}; choose one ${what === 'file' ? 'by its cid' : 'as PEER/PATH'}:`
+  const message = `${hasMore(gaps) ? 'at least ' : ''}${files.length} different ${what}s are named ${name}; choose one ${what === 'file' ? 'by its cid or ' : ''}as PEER/PATH:`
   throw badInputError('target', message + choices.join(''), 'ambiguous-name')
 }

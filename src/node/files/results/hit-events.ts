@@ -1,15 +1,16 @@
 /**
  * The results of a search for pipes and scripts: each hit has its own row number, and folders are numbered after the hits.
  */
+import { baseNameOf } from '../../../base/hit-folders.ts'
 import type { ParsedQuery } from '../../../catalog/index.ts'
 import type { FolderResult, SearchDoneEvent } from '../../../search/index.ts'
-import type { SearchEvent } from '../../api/api.ts'
+import type { Hit, Provider, SearchEvent } from '../../api/api.ts'
 import { MAX_LISTED_ROWS } from '../../api/limits.ts'
 import type { SavedResultRow } from '../../network/node-ports.ts'
 import { hitFolderRows } from '../../network/search/folder-rows.ts'
 import type { Searches } from '../../network/search/searches.ts'
-import { candidateFolders, isOnThisPage } from './candidate-folders.ts'
-import type { CollectedPage } from './collected-page.ts'
+import { candidateFolders, type InspectedPage, isOnThisPage, locationKeyOf } from './candidate-folders.ts'
+import type { CollectedPage, HitEvent } from './collected-page.ts'
 import type { FolderInspector } from './folder-inspector.ts'
 import { folderResults } from './folder-results.ts'
 
@@ -33,7 +34,7 @@ export async function* withNumberedHits(
   }
 }
 
-/** Like `withNumberedHits`, but adds `folders` to the last event. */
+/** Like `withNumberedHits`, but adds `folders` to the last event, and first updates the hits that show a copy's holder. */
 export async function* withFolders(
   events: AsyncIterable<SearchEvent>,
   page: CollectedPage,
@@ -41,24 +42,58 @@ export async function* withFolders(
   ports: FolderPorts
 ): AsyncGenerator<SearchEvent> {
   for await (const event of events) {
-    if (event.type !== 'done') page.addNumbered(event)
-    yield event.type === 'done'
-      ? { ...event, folders: await numberedFolders(event, page, query, ports), ...page.cutHolders() }
-      : event
+    if (event.type === 'done') yield* endWithFolders(event, page, query, ports)
+    else {
+      page.addNumbered(event)
+      yield event
+    }
   }
 }
 
-async function numberedFolders(
+async function* endWithFolders(
   done: SearchDoneEvent,
   page: CollectedPage,
   query: ParsedQuery,
   { searches, places }: FolderPorts
-): Promise<FolderResult[]> {
-  const last = page.hits.at(-1)?.row ?? 0
-  if (last >= MAX_LISTED_ROWS) return []
+): AsyncGenerator<SearchEvent> {
+  if ((page.hits.at(-1)?.row ?? 0) >= MAX_LISTED_ROWS)
+    return yield { ...done, folders: [], ...page.cutHolders() }
 
-  const candidates = candidateFolders(page.locate().filter(isOnThisPage), query)
-  const { folders } = await places.inspect(candidates, page.inspectOptions(done))
+  const located = page.locate().filter(isOnThisPage)
+  const { folders, copies } = await places.inspect(candidateFolders(located, query), {
+    ...page.inspectOptions(done),
+    files: located.filter(({ hit }) => hit.providers.length > 1)
+  })
+
+  for (const hit of page.hits) {
+    const update = withOwnerFirst(hit, copies)
+    if (update === undefined) continue
+    page.addNumbered(update)
+    yield update
+  }
+  yield { ...done, folders: numberedFolders(folders, done, page, searches), ...page.cutHolders() }
+}
+
+/** A row has the origin of its first confirmed provider. Returns an update if that one has a copy, and another the original. */
+function withOwnerFirst(hit: Hit, copies: InspectedPage['copies']): HitEvent | undefined {
+  const isCopyAt = (provider: Provider): boolean | undefined =>
+    copies.get(locationKeyOf({ hit, provider, path: provider.path ?? hit.path }))
+  const [shown, ...others] = hit.providers.filter(({ confirmed }) => confirmed)
+  const owner = others.find(
+    each => isCopyAt(each) === false && baseNameOf(each.path ?? hit.path) === hit.name
+  )
+  if (shown === undefined || owner === undefined || !isCopyAt(shown)) return undefined
+
+  return { ...hit, type: 'hit-updated', providers: [owner, ...hit.providers.filter(each => each !== owner)] }
+}
+
+function numberedFolders(
+  folders: InspectedPage['folders'],
+  done: SearchDoneEvent,
+  page: CollectedPage,
+  searches: FolderPorts['searches']
+): FolderResult[] {
+  const last = page.hits.at(-1)?.row ?? 0
 
   // Grouped results number only the folders that they show, so that a mistyped row number cannot download an entire share.
   const numbered: NumberedRow[] = page.request.group ? [] : hitFolderRows(page.hits)
