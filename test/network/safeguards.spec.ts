@@ -13,7 +13,7 @@ import {
 } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
-import { MAX_TRASH_BYTES } from '../../src/node/files/download/saving/trash-rules.ts'
+import { MAX_TRASH_BYTES } from '../../src/node/files/saving/trash-rules.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { requires } from '../support/platform.ts'
 import { type LocalNode, LocalNodes, WITHIN } from './local-nodes.ts'

@@ -3,7 +3,7 @@ import { closeSync, openSync, readFileSync, utimesSync, writeSync } from 'node:f
 import { join } from 'node:path'
 import { diskPartFiles } from '../../src/adapters/files/index.ts'
 import type { Download } from '../../src/node/api/api.ts'
-import type { PartFiles } from '../../src/node/files/download/download-ports.ts'
+import type { PartFiles } from '../../src/node/files/saving/ports.ts'
 import { SAVES, save } from '../support/saves.ts'
 import { folderOf, servedFolder } from './transfer-folders.ts'
 import { content, served, startGetter, startSeed } from './transfer-hosts.ts'

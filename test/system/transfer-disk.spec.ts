@@ -6,7 +6,7 @@ import { diskPartFiles } from '../../src/adapters/files/index.ts'
 import { parsePastedLink } from '../../src/content/index.ts'
 import type { Download } from '../../src/node/api/api.ts'
 import { NodeError } from '../../src/node/api/errors.ts'
-import type { PartFile, PartFiles } from '../../src/node/files/download/download-ports.ts'
+import type { PartFile, PartFiles } from '../../src/node/files/saving/ports.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import {
   content,

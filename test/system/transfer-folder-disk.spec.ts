@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { diskPartFiles, partPath } from '../../src/adapters/files/index.ts'
 import type { Download } from '../../src/node/api/api.ts'
 import { NodeError } from '../../src/node/api/errors.ts'
-import type { FinalizeResult, SmallFile } from '../../src/node/files/download/download-ports.ts'
+import type { FinalizeResult, SmallFile } from '../../src/node/files/saving/ports.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { MAX_BLOCKS_PER_REQUEST } from '../../src/wire/limits.ts'
 import {

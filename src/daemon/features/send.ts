@@ -17,7 +17,6 @@ import { scratchFolder } from '../../adapters/os/scratch-folder.ts'
 import { ActiveSends } from '../../node/features/active-sends.ts'
 import { CodeReceiver } from '../../node/features/send/code-receiver.ts'
 import { Sends } from '../../node/features/send/sends.ts'
-import { parseTargetOrThrow } from '../../node/files/targets.ts'
 import { isLocalOnly, unconnectedBootstrapAddresses } from '../../node/network/reach/reachability-view.ts'
 import { browserUploadMeter } from '../../node/network/upload/browser-upload-meter.ts'
 import { ChangeSignal } from '../../node/timing/change-signal.ts'
@@ -93,6 +92,7 @@ export function createSendFeature(base: FeatureBase): Feature & { open: ActiveSe
     clock,
     random
   })
+  fetching.codes = receiving
   const { incoming, protocol } = createIncomingOffers(base, receiving)
   contentSources.add({ publicRootCids: () => sends.addresses, respond: text => sends.hitFor(text) })
   const open = new ActiveSends(() => context.events.emit({ type: 'sends:changed' }))
@@ -106,21 +106,7 @@ export function createSendFeature(base: FeatureBase): Feature & { open: ActiveSe
             ? outside.send(request, signal)
             : sends.send(request, { signal })
         return open.track(events, basename(request.paths[0] ?? ''), signal)
-      },
-      async *get(request, options) {
-        await fetching.validate(request)
-        const { kind, text } = parseTargetOrThrow(request.target)
-        yield* kind === 'code'
-          ? receiving.get({ ...request, target: text }, options)
-          : fetching.get(request, options)
-      },
-      openContent(request, options) {
-        const { kind, text } = parseTargetOrThrow(request.target)
-        return kind === 'code'
-          ? receiving.open({ ...request, target: text }, options.signal)
-          : fetching.openContent(request, options)
-      },
-      resume: (id, options) => receiving.reconnect(id).then(() => downloads.resume(id, options))
+      }
     },
     on: {
       onEvent: ({ type }) => type === 'neighbour:joined' && joins.notify(),

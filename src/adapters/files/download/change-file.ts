@@ -12,7 +12,7 @@ import type {
   FinalizeResult,
   MoveOptions,
   ReplacedFile
-} from '../../../node/files/download/download-ports.ts'
+} from '../../../node/files/saving/ports.ts'
 import { syncFolderSync } from '../../os/atomic-write.ts'
 import { renameFileSync, retryWhileFileInUse } from '../../os/rename.ts'
 import { fileSwapperIn, type SwapFiles } from '../../os/swap-files.ts'

@@ -5,7 +5,7 @@
 import { dirname } from 'node:path'
 import type { NodeFault } from '../../../node/api/errors.ts'
 import { DISK_RESERVE_BYTES, diskFullFault } from '../../../node/files/download/disk-full.ts'
-import type { Disk } from '../../../node/files/download/download-ports.ts'
+import type { Disk } from '../../../node/files/saving/ports.ts'
 import { freeBytes, type StatfsResult } from '../../os/free-space.ts'
 import { stat, statfs } from '../../os/user-fs.ts'
 import { isMissing } from '../common/disk-error.ts'

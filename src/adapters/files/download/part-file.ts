@@ -8,11 +8,7 @@ import { basename, dirname, join } from 'node:path'
 import { sha256 } from '../../../content/index.ts'
 import { safeName } from '../../../content/safe-name.ts'
 import { NodeError } from '../../../node/api/errors.ts'
-import type {
-  FinalizeResult,
-  OverwritePolicy,
-  StrayPartsOptions
-} from '../../../node/files/download/download-ports.ts'
+import type { FinalizeResult, OverwritePolicy, StrayPartsOptions } from '../../../node/files/saving/ports.ts'
 import type { FileAttributes } from '../../../wire/file-message.ts'
 import { BLOCK_BYTES, MAX_NAME_BYTES } from '../../../wire/limits.ts'
 import type { DiskGate } from '../../os/disk-gate.ts'

@@ -4,7 +4,7 @@
  */
 import { hash } from 'node:crypto'
 import { type BigIntStats, closeSync, lstatSync, openSync, readSync, type Stats } from 'node:fs'
-import type { ExpectedFileState, TargetStats } from '../../../node/files/download/download-ports.ts'
+import type { ExpectedFileState, TargetStats } from '../../../node/files/saving/ports.ts'
 import { BLOCK_BYTES, HASH_BYTES } from '../../../wire/limits.ts'
 import { stableAttributesOf } from '../../os/disks.ts'
 import { isMissing } from '../common/disk-error.ts'

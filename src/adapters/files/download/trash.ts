@@ -5,13 +5,13 @@
 
 import { dirname, join, relative, sep } from 'node:path'
 import { conflictError } from '../../../node/api/errors.ts'
-import type { ReplacedFile, Trash } from '../../../node/files/download/download-ports.ts'
+import type { ReplacedFile, Trash } from '../../../node/files/saving/ports.ts'
 import {
   expiredFiles,
   MAX_TRASH_BYTES,
   TRASH_FOLDER,
   type TrashedFile
-} from '../../../node/files/download/saving/trash-rules.ts'
+} from '../../../node/files/saving/trash-rules.ts'
 import { exists, lstat, mkdir, readdir, rmdir, unlink, writeFile } from '../../os/user-fs.ts'
 import { diskError, errorCode, isMissing } from '../common/disk-error.ts'
 import { ensureFolderDurably, syncFolder } from '../common/sync-folder.ts'

@@ -4,7 +4,7 @@
 
 import { dirname } from 'node:path'
 import { NodeError } from '../../../node/api/errors.ts'
-import type { FinalizeResult, TargetStats } from '../../../node/files/download/download-ports.ts'
+import type { FinalizeResult, TargetStats } from '../../../node/files/saving/ports.ts'
 import type { DiskGate } from '../../os/disk-gate.ts'
 import { diskGateOf } from '../../os/disks.ts'
 import { RequestThread } from '../../os/request-thread.ts'

@@ -24,7 +24,7 @@ import {
 } from 'node:fs'
 import { dirname } from 'node:path'
 import type { NodeFault } from '../../../node/api/errors.ts'
-import type { FinalizeResult, OverwritePolicy } from '../../../node/files/download/download-ports.ts'
+import type { FinalizeResult, OverwritePolicy } from '../../../node/files/saving/ports.ts'
 import type { FileAttributes } from '../../../wire/file-message.ts'
 import { retryWhileFileInUse } from '../../os/rename.ts'
 import { serveRequests } from '../../os/request-thread.ts'

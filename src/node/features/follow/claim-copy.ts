@@ -8,14 +8,6 @@ import { setImmediate as yieldTurn } from 'node:timers/promises'
 import { folderIdentityOf } from '../../files/download/download-record.ts'
 import type { Downloads } from '../../files/download/downloads.ts'
 import { findDownloadToReplace } from '../../files/download/owners.ts'
-import { entriesIn } from '../../files/download/saving/local-changes.ts'
-import { hasOtherDate, inspectPath, isIntact } from '../../files/download/saving/on-disk.ts'
-import {
-  findSavedParts,
-  type SavedPartPorts,
-  type SavedTarget
-} from '../../files/download/saving/saved-parts.ts'
-import { type TakeOverPorts, takeOverFiles } from '../../files/download/saving/take-over.ts'
 import {
   type DownloadedFileRow,
   isFolderRow,
@@ -28,6 +20,10 @@ import {
 } from '../../files/downloaded-files/downloaded-file-index.ts'
 import { hasMoved } from '../../files/downloaded-files/moved-files.ts'
 import { compareLocations, originFrom } from '../../files/placement/origin.ts'
+import { entriesIn } from '../../files/saving/local-changes.ts'
+import { hasOtherDate, inspectPath, isIntact } from '../../files/saving/on-disk.ts'
+import { findSavedParts, type SavedPartPorts, type SavedTarget } from '../../files/saving/saved-parts.ts'
+import { type TakeOverPorts, takeOverFiles } from '../../files/saving/take-over.ts'
 import { FolderTree } from '../../files/share/entries/folder-tree.ts'
 import { forEachLimit } from '../../timing/for-each-limit.ts'
 import type { SavedFollow } from './ports.ts'

@@ -7,10 +7,8 @@ import { abortable } from '../../../base/abort.ts'
 import type { Follow } from '../../api/api.ts'
 import { badInputError, conflictError, NodeError } from '../../api/errors.ts'
 import { MAX_LISTED_FOLLOW_DIFFERENCES } from '../../api/limits.ts'
-import type { ReplacedFile } from '../../files/download/download-ports.ts'
 import type { Downloads } from '../../files/download/downloads.ts'
 import { renamedFilesIn } from '../../files/download/finished-result.ts'
-import { unindexedFiles } from '../../files/download/saving/local-changes.ts'
 import {
   AWAITING_CONFIRMATION,
   type DownloadedFileRow,
@@ -23,6 +21,8 @@ import {
 } from '../../files/downloaded-files/downloaded-file-index.ts'
 import type { Destinations } from '../../files/placement/destinations.ts'
 import type { CopyMonitor, CopyMonitors, CopyObserver } from '../../files/reshare/copy-monitor.ts'
+import { unindexedFiles } from '../../files/saving/local-changes.ts'
+import type { ReplacedFile } from '../../files/saving/ports.ts'
 import { isInside } from '../../paths.ts'
 import { type ClaimPorts, claimCopy, findRenamedPath } from './claim-copy.ts'
 import type { SavedFollow } from './ports.ts'

@@ -11,7 +11,7 @@ import type { AskOptions, Follow, FollowRequest, FollowsApi } from '../../api/ap
 import { badInputError, NodeError, stoppingError } from '../../api/errors.ts'
 import type { ResolveConflictRequest } from '../../api/follow-shapes.ts'
 import type { DownloadTarget } from '../../files/download/download-record.ts'
-import { declareSameFolder, sameFolderPath } from '../../files/download/saving/same-folder.ts'
+import { declareSameFolder, sameFolderPath } from '../../files/download/same-folder.ts'
 import type { Origin } from '../../files/placement/origin.ts'
 import { parseTargetOrThrow, type Targets } from '../../files/targets.ts'
 import type { LocalContentRegistry } from '../../network/local-content/local-content-registry.ts'

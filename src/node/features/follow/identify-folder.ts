@@ -11,7 +11,8 @@ import {
 } from '../../../wire/follow-message.ts'
 import { MAX_UNREADABLE_PATHS } from '../../../wire/limits.ts'
 import { badInputError } from '../../api/errors.ts'
-import type { DownloadTarget, UnavailableMarks } from '../../files/download/download-record.ts'
+import type { DownloadTarget } from '../../files/download/download-record.ts'
+import type { UnavailableMarks } from '../../files/saving/ports.ts'
 import { timeLimit } from '../../timing/time-limit.ts'
 import type { WatchPorts } from './version-watch.ts'
 

@@ -9,8 +9,6 @@ import {
   type VersionRequest,
   type VersionResponse
 } from '../../../wire/follow-message.ts'
-import { writtenFileMetadata } from '../../files/download/saving/local-changes.ts'
-import { type DiskPorts, inspectPath, isIntact } from '../../files/download/saving/on-disk.ts'
 import {
   type DownloadedFileIndex,
   type DownloadedFileRow,
@@ -19,6 +17,8 @@ import {
   type LocalCopy,
   savedPathOf
 } from '../../files/downloaded-files/downloaded-file-index.ts'
+import { writtenFileMetadata } from '../../files/saving/local-changes.ts'
+import { type DiskPorts, inspectPath, isIntact } from '../../files/saving/on-disk.ts'
 import type { LocalContentRegistry } from '../../network/local-content/local-content-registry.ts'
 import type { FolderStore, LocalFile } from '../../network/local-content/ports.ts'
 import { verifyFolder } from '../../network/local-content/verified-folder.ts'

@@ -3,9 +3,9 @@
  */
 
 import type { Clock, PeerKey, Random } from '../../../base/ports.ts'
-import type { PartFiles } from '../../files/download/download-ports.ts'
 import type { Destinations } from '../../files/placement/destinations.ts'
 import type { DataFolderGuard } from '../../files/placement/guard.ts'
+import type { PartFiles } from '../../files/saving/ports.ts'
 import type { Shares } from '../../files/share/shares.ts'
 import type { GroupSigner } from '../../network/group/group-ports.ts'
 import type { Membership } from '../../network/group/membership.ts'

@@ -1,6 +1,6 @@
-import type { PartFiles } from '../../files/download/download-ports.ts'
 import type { Downloads } from '../../files/download/downloads.ts'
 import type { BatchPorts } from '../../files/requests/download-batch.ts'
+import type { PartFiles } from '../../files/saving/ports.ts'
 import type { Shares } from '../../files/share/shares.ts'
 import type { Targets } from '../../files/targets.ts'
 import type { LocalContentRegistry } from '../../network/local-content/local-content-registry.ts'

@@ -4,7 +4,7 @@
 import type { DeliveryReceipt } from '../../../wire/send-message.ts'
 import type { Download } from '../../api/api.ts'
 import type { Downloads } from '../../files/download/downloads.ts'
-import { isBanned } from '../../files/download/sources/source-state.ts'
+import { isBanned } from '../../files/source-state.ts'
 import { FilesChangedError, senderStoppedError } from './errors.ts'
 import type { SenderLink } from './sender-link.ts'
 import type { LinkLease } from './sender-links.ts'

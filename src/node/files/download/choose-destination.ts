@@ -9,14 +9,14 @@ import { chooseDirectory, firstUsable, labelSubfolders, type WantedFolder } from
 import { DirectoryFacts, type DirectoryPorts } from '../placement/directory-facts.ts'
 import { originsAbove } from '../placement/origin.ts'
 import type { Placement, Placements } from '../placement/placements.ts'
+import { findSavedParts, type SavedPartPorts } from '../saving/saved-parts.ts'
+import { TRASH_FOLDER } from '../saving/trash-rules.ts'
 import { destinationOf, parentFolderNamesOf } from './destination.ts'
 import { sourceOfRequest } from './download-placements.ts'
 import type { DownloadsOptions } from './download-ports.ts'
 import type { Destination, DownloadRequest } from './download-record.ts'
 import { followConflictError } from './owners.ts'
-import { sameFolderPath } from './saving/same-folder.ts'
-import { findSavedParts, type SavedPartPorts } from './saving/saved-parts.ts'
-import { TRASH_FOLDER } from './saving/trash-rules.ts'
+import { sameFolderPath } from './same-folder.ts'
 
 type Ports = Pick<DownloadsOptions, 'folder'> & SavedPartPorts & DirectoryPorts
 

@@ -4,7 +4,8 @@
 
 import type { OnExists } from '../../api/api.ts'
 import { NodeError } from '../../api/errors.ts'
-import type { DownloadsOptions, PartFiles, TargetStats } from './download-ports.ts'
+import type { PartFiles, TargetStats } from '../saving/ports.ts'
+import type { DownloadsOptions } from './download-ports.ts'
 import type { Destination, DownloadRequest } from './download-record.ts'
 import { nativePath } from './native-path.ts'
 

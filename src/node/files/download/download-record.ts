@@ -6,6 +6,7 @@ import type { PeerKey } from '../../../base/ports.ts'
 import type { Reason } from '../../../base/reasons.ts'
 import type { Entry } from '../../../wire/entry.ts'
 import type { DownloadSource, GetRequest, OnExists, RenamedFile, UpdateReport } from '../../api/api.ts'
+import type { UnavailableMarks, UpdateOptions } from '../saving/ports.ts'
 
 /** A file or folder identified by its path at a peer, whatever its current content is. */
 export interface RemotePath {
@@ -41,9 +42,6 @@ export interface DownloadTarget {
   /** The number of files that the listed folder lacks because its owner cannot offer them now. */
   waitingFiles?: number | undefined
 }
-
-/** The marks of the paths that an update must not remove, because their owner still has them; or `all` if those are unknown. */
-export type UnavailableMarks = string[] | 'all'
 
 /**
  * The party that a download runs for.
@@ -170,9 +168,7 @@ export interface RecordFields extends FileTask {
   /** Existing files that were kept instead of the downloaded ones. */
   skipped?: string[]
   /** Set if the download replaces an earlier download at `target`. */
-  update?:
-    | { isConfirmed: boolean; marks?: UnavailableMarks | undefined; isSameFolder?: boolean | undefined }
-    | undefined
+  update?: UpdateOptions | undefined
   updated?: UpdateReport | undefined
   /** Whether a finished single file was written, as opposed to found or skipped. */
   wasWritten?: boolean | undefined

@@ -7,6 +7,8 @@ import type { PeerKey } from '../../../base/ports.ts'
 import { parseCid } from '../../../content/index.ts'
 import type { ReaderId } from '../../../swarm/index.ts'
 import { notAFileError } from '../../api/errors.ts'
+import type { LocalCopyUpdater } from '../saving/local-copy-updater.ts'
+import { hasEnded, isRefusal } from '../source-state.ts'
 import type { DownloadResult } from './download-ports.ts'
 import type { DownloadRecord } from './download-record.ts'
 import type { JobPorts } from './job-ports.ts'
@@ -15,9 +17,7 @@ import { FolderJob } from './jobs/folder-job.ts'
 import type { Job } from './jobs/job.ts'
 import { RootNodeJob } from './jobs/root-node-job.ts'
 import { checkpointsOf } from './jobs/verified-blocks.ts'
-import type { LocalCopyUpdater } from './saving/local-copy-updater.ts'
 import { SourcePool } from './sources/source-pool.ts'
-import { hasEnded, isRefusal } from './sources/source-state.ts'
 
 /** The time without a source after which a run releases its slots and disk space, in ms. Most sources respond within a second. */
 const STALL_MS = 3_000

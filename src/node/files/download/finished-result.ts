@@ -8,9 +8,10 @@ import {
   savedPathOf,
   unescapeSourcePath
 } from '../downloaded-files/downloaded-file-index.ts'
-import type { DownloadResult, PartFiles, ResharedDownload } from './download-ports.ts'
+import type { LocalCopyUpdater } from '../saving/local-copy-updater.ts'
+import type { PartFiles } from '../saving/ports.ts'
+import type { DownloadResult, ResharedDownload } from './download-ports.ts'
 import type { DownloadRecord } from './download-record.ts'
-import type { LocalCopyUpdater } from './saving/local-copy-updater.ts'
 
 /** Returns the record fields that describe a result, including the files that were renamed or skipped. */
 export function resultFieldsOf(

@@ -10,10 +10,7 @@ import { BLOCK_BYTES } from '../../../wire/limits.ts'
 import type { Content } from '../../api/api.ts'
 import { NodeError } from '../../api/errors.ts'
 import { forEachLimit } from '../../timing/for-each-limit.ts'
-import type { PartFiles } from '../download/download-ports.ts'
 import type { Downloads } from '../download/downloads.ts'
-import { inspectPath, isIntact } from '../download/saving/on-disk.ts'
-import { originOf } from '../download/saving/origins.ts'
 import {
   type DownloadedFileIndex,
   type DownloadedFileRow,
@@ -21,6 +18,9 @@ import {
   savedPathOf
 } from '../downloaded-files/downloaded-file-index.ts'
 import type { Reshares } from '../reshare/reshares.ts'
+import { inspectPath, isIntact } from '../saving/on-disk.ts'
+import { originOf } from '../saving/origins.ts'
+import type { PartFiles } from '../saving/ports.ts'
 
 const CONCURRENT_STATS = 16
 

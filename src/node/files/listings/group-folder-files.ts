@@ -15,12 +15,12 @@ import type { ListingItem } from '../../api/listing-shapes.ts'
 import { FOLDER_MIME } from '../../network/library/folder-pages.ts'
 import { isInside } from '../../paths.ts'
 import { forEachLimit } from '../../timing/for-each-limit.ts'
-import { writtenFileMetadata } from '../download/saving/local-changes.ts'
 import {
   type DownloadedFileIndex,
   isFolderRow,
   savedPathOf
 } from '../downloaded-files/downloaded-file-index.ts'
+import { writtenFileMetadata } from '../saving/local-changes.ts'
 import type { FileMetadata, FoundFile, ShareScanner } from '../share/share-ports.ts'
 import type { SharedContent } from '../share/shared-content.ts'
 import type { TreeEntry } from './listed-tree.ts'

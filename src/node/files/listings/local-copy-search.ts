@@ -15,7 +15,6 @@ import type { ListedEntry } from '../../../wire/entry.ts'
 import { forEachLimit } from '../../timing/for-each-limit.ts'
 import { timeLimit } from '../../timing/time-limit.ts'
 import type { BlockReader } from '../download/content-reader.ts'
-import { inspectPath, isIntact, manifestOf } from '../download/saving/on-disk.ts'
 import {
   type DownloadedFileRow,
   isFolderRow,
@@ -24,6 +23,7 @@ import {
   type RowRange,
   savedPathOf
 } from '../downloaded-files/downloaded-file-index.ts'
+import { inspectPath, isIntact, manifestOf } from '../saving/on-disk.ts'
 import type { DownloadedFilesPorts } from './downloaded-files.ts'
 
 /** After waiting this long for a disk, a search uses the recorded state of the files. */

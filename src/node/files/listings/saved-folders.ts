@@ -7,7 +7,6 @@ import type { PeerKey } from '../../../base/ports.ts'
 import type { FolderUpdate, SavedState } from '../../../search/index.ts'
 import type { AskOptions, Follow } from '../../api/api.ts'
 import { isInside, pathInside } from '../../paths.ts'
-import type { PartFiles } from '../download/download-ports.ts'
 import type { DownloadedFileIndex } from '../downloaded-files/downloaded-file-index.ts'
 import {
   compareLocations,
@@ -17,6 +16,7 @@ import {
   remotePathBetween
 } from '../placement/origin.ts'
 import type { Placement, Placements } from '../placement/placements.ts'
+import type { PartFiles } from '../saving/ports.ts'
 
 /** `share` and `cid` are set only if the peer itself has listed the folder. */
 export interface PeerFolder {

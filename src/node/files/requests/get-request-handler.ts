@@ -4,14 +4,14 @@ import { badInputError, type NodeError } from '../../api/errors.ts'
 import type { ReadRequest } from '../../api/requests.ts'
 import type { LocalContentRegistry } from '../../network/local-content/local-content-registry.ts'
 import { contentOf, openContent } from '../download/content-reader.ts'
-import type { PartFiles } from '../download/download-ports.ts'
-import type { DownloadTarget, UnavailableMarks } from '../download/download-record.ts'
+import type { DownloadTarget } from '../download/download-record.ts'
 import type { Downloads } from '../download/downloads.ts'
 import type { DownloadedFiles } from '../listings/downloaded-files.ts'
 import type { LocalCopySearch } from '../listings/local-copy-search.ts'
 import type { PeerFolders } from '../listings/peer-folders.ts'
 import type { DataFolderGuard } from '../placement/guard.ts'
 import type { Previews } from '../previews.ts'
+import type { PartFiles, UnavailableMarks } from '../saving/ports.ts'
 import { parseTargetOrThrow, type ResolveOptions, type Targets } from '../targets.ts'
 import { EncryptedFiles } from './encrypted-files.ts'
 
@@ -29,7 +29,17 @@ export interface GetRequestHandlerPorts {
   onUserWaits?(): void
 }
 
+/** Receives what a peer sends by code. */
+export interface CodeDownloads {
+  get(request: GetRequest, options: AskOptions): AsyncIterable<GetEvent>
+  open(request: ReadRequest, signal: AbortSignal): Promise<Content>
+  /** Finds the sender of an interrupted download again. Does nothing for any other download. */
+  reconnect(id: string): Promise<void>
+}
+
 export class GetRequestHandler {
+  /** Set by the send feature, which builds on downloads. */
+  codes: CodeDownloads | undefined
   /** Asks a folder's owner which paths an update must not remove. Set by the follow feature, whose protocol it uses. */
   unavailableMarksOf:
     | ((target: DownloadTarget, signal: AbortSignal) => Promise<UnavailableMarks | undefined>)
@@ -42,10 +52,13 @@ export class GetRequestHandler {
 
   async *get(request: GetRequest, options: AskOptions & ResolveOptions): AsyncGenerator<GetEvent> {
     const { downloads } = this.#ports
-    await this.validate(request)
+    await this.#validate(request)
+
     const { kind, text } = parseTargetOrThrow(request.target)
+    if (kind === 'code' && this.codes) return yield* this.codes.get({ ...request, target: text }, options)
     if (kind === 'encrypted')
       return yield* this.#encryptedFiles.get({ ...request, target: text }, options.signal)
+
     const { gaps, hasNamesakes, ...target } = await this.#ports.targets.resolve(request.target, {
       ...options,
       findsName: true,
@@ -71,6 +84,7 @@ export class GetRequestHandler {
     const { holdings: own, self, mimeOf, downloads, previews } = this.#ports
     const typed = parseTargetOrThrow(request.target)
     const read = { ...request, target: typed.text }
+    if (typed.kind === 'code' && this.codes) return await this.codes.open(read, signal)
     if (typed.kind === 'download') return await this.#ports.downloaded.open(typed, publicOnly === true)
     if (typed.kind === 'encrypted')
       return await this.#encryptedFiles.open(read, inner => this.openContent(inner, { signal, publicOnly }))
@@ -91,8 +105,13 @@ export class GetRequestHandler {
     return await openContent({ ...request, target }, ports, signal)
   }
 
+  async resume(...[id, options]: Parameters<Downloads['resume']>): ReturnType<Downloads['resume']> {
+    await this.codes?.reconnect(id)
+    return await this.#ports.downloads.resume(id, options)
+  }
+
   /** Validates a request without contacting any peer. @throws NodeError `bad-input` */
-  async validate({ target, output, names, only, update, sameFolder }: GetRequest): Promise<void> {
+  async #validate({ target, output, names, only, update, sameFolder }: GetRequest): Promise<void> {
     if (sameFolder && !update) throw badInputError('sameFolder', '--same-folder needs --update')
     if (names !== undefined) {
       if (only !== undefined || update)

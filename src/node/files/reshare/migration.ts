@@ -2,8 +2,8 @@
  * Moves the per-reshare file lists of p2pnode versions up to 0.2.0 into the index of downloaded files.
  */
 import { basename, dirname, join } from 'node:path'
-import type { PartFiles } from '../download/download-ports.ts'
 import { type DownloadedFileRow, type LocalCopy, newRow } from '../downloaded-files/downloaded-file-index.ts'
+import type { PartFiles } from '../saving/ports.ts'
 import type { SavedShare, SharePorts } from '../share/share-ports.ts'
 
 export interface MigrationPorts extends Pick<SharePorts, 'scanner' | 'index' | 'placed' | 'onCacheError'> {

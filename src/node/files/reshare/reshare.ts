@@ -8,7 +8,6 @@ import { problemOf } from '../../../base/reasons.ts'
 import type { ListingState } from '../../../wire/listing.ts'
 import type { Share, ShareError } from '../../api/api.ts'
 import { containsRealPath, pathInside } from '../../paths.ts'
-import type { CheckedFile } from '../download/saving/local-changes.ts'
 import {
   isPrivateCopy,
   isPublicFile,
@@ -16,6 +15,7 @@ import {
   savedPathOf
 } from '../downloaded-files/downloaded-file-index.ts'
 import { type Withheld, withheldFileMatcher } from '../placement/reshare-policy.ts'
+import type { CheckedFile } from '../saving/local-changes.ts'
 import type { ActiveShare, FinishedDownload } from '../share/active-share.ts'
 import type { FolderEntry } from '../share/entries/fetched-folders.ts'
 import { RowReconciler } from '../share/entries/row-reconciler.ts'

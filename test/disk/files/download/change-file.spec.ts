@@ -8,7 +8,7 @@ import {
 } from '../../../../src/adapters/files/download/change-file.ts'
 import { fileStampOf } from '../../../../src/adapters/files/download/stamp.ts'
 import { fileSwapperIn } from '../../../../src/adapters/os/swap-files.ts'
-import type { ReplacedFile } from '../../../../src/node/files/download/download-ports.ts'
+import type { ReplacedFile } from '../../../../src/node/files/saving/ports.ts'
 import { replaceBuiltin, stopPretending } from '../../../support/pretend.ts'
 import { SAVES, save } from '../../../support/saves.ts'
 import { type TemporaryFolder, temporaryFolder } from '../temporary.ts'

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { rm } from 'node:fs/promises'
 import { diskPartFiles } from '../../../../src/adapters/files/index.ts'
-import { type DiskPorts, inspectPath } from '../../../../src/node/files/download/saving/on-disk.ts'
+import { type DiskPorts, inspectPath } from '../../../../src/node/files/saving/on-disk.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
 import { temporaryFolder } from '../temporary.ts'
 

@@ -9,7 +9,7 @@ import type {
 import { diskPartFiles, partPath } from '../../../../src/adapters/files/index.ts'
 import type { OnExists } from '../../../../src/node/api/api.ts'
 import { NodeError } from '../../../../src/node/api/errors.ts'
-import type { SmallFile } from '../../../../src/node/files/download/download-ports.ts'
+import type { SmallFile } from '../../../../src/node/files/saving/ports.ts'
 import { type TemporaryFolder, temporaryFolder } from '../temporary.ts'
 
 const ID = '0123456789abcdef'

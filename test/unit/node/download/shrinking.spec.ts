@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
-import { accumulateDeletions } from '../../../../src/node/files/download/saving/decide.ts'
 import type { DeletionSeries } from '../../../../src/node/files/downloaded-files/downloaded-file-index.ts'
+import { accumulateDeletions } from '../../../../src/node/files/saving/decide.ts'
 
 const MINUTE_MS = 60_000
 

@@ -12,10 +12,10 @@ import {
   type RowState,
   SOURCE_SUFFIX
 } from '../../downloaded-files/downloaded-file-index.ts'
+import type { VersionChanges } from '../../saving/local-copy-updater.ts'
+import { pathFilterFor, relativizePatterns } from '../../saving/only-patterns.ts'
+import { mayReuseContent } from '../../saving/origins.ts'
 import type { DownloadRecord } from '../download-record.ts'
-import type { VersionChanges } from '../saving/local-copy-updater.ts'
-import { pathFilterFor, relativizePatterns } from '../saving/only-patterns.ts'
-import { mayReuseContent } from '../saving/origins.ts'
 import type { FetchListing, LocalVersion } from './folder-listing.ts'
 
 export const MAX_FOLLOWED_FILES = 250_000

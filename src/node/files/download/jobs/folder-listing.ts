@@ -13,9 +13,9 @@ import {
   SOURCE_SUFFIX,
   type StoredNode
 } from '../../downloaded-files/downloaded-file-index.ts'
-import type { PartFiles } from '../download-ports.ts'
+import { pathFilterFor, relativizePatterns } from '../../saving/only-patterns.ts'
+import type { PartFiles } from '../../saving/ports.ts'
 import type { DownloadRecord } from '../download-record.ts'
-import { pathFilterFor, relativizePatterns } from '../saving/only-patterns.ts'
 import { changedLinks, type NodeLookup, nodesBySlotPath } from './changed-links.ts'
 import type { FolderOrFile } from './folder-reader.ts'
 

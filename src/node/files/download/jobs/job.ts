@@ -4,8 +4,8 @@
 
 import type { PeerKey } from '../../../../base/ports.ts'
 import type { NodeError } from '../../../api/errors.ts'
+import type { SourceView } from '../../source-state.ts'
 import type { SourcePool } from '../sources/source-pool.ts'
-import type { SourceView } from '../sources/source-state.ts'
 
 export interface Job {
   readonly pool: SourcePool

@@ -14,11 +14,11 @@ import {
 import { SourceError } from '../../../../swarm/index.ts'
 import { type NodeError, noSourceError } from '../../../api/errors.ts'
 import { disposableTimer, KEEP_ALIVE } from '../../../timing/timers.ts'
+import type { SourceView } from '../../source-state.ts'
 import type { BlockSession, SourcePorts } from '../download-ports.ts'
 import type { FileTask } from '../download-record.ts'
 import type { PooledSource, SourcePool } from '../sources/source-pool.ts'
 import { SourceRefusedError } from '../sources/source-requests.ts'
-import type { SourceView } from '../sources/source-state.ts'
 import type { Job } from './job.ts'
 
 const RETRY_MS = 250

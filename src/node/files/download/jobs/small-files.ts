@@ -8,13 +8,8 @@ import { buildManifest, type Manifest, sha256 } from '../../../../content/index.
 import { Swarm } from '../../../../swarm/index.ts'
 import type { RejectedBlock } from '../../../../wire/file-message.ts'
 import { BLOCK_BYTES, MAX_BLOCKS_PER_REQUEST, SMALL_FILE_PIECE_BYTES } from '../../../../wire/limits.ts'
-import type {
-  BlockSession,
-  PieceOptions,
-  RefusedResponse,
-  SmallFile,
-  SourcePorts
-} from '../download-ports.ts'
+import type { SmallFile } from '../../saving/ports.ts'
+import type { BlockSession, PieceOptions, RefusedResponse, SourcePorts } from '../download-ports.ts'
 import { PieceLog } from '../sources/piece-log.ts'
 import type { FetchedPiece, FetchPlan } from '../sources/swarm-runner.ts'
 

@@ -13,7 +13,8 @@ import {
   verifyBlock
 } from '../../../../content/index.ts'
 import { BLOCK_BYTES } from '../../../../wire/limits.ts'
-import type { DownloadStore, PartFile } from '../download-ports.ts'
+import type { PartFile } from '../../saving/ports.ts'
+import type { DownloadStore } from '../download-ports.ts'
 import type { DownloadRecord } from '../download-record.ts'
 
 /** The verified-block flags are saved after this much time or this many bytes. A crash only costs rehashing. */

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { pathFilterFor } from '../../../../../src/node/files/download/saving/only-patterns.ts'
+import { pathFilterFor } from '../../../../../src/node/files/saving/only-patterns.ts'
 
 describe('the --only file filter', () => {
   const cases: Array<[patterns: string[] | undefined, path: string, wanted: boolean]> = [

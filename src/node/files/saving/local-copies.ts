@@ -8,17 +8,16 @@ import {
   newRow,
   SINGLE_FILE_SOURCE,
   UNKNOWN_SHARE
-} from '../../downloaded-files/downloaded-file-index.ts'
-import type { DownloadsOptions } from '../download-ports.ts'
-import type { DownloadRecord } from '../download-record.ts'
+} from '../downloaded-files/downloaded-file-index.ts'
 import { LocalCopyUpdater, type LocalCopyUpdaterPorts } from './local-copy-updater.ts'
+import type { DownloadToSave, SavingPorts } from './ports.ts'
 
 /**
  * Returns the local copy for a download. An update continues the local copy named in its record; any other download gets its own.
  */
 export function openCopy(
-  record: DownloadRecord,
-  { placed }: Pick<DownloadsOptions, 'placed'>,
+  record: DownloadToSave,
+  { placed }: Pick<SavingPorts, 'placed'>,
   folder?: string
 ): LocalCopy {
   const isFolder = folder !== undefined
@@ -39,7 +38,7 @@ export function openCopy(
 
 /** Plans the download of a single file. @param size - null for at most one block */
 export async function planSingleFile(
-  record: DownloadRecord,
+  record: DownloadToSave,
   copy: LocalCopy,
   size: number | null,
   ports: LocalCopyUpdaterPorts,
@@ -55,13 +54,13 @@ export async function planSingleFile(
 /** Drops from the index each of `copies` that no download, follow, share or placement refers to. */
 export function dropUnusedCopies(
   copies: readonly LocalCopy[],
-  records: Iterable<DownloadRecord>,
+  records: Iterable<DownloadToSave>,
   {
     placed,
     placements,
     destinations,
     reshares
-  }: Pick<DownloadsOptions, 'placed' | 'placements' | 'destinations' | 'reshares'>
+  }: Pick<SavingPorts, 'placed' | 'placements' | 'destinations' | 'reshares'>
 ): void {
   const used = new Set([...records].map(({ copy, id }) => copy ?? id))
   for (const copy of copies) {

@@ -7,12 +7,12 @@
  */
 
 import { basename, dirname, join, posix, relative, sep } from 'node:path'
-import { problemOf } from '../../../../base/reasons.ts'
-import type { Manifest } from '../../../../content/index.ts'
-import type { FileAttributes } from '../../../../wire/file-message.ts'
-import type { UpdateReport } from '../../../api/api.ts'
-import { formatPathList, NodeError } from '../../../api/errors.ts'
-import { forEachLimit } from '../../../timing/for-each-limit.ts'
+import { problemOf } from '../../../base/reasons.ts'
+import type { Manifest } from '../../../content/index.ts'
+import type { FileAttributes } from '../../../wire/file-message.ts'
+import type { UpdateReport } from '../../api/api.ts'
+import { formatPathList, NodeError } from '../../api/errors.ts'
+import { forEachLimit } from '../../timing/for-each-limit.ts'
 import {
   AWAITING_CONFIRMATION,
   type DownloadedFileRow,
@@ -23,19 +23,10 @@ import {
   type LocalCopy,
   pathKey,
   savedPathOf
-} from '../../downloaded-files/downloaded-file-index.ts'
-import { writeInSlices } from '../../downloaded-files/write-in-slices.ts'
-import { foldersAbove } from '../../share/published-paths.ts'
-import type { FolderFile } from '../../share/share-ports.ts'
-import type {
-  DownloadedFile,
-  DownloadsOptions,
-  FinalizeResult,
-  OverwritePolicy,
-  ReplacedFile,
-  TargetStats
-} from '../download-ports.ts'
-import type { DownloadRecord } from '../download-record.ts'
+} from '../downloaded-files/downloaded-file-index.ts'
+import { writeInSlices } from '../downloaded-files/write-in-slices.ts'
+import { foldersAbove } from '../share/published-paths.ts'
+import type { FolderFile } from '../share/share-ports.ts'
 import { holdUnconfirmedSteps, type NeedsConfirmationError } from './deletion-guard.ts'
 import {
   cidOf,
@@ -48,6 +39,15 @@ import {
 } from './on-disk.ts'
 import { mayReuseContent, originOf } from './origins.ts'
 import { type PlanStep, UpdatePlanner } from './plan.ts'
+import type {
+  DownloadedFile,
+  DownloadToSave,
+  FinalizeResult,
+  OverwritePolicy,
+  ReplacedFile,
+  SavingPorts,
+  TargetStats
+} from './ports.ts'
 import type { PreviouslyDownloadedFiles } from './previously-downloaded-files.ts'
 import { releaseFiles } from './take-over.ts'
 import { TRASH_FOLDER } from './trash-rules.ts'
@@ -62,11 +62,11 @@ const CHANGING_ACTIONS = new Set<PlanStep['action']>(['add', 'replace', 'remove'
 
 export interface LocalCopyUpdaterPorts
   extends Pick<
-    DownloadsOptions,
+    SavingPorts,
     'destinations' | 'files' | 'placed' | 'placements' | 'clock' | 'holdings' | 'isPrivate' | 'onError'
   > {
   earlier: PreviouslyDownloadedFiles
-  reshares?: Pick<DownloadsOptions['reshares'], 'beforeRenames'>
+  reshares?: Pick<SavingPorts['reshares'], 'beforeRenames'>
 }
 
 /** The changes in a new folder version. `rows` lists the files and folders to process, with `wanted` taken from that version. */
@@ -85,7 +85,7 @@ export class LocalCopyUpdater {
   readonly copy: LocalCopy
   /** The confirmation request for the steps that are deferred until the user confirms, if any. */
   confirmation: NeedsConfirmationError | undefined
-  readonly #record: DownloadRecord
+  readonly #record: DownloadToSave
   readonly #ports: LocalCopyUpdaterPorts
   readonly #signal: AbortSignal
   readonly #planner: UpdatePlanner
@@ -102,7 +102,7 @@ export class LocalCopyUpdater {
   /** Whether this run, or an interrupted one, replaces files that the download had saved before the remote folder changed. */
   #replacesOwn = false
 
-  constructor(record: DownloadRecord, copy: LocalCopy, ports: LocalCopyUpdaterPorts, signal: AbortSignal) {
+  constructor(record: DownloadToSave, copy: LocalCopy, ports: LocalCopyUpdaterPorts, signal: AbortSignal) {
     this.#record = record
     this.copy = copy
     this.#ports = ports

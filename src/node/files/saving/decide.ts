@@ -3,7 +3,7 @@
  * are still unedited are replaced or removed. Pure.
  */
 
-import type { DeletionSeries } from '../../downloaded-files/downloaded-file-index.ts'
+import type { DeletionSeries } from '../downloaded-files/downloaded-file-index.ts'
 
 /** Deletions in a followed folder count as one series when they are less than this far apart, in ms. */
 const SERIES_GAP_MS = 10 * 60_000

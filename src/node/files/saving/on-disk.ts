@@ -1,12 +1,12 @@
 /**
  * Checks whether a downloaded file is unchanged since it was written. All such checks use this module.
  */
-import type { Clock } from '../../../../base/ports.ts'
-import { blockCount, buildManifest, type Manifest, parseCid } from '../../../../content/index.ts'
-import { BLOCK_BYTES, HASH_BYTES } from '../../../../wire/limits.ts'
-import { NodeError } from '../../../api/errors.ts'
-import type { WrittenContent } from '../../downloaded-files/downloaded-file-index.ts'
-import type { ExpectedFileState, PartFiles, TargetStats } from '../download-ports.ts'
+import type { Clock } from '../../../base/ports.ts'
+import { blockCount, buildManifest, type Manifest, parseCid } from '../../../content/index.ts'
+import { BLOCK_BYTES, HASH_BYTES } from '../../../wire/limits.ts'
+import { NodeError } from '../../api/errors.ts'
+import type { WrittenContent } from '../downloaded-files/downloaded-file-index.ts'
+import type { ExpectedFileState, PartFiles, TargetStats } from './ports.ts'
 
 /**
  * A file modified this recently could be written again without its mtime changing, in ms. `coarse` applies to mtimes in whole

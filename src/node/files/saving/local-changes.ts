@@ -5,9 +5,9 @@
 import { join, posix } from 'node:path'
 import { setImmediate as yieldTurn } from 'node:timers/promises'
 import { isDeepStrictEqual } from 'node:util'
-import { reasonOf } from '../../../../base/reasons.ts'
-import type { FileMetadata } from '../../../network/local-content/ports.ts'
-import { forEachLimit } from '../../../timing/for-each-limit.ts'
+import { reasonOf } from '../../../base/reasons.ts'
+import type { FileMetadata } from '../../network/local-content/ports.ts'
+import { forEachLimit } from '../../timing/for-each-limit.ts'
 import {
   type DownloadedFileRow,
   isFolderRow,
@@ -16,10 +16,10 @@ import {
   RECREATED_NOTE,
   savedPathOf,
   type WrittenContent
-} from '../../downloaded-files/downloaded-file-index.ts'
-import type { DownloadsOptions } from '../download-ports.ts'
+} from '../downloaded-files/downloaded-file-index.ts'
 import { hasOtherDate, type InspectedPath, inspectPath, isIntact } from './on-disk.ts'
 import { pathFilterFor } from './only-patterns.ts'
+import type { SavingPorts } from './ports.ts'
 import { TRASH_FOLDER } from './trash-rules.ts'
 
 const BATCH_ROWS = 500
@@ -27,7 +27,7 @@ const CONCURRENT_FILES = 64
 /** Matches the part files of downloads, and the metadata files that file managers create. */
 const IGNORED_NAMES = /\.[\da-f]{8,12}_\w{4}\.part$|^(\.DS_Store|Thumbs\.db|desktop\.ini)$/i
 
-export type FileCheckPorts = Pick<DownloadsOptions, 'files' | 'placed' | 'clock' | 'onError'>
+export type FileCheckPorts = Pick<SavingPorts, 'files' | 'placed' | 'clock' | 'onError'>
 
 export interface CheckedFile {
   /** The index row as it was before the check. */

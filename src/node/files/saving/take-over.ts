@@ -4,8 +4,8 @@
  */
 
 import { dirname, join, posix } from 'node:path'
-import { pathInside } from '../../../paths.ts'
-import { forEachLimit } from '../../../timing/for-each-limit.ts'
+import { pathInside } from '../../paths.ts'
+import { forEachLimit } from '../../timing/for-each-limit.ts'
 import {
   type DownloadedFileRow,
   isSpareVersion,
@@ -15,17 +15,17 @@ import {
   spareVersionRow,
   unescapeSourcePath,
   withSavedContent
-} from '../../downloaded-files/downloaded-file-index.ts'
-import { writeInSlices } from '../../downloaded-files/write-in-slices.ts'
-import { compareLocations, localPathOf } from '../../placement/origin.ts'
-import { foldersAbove } from '../../share/published-paths.ts'
-import type { DownloadsOptions } from '../download-ports.ts'
+} from '../downloaded-files/downloaded-file-index.ts'
+import { writeInSlices } from '../downloaded-files/write-in-slices.ts'
+import { compareLocations, localPathOf } from '../placement/origin.ts'
+import { foldersAbove } from '../share/published-paths.ts'
 import { cidOf, hasOtherDate, type InspectedFile, inspectPath } from './on-disk.ts'
+import type { SavingPorts } from './ports.ts'
 import { filesOf, rowsOf, type SavedPart, type SavedPartPorts, type SavedTarget } from './saved-parts.ts'
 
 const CONCURRENT_FILES = 32
 
-export type TakeOverPorts = SavedPartPorts & Pick<DownloadsOptions, 'clock' | 'reshares'>
+export type TakeOverPorts = SavedPartPorts & Pick<SavingPorts, 'clock' | 'reshares'>
 
 export interface TakeOver {
   copy: LocalCopy

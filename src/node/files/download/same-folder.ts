@@ -2,14 +2,14 @@
  * Records the user's statement that a directory is a copy of a remote folder, where neither its origin nor its file stamps show that.
  */
 import { basename, join, resolve } from 'node:path'
-import type { Random } from '../../../../base/ports.ts'
-import { badInputError } from '../../../api/errors.ts'
-import { DirectoryFacts, type DirectoryPorts } from '../../placement/directory-facts.ts'
-import { compareLocations } from '../../placement/origin.ts'
-import { sourceOfTarget } from '../download-placements.ts'
-import { type DownloadTarget, folderIdentityOf } from '../download-record.ts'
-import { filesOf, findSavedParts, type SavedPart, type SavedTarget } from './saved-parts.ts'
-import { type TakeOverPorts, takeOverFiles } from './take-over.ts'
+import type { Random } from '../../../base/ports.ts'
+import { badInputError } from '../../api/errors.ts'
+import { DirectoryFacts, type DirectoryPorts } from '../placement/directory-facts.ts'
+import { compareLocations } from '../placement/origin.ts'
+import { filesOf, findSavedParts, type SavedPart, type SavedTarget } from '../saving/saved-parts.ts'
+import { type TakeOverPorts, takeOverFiles } from '../saving/take-over.ts'
+import { sourceOfTarget } from './download-placements.ts'
+import { type DownloadTarget, folderIdentityOf } from './download-record.ts'
 
 /** Returns the absolute path of the copy. @throws NodeError `bad-input` */
 export async function sameFolderPath(

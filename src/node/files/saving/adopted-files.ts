@@ -2,13 +2,13 @@
  * Tracks the user's own files in a directory that a follow has adopted, so that the author's changes never remove them.
  */
 import { join } from 'node:path'
-import { containsRealPath, pathInside, realPathsOverlap } from '../../../paths.ts'
+import { containsRealPath, pathInside, realPathsOverlap } from '../../paths.ts'
 import {
   type Adoption,
   type DownloadedFileRow,
   type LocalCopy,
   savedPathOf
-} from '../../downloaded-files/downloaded-file-index.ts'
+} from '../downloaded-files/downloaded-file-index.ts'
 import type { PathAction } from './decide.ts'
 import { entriesIn, type FileCheckPorts } from './local-changes.ts'
 import { cidOf, type InspectedPath, inspectPath, isIntact } from './on-disk.ts'

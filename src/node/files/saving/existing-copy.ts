@@ -2,15 +2,14 @@
  * Finds a file that is already at its destination, so that repeating a download does not add another numbered copy.
  */
 import { basename, dirname, join } from 'node:path'
-import { BLOCK_BYTES } from '../../../../wire/limits.ts'
-import { pathKey } from '../../downloaded-files/downloaded-file-index.ts'
-import type { DownloadedFile, DownloadsOptions, PartFiles } from '../download-ports.ts'
-import type { FileTask } from '../download-record.ts'
+import { BLOCK_BYTES } from '../../../wire/limits.ts'
+import { pathKey } from '../downloaded-files/downloaded-file-index.ts'
+import type { DownloadedFile, PartFiles, SavingPorts } from './ports.ts'
 
 /** The last number in a name such as `a (1) (3).txt`. */
 const NUMBER = / \((\d+)\)(?!.* \(\d+\))/
 
-type Ports = Pick<DownloadsOptions, 'files' | 'onError'>
+type Ports = Pick<SavingPorts, 'files' | 'onError'>
 
 /**
  * Finds `name (2)`, `name (3)`, …, even if the numbering has gaps. Each directory is listed only once, so an instance is valid
@@ -54,7 +53,7 @@ export class NumberedFiles {
 
 /** Returns the first file in `paths` that has the content. A `size` of null means at most one block. */
 export async function existingCopy(
-  { cid, size }: Pick<FileTask, 'cid' | 'size'>,
+  { cid, size }: { cid: string; size: number | null },
   paths: readonly string[],
   files: Pick<PartFiles, 'stat' | 'manifestOf'>,
   signal: AbortSignal

@@ -1,9 +1,9 @@
 /**
  * The state of one source of a download, and its text form in JSON and stored records. Pure.
  */
-import type { PeerKey } from '../../../../base/ports.ts'
-import type { SourceActivity } from '../../../../swarm/index.ts'
-import type { DownloadSource } from '../../../api/api.ts'
+import type { PeerKey } from '../../base/ports.ts'
+import type { SourceActivity } from '../../swarm/index.ts'
+import type { DownloadSource } from '../api/api.ts'
 
 /** A source that has `left` may be retried. One that is `banned` sent invalid data. */
 export interface SourceEndState {

@@ -4,11 +4,11 @@ import {
   type DownloadedFileRow,
   newRow,
   SINGLE_FILE_SOURCE
-} from '../../downloaded-files/downloaded-file-index.ts'
-import type { DownloadsOptions } from '../download-ports.ts'
-import type { DownloadRecord } from '../download-record.ts'
-import { isUntouchedSince } from './on-disk.ts'
-import { originOf } from './origins.ts'
+} from '../downloaded-files/downloaded-file-index.ts'
+import { isUntouchedSince } from '../saving/on-disk.ts'
+import { originOf } from '../saving/origins.ts'
+import type { DownloadsOptions } from './download-ports.ts'
+import type { DownloadRecord } from './download-record.ts'
 
 /**
  * An element of `ID.files`. The path of an empty folder ends in a slash. The cid is null if no download wrote the file, and

@@ -2,12 +2,12 @@
  * Decides which local content a download may reuse. A manifest can list the hash of any block, so reuse reveals to the download's
  * sources what this node has. Pure.
  */
-import type { PeerKey } from '../../../../base/ports.ts'
-import type { FileOrigin } from '../../downloaded-files/downloaded-file-index.ts'
-import type { DownloadRecord } from '../download-record.ts'
-import { hasEnded, stateOf } from '../sources/source-state.ts'
+import type { PeerKey } from '../../../base/ports.ts'
+import type { FileOrigin } from '../downloaded-files/downloaded-file-index.ts'
+import { hasEnded, stateOf } from '../source-state.ts'
+import type { DownloadToSave } from './ports.ts'
 
-type Download = Pick<DownloadRecord, 'finish' | 'sourcePolicy' | 'peers' | 'sources'>
+type Download = Pick<DownloadToSave, 'finish' | 'sourcePolicy' | 'peers' | 'sources'>
 
 /** Returns the origin of the files that a download fetches. */
 export function originOf(download: Download): FileOrigin {

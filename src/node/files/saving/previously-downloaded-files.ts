@@ -3,33 +3,32 @@
  * there may be private.
  */
 import { join, relative, sep } from 'node:path'
-import type { Manifest } from '../../../../content/index.ts'
-import type { ServedFile } from '../../../../swarm/index.ts'
-import { servedFolder } from '../../../network/local-content/verified-folder.ts'
+import type { Manifest } from '../../../content/index.ts'
+import type { ServedFile } from '../../../swarm/index.ts'
+import { servedFolder } from '../../network/local-content/verified-folder.ts'
 import {
   type DownloadedFileRow,
   isFolderRow,
   type LocalCopy,
   savedPathOf,
   withSavedContent
-} from '../../downloaded-files/downloaded-file-index.ts'
-import { originFrom } from '../../placement/origin.ts'
-import type { DownloadsOptions } from '../download-ports.ts'
-import type { DownloadRecord } from '../download-record.ts'
-import { serveFinalizedFile } from '../sources/fetched-file.ts'
+} from '../downloaded-files/downloaded-file-index.ts'
+import { originFrom } from '../placement/origin.ts'
+import { serveFinalizedFile } from './finalized-file.ts'
 import { inspectPath, isIntact, manifestOf } from './on-disk.ts'
 import { mayReuseContent } from './origins.ts'
+import type { DownloadToSave, SavingPorts } from './ports.ts'
 
 /** The maximum number of local copies consulted at one destination: the download's own, then the newest. */
 const MAX_COPIES = 8
 
 export type PreviouslyDownloadedFilesPorts = Pick<
-  DownloadsOptions,
+  SavingPorts,
   'files' | 'placed' | 'placements' | 'clock' | 'onError'
 >
 
 export class PreviouslyDownloadedFiles {
-  readonly #record: DownloadRecord
+  readonly #record: DownloadToSave
   readonly #ports: PreviouslyDownloadedFilesPorts
   readonly #signal: AbortSignal
   readonly #copies: LocalCopy[]
@@ -38,7 +37,7 @@ export class PreviouslyDownloadedFiles {
   /** The most recently opened file, cached because a large file is requested several times in a row. */
   #last: { key: string; opened: Promise<{ file: ServedFile; manifest: Manifest } | undefined> } | undefined
 
-  constructor(record: DownloadRecord, ports: PreviouslyDownloadedFilesPorts, signal: AbortSignal) {
+  constructor(record: DownloadToSave, ports: PreviouslyDownloadedFilesPorts, signal: AbortSignal) {
     this.#record = record
     this.#ports = ports
     this.#signal = signal

@@ -5,9 +5,9 @@
  */
 
 import { basename, join, posix } from 'node:path'
-import { parseCid } from '../../../../content/index.ts'
-import { containsRealPath } from '../../../paths.ts'
-import { forEachLimit } from '../../../timing/for-each-limit.ts'
+import { parseCid } from '../../../content/index.ts'
+import { containsRealPath } from '../../paths.ts'
+import { forEachLimit } from '../../timing/for-each-limit.ts'
 import {
   type DownloadedFileRow,
   isFolderRow,
@@ -18,11 +18,9 @@ import {
   pathKey,
   savedPathOf,
   unescapeSourcePath
-} from '../../downloaded-files/downloaded-file-index.ts'
-import { isMarkedUnreadable } from '../../downloaded-files/marks.ts'
-import { insideDataFolderError } from '../../placement/guard.ts'
-import type { DownloadsOptions, ReplacedFile } from '../download-ports.ts'
-import type { DownloadRecord } from '../download-record.ts'
+} from '../downloaded-files/downloaded-file-index.ts'
+import { isMarkedUnreadable } from '../downloaded-files/marks.ts'
+import { insideDataFolderError } from '../placement/guard.ts'
 import { keepAdoptedFiles, markAdoptedFiles, survivesReplacement } from './adopted-files.ts'
 import { decidePathAction, type PathAction, type PathContent } from './decide.ts'
 import { existingCopy, NumberedFiles } from './existing-copy.ts'
@@ -34,6 +32,7 @@ import {
   isIntact,
   writtenContentOf
 } from './on-disk.ts'
+import type { DownloadToSave, ReplacedFile, SavingPorts } from './ports.ts'
 import type { PreviouslyDownloadedFiles } from './previously-downloaded-files.ts'
 import { TRASH_FOLDER } from './trash-rules.ts'
 
@@ -52,7 +51,7 @@ export interface PlanStep {
 }
 
 export interface PlanPorts
-  extends Pick<DownloadsOptions, 'destinations' | 'files' | 'placed' | 'clock' | 'onError'> {
+  extends Pick<SavingPorts, 'destinations' | 'files' | 'placed' | 'clock' | 'onError'> {
   earlier: PreviouslyDownloadedFiles
   /** Allocates a path in the trash for a file of the local copy. */
   prepareTrash(path: string, found: InspectedFile): Promise<ReplacedFile>
@@ -61,7 +60,7 @@ export interface PlanPorts
 }
 
 export class UpdatePlanner {
-  readonly #record: DownloadRecord
+  readonly #record: DownloadToSave
   readonly #copy: LocalCopy
   readonly #ports: PlanPorts
   readonly #signal: AbortSignal
@@ -76,7 +75,7 @@ export class UpdatePlanner {
   /** The followed folders inside the root, which keep their files. */
   readonly #innerFollows: string[]
 
-  constructor(record: DownloadRecord, copy: LocalCopy, ports: PlanPorts, signal: AbortSignal) {
+  constructor(record: DownloadToSave, copy: LocalCopy, ports: PlanPorts, signal: AbortSignal) {
     this.#record = record
     this.#copy = copy
     this.#ports = ports

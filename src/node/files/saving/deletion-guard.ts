@@ -2,20 +2,20 @@
  * Finds the steps of an update that need confirmation: a large deletion, steps that would overflow the trash, and steps that
  * depend on either.
  */
-import { formatBytes } from '../../../../base/format-bytes.ts'
-import { NodeError } from '../../../api/errors.ts'
+import { formatBytes } from '../../../base/format-bytes.ts'
+import { NodeError } from '../../api/errors.ts'
 import {
   type DownloadedFileIndex,
   isSpareVersion,
   type LocalCopy,
   pathKey,
   savedPathOf
-} from '../../downloaded-files/downloaded-file-index.ts'
-import { foldersAbove } from '../../share/published-paths.ts'
-import type { DownloadsOptions } from '../download-ports.ts'
+} from '../downloaded-files/downloaded-file-index.ts'
+import { foldersAbove } from '../share/published-paths.ts'
 import { accumulateDeletions, type FileCounts, removesMostFiles } from './decide.ts'
 import { cidOf, type InspectedFile } from './on-disk.ts'
 import type { PlanStep } from './plan.ts'
+import type { SavingPorts } from './ports.ts'
 import { MAX_TRASH_BYTES } from './trash-rules.ts'
 
 export interface PlannedUpdate {
@@ -48,7 +48,7 @@ export class NeedsConfirmationError extends NodeError {
  */
 export async function holdUnconfirmedSteps(
   update: PlannedUpdate,
-  { files, placed }: Pick<DownloadsOptions, 'files' | 'placed'>
+  { files, placed }: Pick<SavingPorts, 'files' | 'placed'>
 ): Promise<NeedsConfirmationError | undefined> {
   const { copy, wanted, removals: gone, donors, now } = update
   const removals = (): PlanStep[] => gone.filter(step => step.action === 'remove' && !donors.has(step))

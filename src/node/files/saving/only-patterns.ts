@@ -6,7 +6,7 @@
  */
 
 import { posix } from 'node:path'
-import { withoutShareIdSuffix } from '../../../../wire/list-message.ts'
+import { withoutShareIdSuffix } from '../../../wire/list-message.ts'
 
 /**
  * Returns a filter for paths inside the folder. Without patterns, every path matches. `shown` is the provider's spelling of the

@@ -3,27 +3,24 @@
  * not to the request that fetched it. Rules: docs/reference/saving.md.
  */
 import { basename, dirname, join, posix, relative } from 'node:path'
-import { containsRealPath, pathInside } from '../../../paths.ts'
+import { containsRealPath, pathInside } from '../../paths.ts'
 import {
   type DownloadedFileRow,
   isFolderRow,
   type LocalCopy,
   SINGLE_FILE_SOURCE
-} from '../../downloaded-files/downloaded-file-index.ts'
-import { hasMoved, type Move } from '../../downloaded-files/moved-files.ts'
+} from '../downloaded-files/downloaded-file-index.ts'
+import { hasMoved, type Move } from '../downloaded-files/moved-files.ts'
 import {
   compareLocations,
   localPathOf,
   type Origin,
   originFrom,
   remotePathBetween
-} from '../../placement/origin.ts'
-import type { DownloadsOptions } from '../download-ports.ts'
+} from '../placement/origin.ts'
+import type { SavingPorts } from './ports.ts'
 
-export type SavedPartPorts = Pick<
-  DownloadsOptions,
-  'files' | 'placed' | 'placements' | 'destinations' | 'onError'
->
+export type SavedPartPorts = Pick<SavingPorts, 'files' | 'placed' | 'placements' | 'destinations' | 'onError'>
 
 /** A remote file or folder, and the absolute path at which it is wanted. */
 export interface SavedTarget {
