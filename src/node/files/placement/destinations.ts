@@ -22,7 +22,7 @@ export class Destinations {
   /** The paths of followed folders, as the user entered them. */
   readonly follows = new Set<string>()
   /** The joined group folders, with real paths. */
-  groupFolders: ReadonlyArray<{ id: string; path: string; name: string }> = []
+  groupFolders: ReadonlyArray<{ id: string; path: string; name: string; isInbox?: boolean }> = []
   /** Returns the unfinished downloads in the user's list. */
   unfinishedDownloads: () => Array<
     RequestedFolder & {
