@@ -27,6 +27,7 @@ export function createReceiveFeature(
     network: { view },
     destinations: { guard },
     disks,
+    files: disk,
     ledger,
     shares,
     transfer: { holdings }
@@ -46,7 +47,7 @@ export function createReceiveFeature(
     clock,
     onError
   }
-  const incoming = new IncomingFiles({ ...ports, ledger, writer: uploadedFileWriter(self, disks) })
+  const incoming = new IncomingFiles({ ...ports, disk, ledger, writer: uploadedFileWriter(self, disks) })
   const staging = join(options.downloads, `.p2pnode-drops-${self.slice(-8)}`)
   const guestItems = new GuestItems(new JsonGuestItemStore(dataPath('account-items.json'), { onCorrupt }))
   const drops = new BrowserUploads({ ...ports, incoming, staging, holdings, guestItems, random })

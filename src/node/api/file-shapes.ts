@@ -42,6 +42,9 @@ export const addFileQuerySchema = z.object({
       description: 'with `groupFolder`: the modification time, in ms since the epoch',
       examples: [1_720_000_000_000]
     }),
+  replace: z.stringbool().optional().meta({
+    description: 'with `groupFolder`: replace your file of that name, and move the old one to the trash'
+  }),
   replicas: z.coerce
     .number()
     .int()
@@ -50,7 +53,10 @@ export const addFileQuerySchema = z.object({
     .optional()
     .meta({ description: 'the number of copies to store on other nodes; none by default', examples: [3] })
 })
-export type GroupFolderUpload = Pick<z.infer<typeof addFileQuerySchema>, 'groupFolder' | 'modified'>
+export type GroupFolderUpload = Pick<
+  z.infer<typeof addFileQuerySchema>,
+  'groupFolder' | 'modified' | 'replace'
+>
 export const folderQuerySchema = z.object({
   path: z
     .string()

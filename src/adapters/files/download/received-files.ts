@@ -104,7 +104,13 @@ export class DiskReceivedFiles implements ReceivedFiles {
     const { folder, subfolders, name, modified, signal } = file
     const { onError } = this.#options
     const requestedPath = join(folder, ...subfolders, name)
-    const duplicate = await findDuplicate(part, requestedPath, { signal, onError })
+    const duplicateOf = async (path: string): Promise<string | undefined> => {
+      const found = await findDuplicate(part, path, { signal, onError })
+      // An equal file under a numbered name does not replace anything.
+      return file.replace === undefined || found === path ? found : undefined
+    }
+
+    const duplicate = await duplicateOf(requestedPath)
     if (duplicate !== undefined) return { path: duplicate, duplicate: true }
     for (const reason of this.#marks.mark([part.path])) onError(new Error(reason))
     // Sets the modification time before the file is recorded as private, because on some file systems that record includes it.
@@ -112,10 +118,11 @@ export class DiskReceivedFiles implements ReceivedFiles {
     const reserved = new Set((await file.beforeFinalize(part.path, cid)).map(caseFoldedPath))
     const isReserved = (path: string): boolean => reserved.has(caseFoldedPath(path))
     const target = join(await this.#folders.ensureFolders(folder, subfolders, isReserved), name)
-    const duplicateAtTarget =
-      target === requestedPath ? undefined : await findDuplicate(part, target, { signal, onError })
+    const duplicateAtTarget = target === requestedPath ? undefined : await duplicateOf(target)
     if (duplicateAtTarget !== undefined) return { path: duplicateAtTarget, duplicate: true }
-    const { path } = await finalizeFile(part.path, target, 'rename', isReserved)
+
+    const replaced = isReserved(target) ? undefined : await file.replace?.(part.path, target)
+    const path = replaced ?? (await finalizeFile(part.path, target, 'rename', isReserved)).path
     await syncFolder(dirname(path))
     return { path }
   }

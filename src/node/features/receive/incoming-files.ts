@@ -9,6 +9,7 @@ import { badInputError, conflictError, NodeError, notFoundError, stoppingError }
 import type { GroupFolderUpload } from '../../api/file-shapes.ts'
 import type { GroupFolder } from '../../api/group-folder-shapes.ts'
 import { realPathAllowingMissing } from '../../files/placement/real-path.ts'
+import type { PartFiles } from '../../files/saving/ports.ts'
 import type { PrivacyLedger } from '../../files/share/privacy/privacy-ledger.ts'
 import type { ShareScanner } from '../../files/share/share-ports.ts'
 import type { Shares } from '../../files/share/shares.ts'
@@ -54,6 +55,7 @@ export interface IncomingPorts {
   writer: FileWriter
   folders: Pick<IncomingFolders, 'createEmpty'>
   files: ReceivedFiles
+  disk: Pick<PartFiles, 'lstat' | 'move' | 'trash'>
   scanner: Pick<ShareScanner, 'inspect'>
   ledger: Pick<PrivacyLedger, 'markPrivate' | 'finishDownload'>
   groupFolders(): Promise<GroupFolder[]>
@@ -77,25 +79,30 @@ export class IncomingFiles {
 
   /**
    * Saves and publishes the file.
-   * @throws NodeError `bad-input` for a missing name; `not-found` or `conflict` for a folder that is not shared; `disk`
+   * @throws NodeError `bad-input` for a missing name, or `replace` outside a group folder; `not-found` or `conflict` for a folder that is not shared; `disk`
    */
   async add(
-    { groupFolder, modified, ...file }: FileToAdd & GroupFolderUpload,
+    { groupFolder, modified, replace, ...file }: FileToAdd & GroupFolderUpload,
     { signal }: { signal: AbortSignal }
   ): Promise<AddedFile> {
     const { files, shares } = this.#ports
     const subfolders = namesOf(file.path).map(text => files.safeName(text))
     if (groupFolder !== undefined) {
       const name = subfolders.pop() as string
+      const folder = await this.#ownSubfolder(groupFolder)
       return await this.savePrivate({
         ...file,
-        folder: await this.#ownSubfolder(groupFolder),
+        folder,
         subfolders,
         name,
         modified,
+        replace: replace ? (part, target) => this.#replace(folder, part, target) : undefined,
         signal
       })
     }
+
+    if (replace) throw badInputError('replace', 'the replace parameter requires the groupFolder parameter')
+
     const folder = await this.#lanes.run(SHARED_FOLDER, () => this.#sharedFolder())
     const added = await this.write(folder, file, signal)
     if ((await shares.shareContaining(folder)) === undefined)
@@ -136,6 +143,21 @@ export class IncomingFiles {
     const { path, duplicate } = saved
     if (!duplicate) await ledger.finishDownload({ target: path }, [{ path, cid: content }]).catch(onError)
     return saved
+  }
+
+  /** Replaces a regular file, and moves it to the trash of `root`. A file that is edited meanwhile keeps its name. */
+  async #replace(root: string, part: string, target: string): Promise<string | undefined> {
+    const { disk, clock, onError } = this.#ports
+    const old = await disk.lstat(target)
+    if (old?.kind !== 'file') return undefined
+
+    const { stamp, size } = old
+    const at = clock.now()
+    const trashed = await disk.trash.prepare(root, target, { at, size })
+    const moved = await disk.move(part, target, { replaces: { stamp, size, trashed } })
+
+    await disk.trash.prune(root, at, at).catch(onError)
+    return moved?.path
   }
 
   #withStopSignal(signal: AbortSignal): AbortSignal {

@@ -62,6 +62,8 @@ export interface ReceivedFile extends Omit<FileToAdd, 'path'> {
   signal: AbortSignal
   /** Called with the complete part file, before it gets its final name. @returns the paths that the file must not be given */
   beforeFinalize(part: string, cid: string): Promise<readonly string[]>
+  /** Moves the part file over the file at `target`. @returns its new path, or undefined if there is no file to replace */
+  replace?: ((part: string, target: string) => Promise<string | undefined>) | undefined
 }
 
 export interface ReceivedFiles {
@@ -70,7 +72,7 @@ export interface ReceivedFiles {
   /** Creates the folder if necessary. @throws NodeError `disk` when nothing can be saved there */
   prepare(folder: string): Promise<void>
   /**
-   * Writes a file atomically. Never overwrites, and does not duplicate an identical file of the same name.
+   * Writes a file atomically. Overwrites only through `replace`, and does not duplicate an identical file of the same name.
    * @throws NodeError `disk`; any error from `bytes`
    */
   write(file: ReceivedFile): Promise<{ path: string; size: number; duplicate?: true }>
