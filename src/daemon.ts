@@ -102,9 +102,9 @@ function allFeatures(base: FeatureBase, shares: Feature, downloads: Feature): Fe
   const { context } = base
   const group = createGroupFeature(base)
   const follows = createFollows(base)
-  const groupFolders = createGroupFolders(base, follows)
-  const send = createSendFeature(base)
   const arrivals = createArrivalLogFeature(context, follows.follows)
+  const groupFolders = createGroupFolders(base, follows, arrivals.arrivals)
+  const send = createSendFeature(base)
   const { drops, ...receive } = createReceiveFeature(base, arrivals.arrivals, groupFolders.api.groupFolders)
   const wants = createSavedSearchFeature(base)
   const common = [

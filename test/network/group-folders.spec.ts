@@ -281,7 +281,7 @@ describe('a group folder', function () {
     assert.equal((await folderOf(laptop)).own?.path, join(to, 'Holiday/ben'))
   })
 
-  it("propagates the deletion of a member's only file to the folder's creator, in both inbox mode and album mode", async () => {
+  it("propagates the deletion of a member's only file to the folder's creator, who keeps it only in an inbox", async () => {
     await using net = await LocalNodes.inVirtualTime()
     const { ana, member } = await family(net)
     for (const [name, inbox] of [
@@ -295,9 +295,12 @@ describe('a group folder', function () {
       await expectFiles(path, `${name}/wrong.jpg`)
       await eventually(() => ana.node.follows.list().every(({ state }) => state === 'up-to-date'))
       await rm(wrong)
-      await expectFiles(path)
+      const kept = inbox ? [`${name}/wrong.jpg`] : []
+      if (inbox)
+        await eventually(async () => (await folderOf(ana)).members[0]?.received?.withdrawn === 1, within)
+      await expectFiles(path, ...kept)
       await save(own?.path, 'right.jpg', `by ${name}`)
-      await expectFiles(path, `${name}/right.jpg`)
+      await expectFiles(path, `${name}/right.jpg`, ...kept)
       await author.stop()
     }
     // All empty folders have the same cid, so check that the inbox has not made the album private.

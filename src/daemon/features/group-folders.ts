@@ -8,6 +8,7 @@ import { GroupFolderFile } from '../../adapters/files/common/group-folder-file.t
 import { EnvelopeSigner } from '../../adapters/libp2p/announce/envelope.ts'
 import { envelopeKindOf, GROUP_SIGNER } from '../../adapters/libp2p/group/group-signer.ts'
 import type { NodeEvent } from '../../node/api/api.ts'
+import type { ArrivalLog } from '../../node/features/arrival-log.ts'
 import { GroupFolders } from '../../node/features/group-folders/group-folders.ts'
 import { InboxReceipts } from '../../node/features/group-folders/submissions.ts'
 import { Roster } from '../../node/network/group/roster.ts'
@@ -17,7 +18,8 @@ import type { createFollows } from './follow.ts'
 
 export function createGroupFolders(
   base: FeatureBase,
-  { follows, links, recoveries }: ReturnType<typeof createFollows>
+  { follows, links, recoveries }: ReturnType<typeof createFollows>,
+  arrivals: Pick<ArrivalLog, 'list'>
 ): Feature {
   const { context } = base
   const { members } = base.network
@@ -39,6 +41,8 @@ export function createGroupFolders(
     createDirectory: async path => {
       await mkdir(path, { recursive: true }).catch(error => Promise.reject(diskError(error, 'write', path)))
     },
+    placed: base.placed,
+    arrivals: () => arrivals.list(),
     files: base.files,
     realPath: path => base.destinations.realPath(path),
     destinations: base.destinations,
@@ -63,6 +67,7 @@ export function createGroupFolders(
   links.onReceipt = (from, share, stored) => folders.onReceipt(from, share, stored)
   const onEvent = (event: NodeEvent): void => {
     if (event.type === 'group:changed' || event.type === 'share:removed') folders.scheduleSync()
+    if (event.type === 'arrivals:changed') folders.recordArrivals().catch(onError)
     if (event.type === 'follow:updated') receipts.onFollowUpdated(event.follow)
     if (event.type === 'group-folders:changed') receipts.withdrawStaleReceipts().catch(onError)
     if (event.type === 'peer:connected') receipts.withdrawStaleReceipts(event.peerId).catch(onError)

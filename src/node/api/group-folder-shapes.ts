@@ -63,6 +63,29 @@ const handInSchema = problemSchema.partial().extend({
 })
 export type InboxSubmission = z.infer<typeof handInSchema>
 
+/** Limits the size of a response. `total` counts the rest. */
+export const MAX_LISTED_RECEIVED_FILES = 1_000
+
+const receivedSchema = z.object({
+  /** The member's files that are on this disk, withdrawn ones first. At most 1,000. */
+  files: z.array(
+    z.object({
+      /** The file's path inside the member's subfolder. */
+      path: z.string(),
+      /** The size at which the file was received, in bytes. */
+      size: z.number(),
+      /** `withdrawn`: the member has deleted the file, or moved it out of the subfolder. */
+      state: z.enum(['received', 'withdrawn'])
+    })
+  ),
+  /** The number of files, including those that are withdrawn or not listed. */
+  total: z.number(),
+  /** The number of withdrawn files. */
+  withdrawn: z.number(),
+  /** When the latest new or corrected file arrived, in ms since the epoch on this node's clock. Null if that is not recorded. */
+  lastAt: z.number().nullable()
+})
+
 export const groupFolderSchema = z
   .object({
     id: z.string(),
@@ -94,6 +117,8 @@ export const groupFolderSchema = z
          * has not added a file yet.
          */
         follow: followSchema.nullable(),
+        /** The files that the device has handed in. Set only for the creator of an inbox. */
+        received: receivedSchema.optional(),
         /** The error that prevents following the device. The node retries automatically. */
         problem: problemSchema.optional()
       })

@@ -55,7 +55,12 @@ export class GroupFolderSteps {
     const copies = await this.#converged(kind, member, own)
     if (isDeleted) {
       rmSync(join(own, `${name} draft`))
-      await eventually(() => copies.every(copy => !existsSync(join(copy, `${name} draft`))), SOON)
+      const isWithdrawn = async () =>
+        (await this.#folder(AUTHOR, kind)).members.some(({ received }) =>
+          received?.files.some(({ path, state }) => path === `${name} draft` && state === 'withdrawn')
+        )
+      const isRemoved = async () => copies.every(copy => !existsSync(join(copy, `${name} draft`)))
+      await eventually(kind === 'homework' ? isWithdrawn : isRemoved, SOON)
     }
     this.#model.remember(own)
     await this.#snoop()

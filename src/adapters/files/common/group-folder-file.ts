@@ -16,7 +16,7 @@ export const GROUP_FOLDER_SCHEMA = z.object({
   isJoined: z.boolean(),
   share: z.string().optional(),
   forgottenShare: z.string().optional(),
-  subfolders: z.array(z.object({ peer: z.string(), name: z.string() })),
+  subfolders: z.array(z.object({ peer: z.string(), name: z.string(), arrivedAt: z.number().optional() })),
   receipt: z.string().optional()
 })
 

@@ -135,6 +135,8 @@ export class FollowedCopy implements CopyObserver {
       this.checkAt = 0
     }
     const { keepDeleted, groupFolder, applied, isDiverged } = this.#saved
+    // After the list of group folders was lost, this one may be an inbox.
+    const mayBeInbox = groupFolder !== undefined && !this.#ports.destinations.groupFolderName(groupFolder)
     const settings = {
       cid: version.root,
       adoption: this.#saved.adoption,
@@ -144,6 +146,7 @@ export class FollowedCopy implements CopyObserver {
         keepDeleted === true ||
         isDeclined ||
         isDiverged ||
+        mayBeInbox ||
         (groupFolder !== undefined && applied === undefined),
       isDiverged
     }

@@ -3,6 +3,8 @@
  */
 
 import type { Clock, PeerKey, Random } from '../../../base/ports.ts'
+import type { Arrival } from '../../api/arrival-shapes.ts'
+import type { DownloadedFileIndex } from '../../files/downloaded-files/downloaded-file-index.ts'
 import type { Destinations } from '../../files/placement/destinations.ts'
 import type { DataFolderGuard } from '../../files/placement/guard.ts'
 import type { PartFiles } from '../../files/saving/ports.ts'
@@ -35,6 +37,8 @@ export interface SavedGroupFolder extends AnnouncedGroupFolder {
 export interface Subfolder {
   peer: PeerKey
   name: string
+  /** When the device's latest file arrived in this node's inbox, in ms since the epoch. */
+  arrivedAt?: number | undefined
 }
 
 export interface GroupFolderPorts {
@@ -59,11 +63,15 @@ export interface GroupFolderPorts {
   createDirectory(path: string): Promise<void>
   destinations: Destinations
   follows: Pick<Follows, 'addMemberFollow' | 'removeMemberFollow' | 'memberFollows' | 'list'>
+  placed: Pick<DownloadedFileIndex, 'copies' | 'rows'>
+  /** Returns the recent arrivals, newest first. */
+  arrivals(): Arrival[]
   files: Pick<
     PartFiles,
     | 'stat'
     | 'lstat'
     | 'lstatAll'
+    | 'manifestOf'
     | 'list'
     | 'move'
     | 'safeName'

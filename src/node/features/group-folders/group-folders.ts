@@ -23,8 +23,9 @@ import { DelayedTask } from '../../timing/delayed-task.ts'
 import { KeyedTaskQueue } from '../../timing/keyed-task-queue.ts'
 import { FolderAnnouncements, type KnownFolder } from './folder-announcements.ts'
 import { GroupFolderDirectories, subfolderOf } from './folder-directory.ts'
-import type { GroupFolderPorts, SavedGroupFolder } from './folder-ports.ts'
+import type { GroupFolderPorts, SavedGroupFolder, Subfolder } from './folder-ports.ts'
 import { type AnnouncedGroupFolder, findFolderByIdOrName, nameKey, shortFolderId } from './folder-rules.ts'
+import { ReceivedFileLists } from './received-files.ts'
 import { type SubmissionShare, submissionsOf } from './submissions.ts'
 
 const BATCH_MS = 50
@@ -36,6 +37,8 @@ export class GroupFolders implements GroupFoldersApi {
   readonly #ports: GroupFolderPorts
   readonly #announcements: FolderAnnouncements
   readonly #directories: GroupFolderDirectories
+  readonly #received: ReceivedFileLists
+  readonly #stopping = new AbortController()
   readonly #queue = new KeyedTaskQueue<'all'>(1)
   readonly #syncing: DelayedTask
   /** The stored folders of all groups. */
@@ -49,6 +52,7 @@ export class GroupFolders implements GroupFoldersApi {
     this.#ports = ports
     this.#announcements = new FolderAnnouncements(ports.seals, ports.onError)
     this.#directories = new GroupFolderDirectories(ports)
+    this.#received = new ReceivedFileLists(ports)
     this.#syncing = new DelayedTask(
       ports.clock,
       () => this.#queue.run('all', () => this.#sync()),
@@ -70,10 +74,12 @@ export class GroupFolders implements GroupFoldersApi {
     for (const folder of this.#listJoinedFolders())
       void this.#queue.run('all', () => this.#reconcileMarker(folder.id)).catch(this.#ports.onError)
     this.scheduleSync()
+    this.recordArrivals().catch(this.#ports.onError)
   }
 
   async stop(): Promise<void> {
     this.#isRunning = false
+    this.#stopping.abort(stoppingError())
     await this.#syncing.cancel()
     await this.#queue.whenIdle()
   }
@@ -212,6 +218,33 @@ export class GroupFolders implements GroupFoldersApi {
       await this.#store({ ...saved, receipt })
       this.#ports.onChange()
     })
+  }
+
+  /** Stores the arrival times of this node's inboxes, because a class soon overflows the list of recent arrivals. */
+  recordArrivals(): Promise<void> {
+    return this.#queue.run('all', async () => {
+      for (const folder of this.#listJoinedFolders().filter(each => this.#isOwnInbox(each))) {
+        const subfolders = folder.subfolders.map(each => ({
+          ...each,
+          arrivedAt: this.#arrivalOf(folder, each)
+        }))
+        const isChanged = subfolders.some(({ arrivedAt }, i) => arrivedAt !== folder.subfolders[i]?.arrivedAt)
+        if (!isChanged || !this.#isRunning) continue
+
+        await this.#store({ ...folder, subfolders })
+        this.#ports.onChange()
+      }
+    })
+  }
+
+  #arrivalOf(folder: SavedGroupFolder, { peer, name, arrivedAt }: Subfolder): number | undefined {
+    const root = join(folder.path, name)
+    const recent = this.#ports.arrivals().find(({ path, author }) => path === root && author?.peerId === peer)
+    return recent?.at ?? arrivedAt
+  }
+
+  #isOwnInbox({ isInbox, creator }: SavedGroupFolder): boolean {
+    return isInbox && creator === this.#ports.self
   }
 
   /** @param allowRemoved - whether a device that was removed from the group may also run `work` */
@@ -487,6 +520,9 @@ export class GroupFolders implements GroupFoldersApi {
           ...(problem && { problem })
         }
       })
+    if (saved !== undefined && this.#isOwnInbox(saved))
+      for (const member of members) member.received = await this.#receivedFrom(member.peerId, saved)
+
     const own = saved && subfolderOf(saved, self)
     const share = saved?.share !== undefined && this.#ports.shares.hasId(saved.share) ? saved.share : null
     const extra = followed.flatMap(({ extra = [] }) => extra)
@@ -508,6 +544,14 @@ export class GroupFolders implements GroupFoldersApi {
       strays: saved && own !== undefined ? await this.#directories.strayPaths(saved, extra) : [],
       ...(problem && { problem })
     }
+  }
+
+  async #receivedFrom(peer: PeerKey, inbox: SavedGroupFolder): Promise<Member['received']> {
+    const subfolder = inbox.subfolders.find(each => each.peer === peer)
+    if (subfolder === undefined) return { files: [], total: 0, withdrawn: 0, lastAt: null }
+
+    const received = await this.#received.list(join(inbox.path, subfolder.name), this.#stopping.signal)
+    return { ...received, lastAt: this.#arrivalOf(inbox, subfolder) ?? null }
   }
 
   async #problemOf(folder: KnownFolder, own: string, share: string | null): Promise<Problem | undefined> {

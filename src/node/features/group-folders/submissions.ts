@@ -10,6 +10,7 @@ import { MAX_ACKNOWLEDGED_FILES } from '../../../wire/limits.ts'
 import type { Follow } from '../../api/api.ts'
 import type { InboxSubmission } from '../../api/group-folder-shapes.ts'
 import { type DownloadedFileIndex, isFolderRow } from '../../files/downloaded-files/downloaded-file-index.ts'
+import { isWithdrawn } from '../../files/saving/withdrawn-files.ts'
 import { DelayedTask } from '../../timing/delayed-task.ts'
 import { timeLimit } from '../../timing/time-limit.ts'
 import type { Follows } from '../follow/follows.ts'
@@ -82,6 +83,8 @@ export class InboxReceipts {
     const copy = placed.copies({ target: follow.path }).find(each => each.follow?.id === id)
     const hashes = Iterator.from(copy ? placed.rows(copy.id) : [])
       .filter(row => !isFolderRow(row) && row.state !== 'pending' && row.state !== 'waiting')
+      // Withdrawn files must not use up the receipt.
+      .filter(row => !isWithdrawn(row))
       .flatMap(({ source, written }) => (written ? [hashOf(source, written.cid)] : []))
     await this.#sendReceipt(follow, [...hashes.take(MAX_ACKNOWLEDGED_FILES)])
   }

@@ -14,7 +14,7 @@ import { entriesIn, type FileCheckPorts } from './local-changes.ts'
 import { cidOf, type InspectedPath, inspectPath, isIntact } from './on-disk.ts'
 
 /** The part of an update's plan for one path that adoption depends on. */
-interface PlannedPath {
+export interface PlannedPath {
   row: DownloadedFileRow
   action: PathAction | 'failed' | 'held'
   found: InspectedPath

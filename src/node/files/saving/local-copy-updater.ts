@@ -120,6 +120,12 @@ export class LocalCopyUpdater {
    * @throws NodeError `conflict` when the update needs confirmation, or `disk`
    */
   async begin({ rows, ...change }: VersionChanges, isEmpty = false): Promise<void> {
+    if (!isEmpty) {
+      await this.#planner.renumberConflictCopies(rows)
+      await this.#planner.renumberRetainedFiles(rows)
+      rows = rows.concat(await this.#planner.findReturningFiles(rows))
+    }
+
     this.#folders = rows.filter(isFolderRow)
     const steps = rows.flatMap((row): StepOutcome[] =>
       isFolderRow(row) ? [] : [{ row, action: row.wanted ? 'add' : 'forget', found: undefined }]
@@ -128,9 +134,8 @@ export class LocalCopyUpdater {
     this.#deleted = steps.filter(({ row }) => row.wanted === null)
     if (isEmpty) for (const { row } of steps) row.savedAs = null
     else {
-      await this.#planner.renumberConflictCopies(rows)
-      await this.#planner.renumberRetainedFiles(rows)
       await this.#planner.decideActions(steps)
+      await this.#planner.removeRenamedFiles(steps)
       await this.#planner.protectAdoptedFiles(steps)
       await this.#planner.preserveReplacedFiles(wanted)
     }

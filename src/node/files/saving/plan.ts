@@ -4,7 +4,7 @@
  * files that block a new path.
  */
 
-import { basename, join, posix } from 'node:path'
+import { basename, dirname, join, posix } from 'node:path'
 import { parseCid } from '../../../content/index.ts'
 import { containsRealPath } from '../../paths.ts'
 import { forEachLimit } from '../../timing/for-each-limit.ts'
@@ -17,6 +17,7 @@ import {
   newRow,
   pathKey,
   savedPathOf,
+  spareVersionRow,
   unescapeSourcePath
 } from '../downloaded-files/downloaded-file-index.ts'
 import { isMarkedUnreadable } from '../downloaded-files/marks.ts'
@@ -35,6 +36,7 @@ import {
 import type { DownloadToSave, ReplacedFile, SavingPorts } from './ports.ts'
 import type { PreviouslyDownloadedFiles } from './previously-downloaded-files.ts'
 import { TRASH_FOLDER } from './trash-rules.ts'
+import { findReturningFiles, removeRenamedFiles } from './withdrawn-files.ts'
 
 const CONCURRENT_FILES = 32
 const PROTECTED_NAMES = new Set(['.git', '.p2pignore', '.p2pignore.txt', TRASH_FOLDER])
@@ -74,6 +76,9 @@ export class UpdatePlanner {
   readonly #numbered: NumberedFiles
   /** The followed folders inside the root, which keep their files. */
   readonly #innerFollows: string[]
+  /** Whether the root is a member's subfolder of an inbox, and a deletion therefore withdraws a file or is part of a rename. */
+  readonly #tracksWithdrawals: boolean
+  readonly #keepsDeleted: boolean
 
   constructor(record: DownloadToSave, copy: LocalCopy, ports: PlanPorts, signal: AbortSignal) {
     this.#record = record
@@ -86,6 +91,11 @@ export class UpdatePlanner {
     )
     const marks = copy.follow?.marks ?? record.update?.marks
     this.#unavailableMarks = new Set(marks === 'all' ? [] : marks)
+
+    const { follow, root } = copy
+    const inInbox = ports.destinations.groupFolders.some(each => each.isInbox && each.path === dirname(root))
+    this.#tracksWithdrawals = inInbox && follow !== undefined && !follow.isDiverged
+    this.#keepsDeleted = this.#tracksWithdrawals || follow?.keepsDeleted === true
   }
 
   /**
@@ -129,6 +139,17 @@ export class UpdatePlanner {
     await keepAdoptedFiles(this.#copy, steps, this.#ports, this.#signal)
   }
 
+  /** Returns the rows of an inbox's withdrawn files that this update moves to a new name. */
+  async findReturningFiles(rows: readonly DownloadedFileRow[]): Promise<DownloadedFileRow[]> {
+    if (!this.#tracksWithdrawals) return []
+    return await findReturningFiles(this.#copy, rows, this.#ports, this.#signal)
+  }
+
+  /** Keeps an inbox from retaining the old name of a renamed file. */
+  async removeRenamedFiles(steps: readonly PlanStep[]): Promise<void> {
+    if (this.#tracksWithdrawals) await removeRenamedFiles(this.#copy, steps, this.#ports, this.#signal)
+  }
+
   /** Assigns a numbered name to the author's file in each new conflict. */
   async nameConflictCopies(steps: readonly PlanStep[]): Promise<void> {
     for (const step of steps.filter(({ action }) => action === 'conflict')) {
@@ -155,7 +176,7 @@ export class UpdatePlanner {
 
   /**
    * Renumbers a retained file that the author has deleted, when the author adds a folder with its name. The file then belongs to
-   * the user, unless the author may have lost it in a restore.
+   * the user, unless the author may have lost it in a restore, or has withdrawn it from an inbox.
    */
   async renumberRetainedFiles(rows: readonly DownloadedFileRow[]): Promise<void> {
     const { files, placed, onError } = this.#ports
@@ -164,7 +185,7 @@ export class UpdatePlanner {
     const isKept = (row: DownloadedFileRow): boolean =>
       row.state === 'kept' ||
       row.adoption !== undefined ||
-      (follow?.keepsDeleted === true && !isFolderRow(row) && row.written !== null && !row.isUsers)
+      (this.#keepsDeleted && !isFolderRow(row) && row.written !== null && !row.isUsers)
     for (const folder of rows.filter(row => isFolderRow(row) && row.wanted !== null)) {
       const row = placed
         .rowsAt(id, folder.path)
@@ -175,9 +196,15 @@ export class UpdatePlanner {
       for (const { path } of this.#reserved.size === 0 ? rows : []) this.#reserved.add(pathKey(path))
       const path = await this.#renumber(row).catch(onError)
       if (!path) continue
-      const rescued = follow?.isDiverged || isLostByAuthor(row) ? [rescuedRow(path, row)] : []
-      placed.write(id, { dropped: [row.source], rows: rescued })
+      placed.write(id, { dropped: [row.source], rows: this.#rowsAfterRenumbering(row, path) })
     }
+  }
+
+  #rowsAfterRenumbering(row: DownloadedFileRow, path: string): DownloadedFileRow[] {
+    if (this.#copy.follow?.isDiverged || isLostByAuthor(row)) return [rescuedRow(path, row)]
+
+    // The row's source is unique, so a later file with the numbered name does not count as a correction.
+    return this.#tracksWithdrawals ? [{ ...spareVersionRow({ ...row, savedAs: path }), state: 'kept' }] : []
   }
 
   /**
@@ -334,7 +361,7 @@ export class UpdatePlanner {
       { wanted: row.wanted?.cid, written, disk, isProtected, isUnavailable: this.#isUnavailable(row) },
       {
         equalFiles: follow === undefined ? 'found' : follow.isAdopting ? 'adopt' : 'fetch',
-        keepsDeleted: follow?.keepsDeleted === true
+        keepsDeleted: this.#keepsDeleted
       }
     )
     // A single-file download always delivers the requested file, even if the local file was edited.
