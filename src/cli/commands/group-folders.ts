@@ -19,6 +19,8 @@ import { recoverableFilesText } from './shares.ts'
 
 const MAX_SHOWN_STRAYS = 10
 const MAX_SHOWN_HAND_INS = 50
+/** Applies to each member, so that a whole class stays readable. */
+const MAX_SHOWN_RECEIVED_FILES = 10
 const OUTPUT = [
   '-o, --output <dir>',
   'destination path, or an existing folder in which to create the group folder'
@@ -148,8 +150,10 @@ async function list({ client, out, proc }: Context): Promise<void> {
 
 function purposeText({ own, isInbox, creator }: GroupFolder): string {
   if (own === null)
-    return 'files from each member are saved in a separate subfolder; only this device receives them'
-  return `add your files to ${own.path}; ${isInbox ? `only ${peerName(creator)} receives` : 'all members receive'} them`
+    return 'files from each member are saved in a separate subfolder; only this device receives them, and keeps them even if a member deletes them'
+  if (!isInbox) return `add your files to ${own.path}; all members receive them`
+
+  return `add your files to ${own.path}; only ${peerName(creator)} receives them, and keeps them even if you delete them`
 }
 
 function folderText(folder: GroupFolder, proc: Context['proc']): string {
@@ -166,7 +170,7 @@ function folderText(folder: GroupFolder, proc: Context['proc']): string {
             ? [recoverableFilesText(folder.own.share, folder.own.kept)]
             : []),
           ...handInLines(folder, proc),
-          ...members.flatMap(memberLines),
+          ...members.flatMap(member => [...memberLines(member), ...receivedLines(member)]),
           ...strays.slice(0, MAX_SHOWN_STRAYS).map(stray => `not shared: ${stray}`),
           ...(strays.length === 0
             ? []
@@ -206,4 +210,20 @@ function memberLines(member: GroupFolder['members'][number]): string[] {
     return [`${label}: no files yet`]
   const [first, ...details] = followDetails({ ...follow, extra: [] })
   return [`${label}: ${first}`, ...details.map(line => `  ${line}`)]
+}
+
+function receivedLines({ received }: GroupFolder['members'][number]): string[] {
+  if (received === undefined || received.total === 0) return []
+
+  const { files, total, withdrawn, lastAt } = received
+  const withdrawals = withdrawn === 0 ? '' : `, ${withdrawn} withdrawn by the member but kept here`
+  // The Swedish locale writes ISO 8601 in local time.
+  const arrival = lastAt === null ? '' : `; the last one arrived ${new Date(lastAt).toLocaleString('sv')}`
+  const shown = files.slice(0, MAX_SHOWN_RECEIVED_FILES)
+
+  return [
+    `  ${formatCount(total, 'file')}${withdrawals}${arrival}`,
+    ...shown.map(({ path, state }) => `    ${state}: ${path}`),
+    ...(total > shown.length ? [`    and ${total - shown.length} more; use --json for a longer list`] : [])
+  ]
 }

@@ -55,4 +55,34 @@ describe('group folder ls', () => {
     assert.match(out, /not yet received: poem.txt\n +received: essay.txt/)
     assert.ok(!out.includes('\x1b'))
   })
+
+  it("shows an inbox's creator what each member has handed in and withdrawn, and tells members that deleting takes nothing back", async () => {
+    const inbox = { ...(await fakeGroupFolders.join('Essays')), isInbox: true }
+    const files = [
+      { path: 'draft.txt', size: 1, state: 'withdrawn' },
+      { path: 'essay.txt', size: 1, state: 'received' }
+    ]
+    const received = { files, total: 5, withdrawn: 1, lastAt: new Date(2026, 2, 1, 9, 30).getTime() }
+    const ben = {
+      peerId: 'peer',
+      nickname: 'ben',
+      state: 'left',
+      path: '/Essays/ben',
+      follow: null,
+      received
+    }
+    const list = async () => [inbox, { ...inbox, own: null, members: [ben] }]
+    await using cli = await startCliNode(
+      Object.assign(new FakeNode(), { groupFolders: { ...fakeGroupFolders, list } })
+    )
+
+    const { out } = await cli.command('group folder ls')
+
+    assert.match(out, /receives them, and keeps them even if you delete them/)
+    assert.match(
+      out,
+      /5 files, 1 withdrawn by the member but kept here; the last one arrived 2026-03-01 09:30/
+    )
+    assert.match(out, /withdrawn: draft.txt\n +received: essay.txt\n +and 3 more/)
+  })
 })
