@@ -6,6 +6,7 @@
 import { useEffect, useState } from 'preact/hooks'
 import { latestDownloadOf, status } from '../api/live.ts'
 import { type LocatedItem, locateItems } from '../files/pager.ts'
+import { InboxSubmissions } from '../transfers/inbox-submissions.tsx'
 import { ErrorMessage, useAsyncValue } from '../ui/async-value.tsx'
 import { TranslatedError } from '../ui/attempt.ts'
 import { useCloseOnBack } from '../ui/close-on-back.ts'
@@ -69,13 +70,14 @@ function Folder({ at, place, path, open }: FolderLocation & { at: string; open: 
     if (found.item.isFolder) location.replace(pathToFolder(at, linked))
     else setViewed(found)
   })
-  const trash = useTrash(groupFolder?.id ?? '', () => pager.refresh())
+  const trash = useTrash(groupFolder, () => pager.refresh())
 
   return (
     <>
       <Heading title={groupFolder?.name ?? titleOf(place)} at={at} place={place} path={path} folder={folder}>
         {isGroupRoot && groupFolder !== undefined && <GroupFolderActions folder={groupFolder} />}
       </Heading>
+      {groupFolder !== undefined && <InboxSubmissions folder={groupFolder} />}
       <FolderTools view={view} selection={selection} trash={trash} />
       {viewed === undefined && <DeletionResult trash={trash} />}
       <ErrorMessage text={problem} />

@@ -45,7 +45,7 @@ function useDropTarget(folder: GroupFolder | undefined): void {
   const audience = folder?.own ? audienceOf(folder) : undefined
   useLayoutEffect(() => {
     if (folder === undefined || audience === undefined) return undefined
-    browserUploadTarget.value = { id: folder.id, name: folder.name, audience }
+    browserUploadTarget.value = { id: folder.id, name: folder.name, isInbox: folder.isInbox, audience }
     return () => {
       browserUploadTarget.value = undefined
     }

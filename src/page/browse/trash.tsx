@@ -2,9 +2,10 @@
  * Moves the user's own files in a group folder to the trash, with undo.
  */
 import { useState } from 'preact/hooks'
+import type { GroupFolder } from '../../node/api/group-folder-shapes.ts'
 import type { ListingItem } from '../../node/api/listing-shapes.ts'
 import { callApi } from '../api/client.ts'
-import { status } from '../api/live.ts'
+import { peerDisplayName, status } from '../api/live.ts'
 import { albumStrings } from '../files/words.ts'
 import { ErrorMessage } from '../ui/async-value.tsx'
 import { type ErrorText, useAction } from '../ui/attempt.ts'
@@ -24,8 +25,8 @@ interface Deletion {
   trashed: string[]
 }
 
-/** @param id - the id of the group folder */
-export function useTrash(id: string, onChange: () => void): TrashActions {
+export function useTrash(folder: GroupFolder | undefined, onChange: () => void): TrashActions {
+  const id = folder?.id ?? ''
   const w = albumStrings.value
   const { problem, isBusy, run } = useAction()
   const [deletions, setDeletions] = useState<readonly Deletion[]>([])
@@ -35,7 +36,9 @@ export function useTrash(id: string, onChange: () => void): TrashActions {
       .paths
   const add = async (paths: string[]): Promise<void> => {
     setDeletions([...deletions, { paths, trashed: await move('trash', paths) }])
-    setOutcome(w.deleted(paths.length))
+
+    const notice = folder?.isInbox ? [uiStrings.value.folders.staysWith(peerDisplayName(folder.creator))] : []
+    setOutcome([w.deleted(paths.length), ...notice].join(' '))
   }
   const undo = async ({ paths, trashed }: Deletion): Promise<void> => {
     const renamed = (await move('untrash', trashed)).flatMap((path, i) =>

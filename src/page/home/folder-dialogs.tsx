@@ -6,7 +6,7 @@ import { useState } from 'preact/hooks'
 import type { GroupFolder, GroupFolderLocation } from '../../node/api/group-folder-shapes.ts'
 import { ApiError, callApi } from '../api/client.ts'
 import { refreshFolders } from '../api/folders.ts'
-import { status } from '../api/live.ts'
+import { peerDisplayName, status } from '../api/live.ts'
 import { PathPicker } from '../shares/folder-picker.tsx'
 import { TranslatedError } from '../ui/attempt.ts'
 import { Confirm, type ConfirmProps } from '../ui/confirm.tsx'
@@ -59,7 +59,11 @@ interface JoinFolderProps {
   onClose(): void
 }
 
-export function JoinFolder({ folder: { id, name, isInbox, path }, audience, onClose }: JoinFolderProps) {
+export function JoinFolder({
+  folder: { id, name, isInbox, creator, path },
+  audience,
+  onClose
+}: JoinFolderProps) {
   const w = uiStrings.value.folders
   return (
     <LocationDialog
@@ -76,6 +80,7 @@ export function JoinFolder({ folder: { id, name, isInbox, path }, audience, onCl
           <bdi>{audience}</bdi>
         </b>{' '}
         {!isInbox && w.joinHelp}
+        {isInbox && !creator.isSelf && <bdi>{w.staysWith(peerDisplayName(creator))}</bdi>}
       </p>
     </LocationDialog>
   )

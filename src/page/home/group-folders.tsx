@@ -9,7 +9,6 @@ import { callApi } from '../api/client.ts'
 import { arrivals, groupFolders, isGroupMember, needsUserDecision, refreshFolders } from '../api/folders.ts'
 import {
   connectionState,
-  devices,
   foldersRevision,
   follows,
   hiddenDevices,
@@ -20,7 +19,7 @@ import {
 import { FollowProblems, followStateText } from '../follow/followed-folders.tsx'
 import { AddToFolder } from '../shares/add-to-folder.tsx'
 import { MissingGroupFolder, RecoverFilesPrompt } from '../shares/moved.tsx'
-import { InboxSubmissions } from '../transfers/inbox-submissions.tsx'
+import { InboxSubmissions, WithdrawnFiles } from '../transfers/inbox-submissions.tsx'
 import { ErrorMessage } from '../ui/async-value.tsx'
 import { explainWarning, useAction } from '../ui/attempt.ts'
 import { Confirm } from '../ui/confirm.tsx'
@@ -149,13 +148,6 @@ function FolderRow({ folder }: { folder: GroupFolder }) {
           {isJoined && !isMissing && <ShowInFolder id={id} name={name} />}
           {isJoined && opener('leave', w.leave, 'link')}
         </div>
-        {isInbox &&
-          canAdd &&
-          !devices.value.some(({ peerId, isOnline }) => isOnline && peerId === creator.peerId) && (
-            <p class="trouble">
-              <bdi>{w.creatorOffline(peerDisplayName(creator))}</bdi>
-            </p>
-          )}
         {problem !== undefined && isGroupMember.value && !isMissing && (
           <div class="problem">
             <p class="trouble">
@@ -260,6 +252,7 @@ function MemberLine({ member }: { member: Member }) {
         </b>
         <span>{state === 'joined' ? progressText(follow) : uiStrings.value.folders.states[state]}</span>
       </p>
+      <WithdrawnFiles member={member} />
       {problem !== undefined && <p class="trouble">{explainWarning(problem)}</p>}
       {follow !== null && state === 'joined' && <FollowProblems follow={follow} />}
     </li>

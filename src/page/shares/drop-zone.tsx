@@ -6,6 +6,7 @@
 import { useEffect, useState } from 'preact/hooks'
 import { isAdmin, isViewer } from '../api/client.ts'
 import { lazy } from '../ui/lazy.tsx'
+import { MessageList } from '../ui/lines.tsx'
 import { ERROR_TOAST_MS, TOAST_MS, Toast } from '../ui/toast.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
 import {
@@ -127,10 +128,13 @@ export function BrowserUploadProgress() {
       )}
       {value.state === 'failed' && <p class="trouble">{value.text}</p>}
       {value.state === 'added' && (
-        <p>
-          <bdi>{w.addedTo(value.folder, value.files)}</bdi>{' '}
-          {value.hidden > 0 && w.hiddenLeftOut(value.hidden)}
-        </p>
+        <>
+          <p>
+            <bdi>{(value.isInbox ? w.folders.addedToHandIn : w.addedTo)(value.folder, value.files)}</bdi>{' '}
+            {value.hidden > 0 && w.hiddenLeftOut(value.hidden)}
+          </p>
+          <MessageList lines={value.renamed.map(({ name, savedAs }) => w.savedAs(name, savedAs))} />
+        </>
       )}
       {value.state === 'shared' && (
         <>

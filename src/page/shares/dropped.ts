@@ -3,7 +3,8 @@
  */
 
 import { signal } from '@preact/signals'
-import type { Audience, DropEvent, SharedDrop } from '../../node/api/api.ts'
+import type { AddedFile, Audience, DropEvent, SharedDrop } from '../../node/api/api.ts'
+import type { GroupFolder } from '../../node/api/group-folder-shapes.ts'
 import { ApiError, callApi, streamEvents } from '../api/client.ts'
 import { upload } from '../api/upload.ts'
 import { type ErrorText, explainError, prefixErrorText } from '../ui/attempt.ts'
@@ -13,11 +14,26 @@ import { confirmReplacingSend, consumeRecipientScope, send, type TargetDevice } 
 
 const MAX_ATTEMPTS = 3
 
+type TargetFolder = Pick<GroupFolder, 'id' | 'name' | 'isInbox'>
+
 export type BrowserUploadStatus =
   | { state: 'uploading'; name: string; part: number; isPaused?: true }
   | ({ state: 'shared' } & SharedDrop)
-  | { state: 'added'; folder: string; files: number; hidden: number }
+  | {
+      state: 'added'
+      folder: string
+      isInbox: boolean
+      files: number
+      hidden: number
+      renamed: RenamedFile[]
+    }
   | { state: 'failed'; text: ErrorText }
+
+/** A file that was saved under another name, because its own was taken. */
+interface RenamedFile {
+  name: string
+  savedAs: string
+}
 
 export interface DroppedFile {
   file: File
@@ -38,9 +54,7 @@ export const browserUploadStatus = signal<BrowserUploadStatus | undefined>(undef
 export const pendingBrowserUploads = signal<ReadonlyArray<{ id: number; files: readonly DroppedFile[] }>>([])
 
 /** The group folder that is open, if this device can add to it. `audience` is a UI string that says who will see the files. */
-export const browserUploadTarget = signal<{ id: string; name: string; audience: string } | undefined>(
-  undefined
-)
+export const browserUploadTarget = signal<(TargetFolder & { audience: string }) | undefined>(undefined)
 
 let lastId = 0
 let queue: Promise<void> = Promise.resolve()
@@ -67,24 +81,24 @@ export function shareDroppedFiles(files: readonly DroppedFile[], to: Audience): 
   })
 }
 
-export function addDroppedFiles(
-  files: readonly DroppedFile[],
-  { id, name }: { id: string; name: string }
-): void {
+export function addDroppedFiles(files: readonly DroppedFile[], { id, name, isInbox }: TargetFolder): void {
   // Refuse dropped files that include a `.p2pignore`. It would be skipped as hidden, so the files that it excludes would be
   // shared.
   if (files.some(({ file }) => /^\.p2pignore/i.test(file.name)))
     return void showBrowserUploadErrorText(uiStrings.value.dropRefused.ignoreFile)
   const visible = files.filter(({ path }) => !/(^|\/)\./.test(path))
   runQueued(async signal => {
+    const renamed: RenamedFile[] = []
     for (const [done, { file, path }] of visible.entries()) {
       try {
-        await uploadOne(
+        const added = await uploadOne<AddedFile>(
           '/files',
           file,
           { groupFolder: id, path, modified: String(Math.max(0, file.lastModified)) },
           signal
         )
+        const savedAs = added.path.replace(/^.*[\\/]/s, '')
+        if (savedAs.normalize() !== file.name.normalize()) renamed.push({ name: file.name, savedAs })
       } catch (error) {
         signal.throwIfAborted()
         return showBrowserUploadErrorText(
@@ -95,6 +109,8 @@ export function addDroppedFiles(
     browserUploadStatus.value = {
       state: 'added',
       folder: name,
+      isInbox,
+      renamed,
       files: visible.length,
       hidden: files.length - visible.length
     }

@@ -434,6 +434,10 @@ export const es: UiStrings = {
     handedIn: (name, n, all) => `Archivos que ha recibido ${name}: ${n} de ${all}.`,
     handIn: { received: 'recibido', waiting: 'aún no recibido', withheld: 'sin entregar' },
     handInNow: 'Entregarlo',
+    staysWith: name => `Borrar un archivo no anula la entrega si ${name} ya lo ha recibido.`,
+    addedToHandIn: (folder, n) =>
+      `${files(n)} ${n === 1 ? 'añadido' : 'añadidos'} a tu carpeta de ${folder}. El buzón muestra lo que se ha recibido.`,
+    withdrawn: n => `Ha retirado ${files(n)}, que aún conservas:`,
     leaveReshares:
       'Este dispositivo sigue ofreciendo al grupo los archivos de los demás, hasta que dejes de compartirlos.',
     shareAgain: 'Volver a compartirla',
