@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { mkdir, rename, rm, writeFile } from 'node:fs/promises'
+import { mkdir, readdir, rename, rm, writeFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { Readable } from 'node:stream'
 import fc from 'fast-check'
@@ -132,7 +132,7 @@ class History {
     }
 
     if (kind === 'edit') {
-      const path = pick(unedited)
+      const path = pick(unedited.filter(each => !live.includes(each))) ?? pick(unedited)
       if (path === undefined) return
 
       // The size stays, so only the content reveals the edit.
@@ -207,7 +207,10 @@ describe('an inbox', function () {
       }
     })
 
-    await fc.assert(property, { numRuns: 2, endOnFailure: true })
+    // Random histories rarely edit a withdrawn file.
+    const kinds = ['move out', 'edit', 'restore', 'delete'] as const
+    const example = kinds.map(kind => ({ kind, choice: 0, isOffline: false }))
+    await fc.assert(property, { numRuns: 3, endOnFailure: true, examples: [[example]] })
   })
 
   it('keeps everything without asking when a member deletes all files', async () => {
@@ -221,6 +224,19 @@ describe('an inbox', function () {
 
     await room.expect(all('withdrawn'))
     await eventually(async () => assert.equal((await room.member()).follow?.state, 'up-to-date'), WITHIN)
+  })
+
+  it('leaves no empty folder when a withdrawn folder comes back under another name', async () => {
+    await using room = await Classroom.start()
+    await room.handIn({ 'lab/src/main.py': 'code' })
+    await room.expect({ 'lab/src/main.py': 'received code' })
+    await room.move(`${HIS}/lab`, 'documents/lab')
+    await room.expect({ 'lab/src/main.py': 'withdrawn code' })
+
+    await room.move('documents/lab', `${HIS}/lab 1`)
+
+    await room.expect({ 'lab 1/src/main.py': 'received code' })
+    assert.deepEqual(await readdir(room.net.path(HERS)), ['lab 1'])
   })
 
   it('keeps a file that is replaced by a folder, and the files of a folder that is replaced by a file', async () => {

@@ -8,8 +8,10 @@ import {
   isFolderRow,
   isLostByAuthor,
   type LocalCopy,
+  newRow,
   savedPathOf
 } from '../downloaded-files/downloaded-file-index.ts'
+import { foldersAbove } from '../share/published-paths.ts'
 import type { PlannedPath } from './adopted-files.ts'
 import type { FileCheckPorts } from './local-changes.ts'
 import { cidOf, inspectPath, isIntact } from './on-disk.ts'
@@ -20,7 +22,8 @@ export function isWithdrawn(row: DownloadedFileRow): boolean {
 }
 
 /**
- * Returns the withdrawn files whose content arrives under another name, so that the update can move them there.
+ * Returns the withdrawn files whose content arrives under another name, so that the update can move them there, and the deleted
+ * folders that this may leave empty.
  *
  * @param rows - the rows of the update
  */
@@ -40,7 +43,16 @@ export async function findReturningFiles(
     const isWanted = isWithdrawn(row) && !changing.has(row.source) && arriving.has(row.written?.cid)
     if (isWanted && (await isUnedited(copy, row, ports, signal))) returning.push(row)
   }
-  return returning
+
+  const listed = new Set(rows.map(({ path }) => path))
+  const isDeleted = ({ source, path }: DownloadedFileRow): boolean =>
+    !listed.has(path) &&
+    !changing.has(source) &&
+    ports.placed.row(copy.id, source) === undefined &&
+    ports.placed.rowsAt(copy.id, path).length === 0
+  const folders = [...new Set(returning.flatMap(({ path }) => foldersAbove(path)))]
+
+  return [...returning, ...folders.map(path => newRow(`${path}/`, path)).filter(isDeleted)]
 }
 
 /** Removes each deleted file, instead of keeping it, if its content has already arrived under another name. */
