@@ -11,7 +11,7 @@ import { ManualClock } from '../support/manual-clock.ts'
 import { cidOf, ShareFixture } from './share-fixture.ts'
 
 function rowOf(path: string): DownloadedFileRow {
-  return { ...newRow(path, path), written: { cid: cidOf(path), size: 1, stamp: null, digests: null } }
+  return { ...newRow(path, path), written: { cid: cidOf('x'), size: 1, stamp: null, digests: null } }
 }
 
 /** @returns a function that searches a followed folder and lists the matching names, grouped by the block of rows read */
@@ -41,7 +41,9 @@ function follow(
     ...ports
   })
   return text =>
-    Array.fromAsync(search.matchingEntries(parseQuery(text, 0)), group => group.map(({ name }) => name))
+    Array.fromAsync(search.matchingEntries(parseQuery(text, 0), false), group =>
+      group.map(({ name }) => name)
+    )
 }
 
 describe("A search of the local mirrors of other nodes' folders", () => {

@@ -149,7 +149,7 @@ export function createListings(
     listings,
     downloaded: {
       findIntact: cids => copies.findIntact(cids),
-      matchingEntries: query => copies.matchingEntries(query),
+      matchingEntries: (query, includesFinished) => copies.matchingEntries(query, includesFinished),
       open: (file, isGuest) => (file.isGroupFolder ? grouped : downloaded).open(file, isGuest)
     },
     peerFolders,

@@ -26,7 +26,7 @@ const CONCURRENT_STATS = 16
 
 export interface DownloadedFilesPorts {
   downloads: Pick<Downloads, 'finishedDownload' | 'list' | 'internalCopyIds'>
-  reshares: Pick<Reshares, 'isPublic'>
+  reshares: Pick<Reshares, 'listsAllFiles'>
   placed: DownloadedFileIndex
   files: Pick<PartFiles, 'lstat' | 'manifestOf' | 'readBlock'>
   clock: Clock

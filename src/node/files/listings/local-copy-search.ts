@@ -1,5 +1,6 @@
 /**
- * Finds the downloaded files that no public share lists, for the owner's searches.
+ * Finds the user's downloaded files and folders that no share lists, whatever their audience. Only an administrator may learn the
+ * results.
  */
 import { basename, join } from 'node:path'
 import { abortable } from '../../../base/abort.ts'
@@ -13,6 +14,7 @@ import {
 } from '../../../catalog/index.ts'
 import type { ListedEntry } from '../../../wire/entry.ts'
 import { forEachLimit } from '../../timing/for-each-limit.ts'
+import { runInSlices } from '../../timing/run-in-slices.ts'
 import { timeLimit } from '../../timing/time-limit.ts'
 import type { BlockReader } from '../download/content-reader.ts'
 import {
@@ -21,14 +23,18 @@ import {
   isPrivateCopy,
   type LocalCopy,
   type RowRange,
-  savedPathOf
+  savedPathOf,
+  unescapeSourcePath
 } from '../downloaded-files/downloaded-file-index.ts'
 import { inspectPath, isIntact, manifestOf } from '../saving/on-disk.ts'
+import { FolderTree } from '../share/entries/folder-tree.ts'
 import type { DownloadedFilesPorts } from './downloaded-files.ts'
 
 /** After waiting this long for a disk, a search uses the recorded state of the files. */
 export const DISK_TIMEOUT_MS = 2_000
 const CONCURRENT_FILES = 16
+/** The number of files that one request checks to find complete folders, so that a listing is not delayed. A guess. */
+const MAX_FOLDER_FILES = 5_000
 
 /** A possible match. The entry's date is not known yet, and the size of a new file is an estimate. */
 interface Candidate {
@@ -36,10 +42,11 @@ interface Candidate {
   entry: ListedEntry
 }
 
-interface IntactFile {
+interface IntactItem {
   /** The path that search results show. */
   path: string
-  open(): BlockReader
+  /** Returns undefined for a folder. */
+  open(): BlockReader | undefined
 }
 
 export class LocalCopySearch {
@@ -51,10 +58,14 @@ export class LocalCopySearch {
     this.#ports = ports
   }
 
-  /** Yields the matches in each range of index rows, and an empty array for a range without matches. */
-  async *matchingEntries(query: ParsedQuery): AsyncGenerator<ListedEntry[]> {
+  /**
+   * Yields the matches in each range of index rows, and an empty array for a range without matches.
+   *
+   * @param includesFinished - whether to search finished downloads too, besides follows and unfinished ones
+   */
+  async *matchingEntries(query: ParsedQuery, includesFinished: boolean): AsyncGenerator<ListedEntry[]> {
     let hasDiskTimedOut = false
-    for (const copy of this.#listSearchableCopies())
+    for (const copy of includesFinished ? this.#userCopies() : this.#changingCopies())
       for (const candidates of this.#findCandidates(copy, query)) {
         const found = candidates.filter(({ entry }) => matches(query, entry))
         const present: ListedEntry[] | undefined = hasDiskTimedOut
@@ -66,36 +77,86 @@ export class LocalCopySearch {
       }
   }
 
-  /** Finds unchanged downloaded files outside the public shares, by cid. Never rejects. */
-  async findIntact(cids: readonly string[]): Promise<Map<string, IntactFile>> {
-    const { placed, reshares, downloads, files, clock, stopped, onError } = this.#ports
+  /** Finds unchanged downloaded files and complete folders, by cid. Never rejects. */
+  async findIntact(cids: readonly string[]): Promise<Map<string, IntactItem>> {
+    const { clock, stopped, onError } = this.#ports
     using limit = timeLimit(clock, DISK_TIMEOUT_MS, stopped)
-    const intact = new Map<string, IntactFile>()
-    const check = async (): Promise<void> => {
-      const internal = downloads.internalCopyIds()
-      const ids = placed
-        .copies()
-        .flatMap(copy => (reshares.isPublic(copy) || internal.has(copy.id) ? [] : copy.id))
-      await forEachLimit(placed.findCids(ids, cids), CONCURRENT_FILES, async ({ copy, row }) => {
-        limit.signal.throwIfAborted()
-        const absolute = join(copy.root, savedPathOf(row))
-        const found = await inspectPath(absolute, row, this.#ports, limit.signal)
-        if (!isIntact(found, row.written)) return
-        const open = (): BlockReader => ({
-          name: basename(absolute),
-          manifest: manifestOf(found.content),
-          read: block => files.readBlock(absolute, block),
-          close: () => undefined
-        })
-        intact.set(found.content.cid, { path: listedPathOf(copy, row), open })
-      })
-    }
-    await abortable(check(), limit.signal).catch(onError)
+    const intact = new Map<string, IntactItem>()
+
+    await abortable(this.#collectIntact(cids, intact, limit.signal), limit.signal).catch(onError)
     return intact
   }
 
-  /** Returns the local copies to search. Finished downloads are excluded, and can be found only through their reshares. */
-  #listSearchableCopies(): LocalCopy[] {
+  async #collectIntact(
+    cids: readonly string[],
+    intact: Map<string, IntactItem>,
+    signal: AbortSignal
+  ): Promise<void> {
+    const { placed, reshares } = this.#ports
+    const ids = this.#userCopies().flatMap(copy => (reshares.listsAllFiles(copy) ? [] : copy.id))
+    const { files = [], folders = [] } = Object.groupBy(placed.findCids(ids, cids), ({ row }) =>
+      isFolderRow(row) ? 'folders' : 'files'
+    )
+
+    await forEachLimit(files, CONCURRENT_FILES, async ({ copy, row }) => {
+      const open = await this.#openerOf(copy, row, signal)
+      if (open && row.written) intact.set(row.written.cid, { path: listedPathOf(copy, row), open })
+    })
+
+    let budget = MAX_FOLDER_FILES
+    for (const { copy, row } of folders) {
+      const cid = row.written?.cid
+      if (cid === undefined || intact.has(cid)) continue
+
+      const wanted = Iterator.from(placed.rows(copy.id, row.source)).filter(each => each.wanted !== null)
+      const rows = wanted.take(budget + 1).toArray()
+      if (rows.length > budget) return
+
+      budget -= rows.length
+      const isRecorded = (await runInSlices(folderCidOf(row.source, rows))) === cid
+      if (isRecorded && (await this.#areIntact(copy, rows, signal)))
+        intact.set(cid, { path: listedPathOf(copy, row), open: () => undefined })
+    }
+  }
+
+  async #areIntact(
+    copy: LocalCopy,
+    rows: readonly DownloadedFileRow[],
+    signal: AbortSignal
+  ): Promise<boolean> {
+    let areIntact = true
+    await forEachLimit(rows, CONCURRENT_FILES, async row => {
+      if (areIntact && !isFolderRow(row) && !(await this.#openerOf(copy, row, signal))) areIntact = false
+    })
+    return areIntact
+  }
+
+  /** Returns a function that opens a downloaded file, or undefined if the file has changed. */
+  async #openerOf(
+    { root }: LocalCopy,
+    row: DownloadedFileRow,
+    signal: AbortSignal
+  ): Promise<(() => BlockReader) | undefined> {
+    signal.throwIfAborted()
+    const absolute = join(root, savedPathOf(row))
+    const found = await inspectPath(absolute, row, this.#ports, signal)
+    if (!isIntact(found, row.written)) return undefined
+
+    return () => ({
+      name: basename(absolute),
+      manifest: manifestOf(found.content),
+      read: block => this.#ports.files.readBlock(absolute, block),
+      close: () => undefined
+    })
+  }
+
+  #userCopies(): LocalCopy[] {
+    const internal = this.#ports.downloads.internalCopyIds()
+    return this.#ports.placed.copies().filter(({ id }) => !internal.has(id))
+  }
+
+  /** Returns the local copies of follows and of unfinished downloads. */
+  #changingCopies(): LocalCopy[] {
     const { placed, downloads } = this.#ports
     const listed = new Set(
       downloads.list().flatMap(({ id, path, state }) => (state === 'done' ? [] : [id, path]))
@@ -106,7 +167,7 @@ export class LocalCopySearch {
   *#findCandidates(copy: LocalCopy, query: ParsedQuery): Generator<Candidate[]> {
     const { placed, reshares } = this.#ports
     const { id, root } = copy
-    const pending = reshares.isPublic(copy)
+    const pending = reshares.listsAllFiles(copy)
       ? placed.rowsWithState(id, ['pending'], ENTRIES_PER_FILTER)
       : undefined
     if (pending !== undefined && pending.length < ENTRIES_PER_FILTER)
@@ -135,24 +196,44 @@ export class LocalCopySearch {
     })
   }
 
-  /** Returns the candidates that exist on disk, with their actual size and date. Undefined if the disk times out. */
+  /** Returns the candidates that are unchanged on disk, with their actual size and date. Undefined if the disk times out. */
   async #statCandidates(
     { root }: LocalCopy,
     candidates: readonly Candidate[]
   ): Promise<ListedEntry[] | undefined> {
     if (candidates.length === 0) return []
-    const { files, clock, stopped, onError } = this.#ports
+    const { clock, stopped, onError } = this.#ports
     using limit = timeLimit(clock, DISK_TIMEOUT_MS, stopped)
     const checks = candidates.map(async ({ row, entry }) => {
-      const stats = await files.lstat(join(root, savedPathOf(row))).catch(onError)
-      return stats?.kind === 'file' ? { ...entry, size: stats.size, modified: Math.round(stats.mtimeMs) } : []
+      const written = row.written?.cid === entry.cid ? row.written : null
+      const path = join(root, savedPathOf(row))
+      const found = await inspectPath(path, { written }, this.#ports, limit.signal).catch(onError)
+      if (typeof found !== 'object' || (written !== null && found.content?.cid !== written.cid)) return []
+
+      return { ...entry, size: found.stats.size, modified: Math.round(found.stats.mtimeMs) }
     })
     return (await abortable(Promise.all(checks), limit.signal).catch(onError))?.flat()
   }
 }
 
 function listedPathOf({ isFolder, root }: LocalCopy, row: DownloadedFileRow): string {
-  return `${isFolder ? `${basename(root)}/` : ''}${savedPathOf(row)}`.normalize()
+  return `${isFolder ? `${basename(root)}/` : ''}${savedPathOf(row)}`.replace(/\/$/, '').normalize()
+}
+
+/** Returns the cid of a folder that has exactly these rows. It differs from the owner's if only some files were selected. */
+function* folderCidOf(
+  folder: string,
+  rows: readonly DownloadedFileRow[]
+): Generator<void, string | undefined> {
+  const tree = new FolderTree()
+  for (const row of rows) {
+    const path = unescapeSourcePath(row.source.slice(folder.length))
+    if (path === '' || row.written === null) continue
+    yield isFolderRow(row) ? tree.addFolder(path) : tree.set(path, row.written)
+  }
+
+  yield* tree.build()
+  return tree.cid
 }
 
 /** Returns the entry as the index records it, with an unknown date, if the file has been written. */

@@ -3,9 +3,10 @@ import type { ListedEntry } from '../../../wire/entry.ts'
 import type { BrowseOptions, Hit, SearchEvent, SearchOptions, SearchQuery } from '../../api/api.ts'
 import { HIDDEN_LIST_TERMINAL_ID, type ListedRows } from '../../network/search/listed-rows.ts'
 import { withExclusions } from '../../network/search/search-request.ts'
-import type { InternalSearchOptions, Searches } from '../../network/search/searches.ts'
+import type { Searches } from '../../network/search/searches.ts'
 import type { ProviderFinder } from '../download/sources/provider-finder.ts'
 import { cleanPath } from '../listings/listings.ts'
+import type { LocalCopySearch } from '../listings/local-copy-search.ts'
 import type { PeerFolders } from '../listings/peer-folders.ts'
 import { CollectedPage } from '../results/collected-page.ts'
 import { withFolders, withNumberedHits } from '../results/hit-events.ts'
@@ -13,7 +14,8 @@ import { RowEvents, type RowEventsPorts } from '../results/row-events.ts'
 import { SimilarPages } from '../results/similar-pages.ts'
 import type { Targets } from '../targets.ts'
 
-export interface LookupsPorts extends RowEventsPorts, Pick<InternalSearchOptions, 'findCopies'> {
+export interface LookupsPorts extends RowEventsPorts {
+  findCopies: LocalCopySearch['matchingEntries']
   searches: Searches
   finder: ProviderFinder
   targets: Targets
@@ -57,7 +59,8 @@ export class Lookups {
     const events = searches.search(request, {
       ...options,
       accepts: withExclusions(request, options.accepts, cid => sharedPathOf(cid, options) !== undefined),
-      findCopies,
+      // A script that searches for files to fetch does not expect hits for those that it has fetched.
+      findCopies: query => findCopies(query, request.rows === true),
       suggests: options.terminal !== HIDDEN_LIST_TERMINAL_ID,
       onLocations: request.rows || request.group || request.folders ? page.addLocations : undefined
     })

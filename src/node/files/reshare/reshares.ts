@@ -232,6 +232,11 @@ export class Reshares {
     return saved.kind === 'share' || (!policy.rules.isDamaged && !policy.withheld(copy.id, saved)?.isWhole)
   }
 
+  /** Whether a public share or reshare lists a local copy, and no rule withholds a part of it. */
+  listsAllFiles(copy: LocalCopy): boolean {
+    return this.isPublic(copy) && this.#ports.resharePolicy.withheld(copy.id, { to: 'all' }) === undefined
+  }
+
   /** Whether everyone may fetch all of a running download. @param real - the real path of its destination */
   mayServeRunning(record: DownloadRecord, real: string): boolean {
     const { resharePolicy: policy } = this.#ports
