@@ -113,6 +113,7 @@ export class FollowedCopy implements CopyObserver {
         'path-missing'
       )
     await downloads.cancelUnfinished(saved.path)
+    await reshares.copyRules({ copy, from: copy.root, to: path })
     destinations.follows.delete(saved.path)
     destinations.follows.add(path)
     saved.path = path

@@ -11,16 +11,16 @@ import { compareOrigins } from '../placement/origin.ts'
 import type { DownloadSubject } from '../placement/reshare-policy.ts'
 import type { SavedShare, SharePorts } from '../share/share-ports.ts'
 
+type Ports = Pick<SharePorts, 'resharePolicy' | 'placed' | 'destinations' | 'onError'>
+
 /** The rules apply even if a full disk prevents saving them. */
-export async function recoverRules(
-  shares: readonly SavedShare[],
-  { resharePolicy: policy, placed, onError }: Pick<SharePorts, 'resharePolicy' | 'placed' | 'onError'>
-): Promise<void> {
+export async function recoverRules(shares: readonly SavedShare[], ports: Ports): Promise<void> {
+  const { resharePolicy: policy, placed, onError } = ports
   const { rules } = policy
   const byId = new Map(shares.map(share => [share.id, share]))
   const ownShares = shares.filter(({ kind }) => kind === 'share')
   const resharedPaths = new Set(shares.filter(({ kind }) => kind === 'download').map(({ path }) => path))
-  // Leaving a group makes its downloads `local` and removes their reshares, which is no decision to unshare them.
+  // Leaving a group makes its downloads `local`. Their rules cover no origin, so that a new copy elsewhere may be reshared.
   const linked = placed
     .copies()
     .filter(({ share, origin }) => share !== undefined && (rules.isNew || origin !== 'local'))
@@ -61,6 +61,9 @@ export async function recoverRules(
   for (const { kind, path, to } of shares)
     if (kind === 'download' && to !== 'all' && rules.at(path).length === 0) rules.set({ path, to })
 
+  for (const path of await pathsFromLeftGroups(ports))
+    if (!ownShares.some(own => containsRealPath(own.path, path))) policy.narrow(path, 'nobody')
+
   try {
     await rules.save()
     for (const { copy, share } of downloads)
@@ -68,6 +71,31 @@ export async function recoverRules(
   } catch (error) {
     onError?.(error)
   }
+}
+
+/** Returns the real paths of the downloads that were saved before the node left a group, and have not been updated since. */
+async function pathsFromLeftGroups({
+  resharePolicy: policy,
+  placed,
+  destinations
+}: Ports): Promise<string[]> {
+  const local = placed.copies().filter(({ origin }) => origin === 'local')
+  if (local.length === 0) return []
+
+  // A decrypted file is `local` too, but has no known owner. Previews and replicas have no placement.
+  const updatable = placed
+    .placements()
+    .filter(({ kind, origin }) => kind !== 'file' || origin.peer !== undefined)
+  const ids = new Set(updatable.map(({ copy }) => copy))
+
+  const paths: string[] = []
+  for (const copy of local) {
+    const { path } = policy.subjectOf(copy)
+    if (copy.share !== undefined) paths.push(path)
+    else if (ids.has(copy.id) && policy.audienceOf({ path }) !== 'nobody')
+      paths.push(await destinations.realPath(path))
+  }
+  return paths
 }
 
 /** Whether a local copy of data format 5 records only that something was unshared. */

@@ -19,6 +19,7 @@ import {
   savedPathOf,
   UNKNOWN_SHARE
 } from '../downloaded-files/downloaded-file-index.ts'
+import { hasMoved } from '../downloaded-files/moved-files.ts'
 import { admits, commonAudience, type RuleAudience } from '../placement/audiences.ts'
 import { originFrom } from '../placement/origin.ts'
 import { withheldFileMatcher } from '../placement/reshare-policy.ts'
@@ -133,6 +134,8 @@ export class Reshares {
 
     const listed = this.#reshareAt(root, copy)
     if (listed === undefined && overlapsShare) return
+    if (listed === undefined && copy.isFolder && fetched.some(({ wasThere }) => wasThere))
+      await this.#inheritFromMovedCopies(copy)
     const reshare = await this.#reshareFor(
       { copy, name, ancestor, root, top: typeof top === 'string' ? undefined : top },
       listed
@@ -183,6 +186,18 @@ export class Reshares {
 
     if (treeAudience && admits(to, treeAudience)) return await this.#treeAt(top, to)
     return await this.#create(root, name, copy, to)
+  }
+
+  /** Applies the rules of the folders that the user has moved to a local copy's path, which may be of another share. */
+  async #inheritFromMovedCopies({ root }: LocalCopy): Promise<void> {
+    const { placed, resharePolicy: policy } = this.#ports
+    for (const copy of placed.copies()) {
+      if (!copy.isFolder || copy.root === root || policy.audienceOf(policy.subjectOf(copy)) === 'all')
+        continue
+
+      const move = { copy, from: copy.root, to: root }
+      if (await hasMoved(move, 'some', this.#ports)) await this.copyRules(move)
+    }
   }
 
   /** Returns the widest audience of a download that was placed inside this local copy. */
