@@ -3,12 +3,15 @@
  */
 
 import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import { setTimeout as delay } from 'node:timers/promises'
 import { type Command, Option } from 'commander'
 import { formatBytes } from '../../base/format-bytes.ts'
 import { shellSafeName } from '../../base/shell-safe-name.ts'
 import type { Follow } from '../../node/api/api.ts'
 import { badInputError } from '../../node/api/errors.ts'
 import { MAX_LISTED_FOLLOW_DIFFERENCES } from '../../node/api/limits.ts'
+import { TRASH_FOLDER } from '../../node/files/saving/trash-rules.ts'
 import { peerName } from '../../typed/peer-name.ts'
 import type { ActionRunner, Context } from '../context.ts'
 import { parseOutputPath, parsePathInput } from '../input/paths.ts'
@@ -19,6 +22,9 @@ import { formatCount } from '../render/units.ts'
 import { SAME_FOLDER_HELP } from './transfers.ts'
 
 const MAX_SHOWN_PATHS = 10
+/** How long `follow` waits for the first update of an existing folder, to report the files that it removes. */
+const FIRST_UPDATE_MS = 5_000
+const POLL_MS = 100
 const MAY_HAVE_NEW_ORIGIN = new Set<Follow['obstacle']>(['author-unreachable', 'not-shared', 'unavailable'])
 const OBSTACLES: Readonly<Record<NonNullable<Follow['obstacle']>, string>> = {
   'author-unreachable': 'the author cannot be reached',
@@ -31,7 +37,7 @@ const OBSTACLES: Readonly<Record<NonNullable<Follow['obstacle']>, string>> = {
   blocked: 'you have blocked the author; to resume updates: p2pnode unblock',
   removed: 'the author was removed from the group; updates resume if they rejoin',
   'other-network':
-    'this folder belongs to another network; updates resume when this node rejoins that network. To follow the folder in the current network, unfollow it first'
+    'this folder was followed in another network; updates resume when this node returns there. To continue in the current network, follow the folder again'
 }
 
 export function addFollowCommands(program: Command, run: ActionRunner): void {
@@ -96,8 +102,36 @@ async function follow(
     out.note(
       t`using the existing folder ${escapeForTerminal(added.path)}: files that match the author's are updated from now on, but your own files stay if the author deletes them`
     )
+  await noteRemovals(context, added)
   out.note('updates are one-way: your changes are not sent to the author')
   out.note('the node updates the folder in the background; see: p2pnode follows')
+}
+
+/** Reports what following an existing folder removes, or else warns that it may remove files. */
+async function noteRemovals(context: Context, added: Follow): Promise<void> {
+  const { out } = context
+  const mayRemove = added.adopted && !added.keepDeleted
+  const current = mayRemove && !out.json && !out.quiet ? await afterFirstUpdate(context, added) : added
+
+  for (const line of removalLines(current)) out.note(escapeForTerminal(line))
+  if (mayRemove && current.state !== 'up-to-date')
+    out.note(
+      t`earlier downloads that the author has since deleted will be moved to ${escapeForTerminal(join(added.path, TRASH_FOLDER))}`
+    )
+}
+
+/** Returns a follow once its first update has ended or met an obstacle, or after `FIRST_UPDATE_MS`. */
+async function afterFirstUpdate({ client }: Context, added: Follow): Promise<Follow> {
+  const node = await client()
+  let current = added
+  for (let waitedMs = 0; waitedMs < FIRST_UPDATE_MS; waitedMs += POLL_MS) {
+    const isBusy = current.state === 'updating' || (current.state === 'waiting' && current.obstacle === null)
+    if (!isBusy) break
+
+    await delay(POLL_MS)
+    current = (await node.request('GET /follows')).follows.find(({ id }) => id === added.id) ?? current
+  }
+  return current
 }
 
 async function list(
@@ -185,6 +219,7 @@ export function followDetails(follow: Follow): string[] {
     ...(conflicts.length > 0
       ? ['to resolve a conflict: p2pnode follows --resolve PATH --keep mine (or --keep theirs)']
       : []),
+    ...removalLines(follow),
     ...capped(edited.map(path => `edited here: ${path}`)),
     ...capped(waiting.map(({ path, message }) => `waiting: ${path}: ${message}`)),
     ...capped(
@@ -207,6 +242,19 @@ export function followDetails(follow: Follow): string[] {
           `renamed: ${name} is not a portable name or clashes with another name; saved as ${path}`
       )
     )
+  ]
+}
+
+/** Returns the lines about the files that a follow has moved to the trash. The lines are not sanitised for printing. */
+function removalLines({ removed }: Follow): string[] {
+  if (removed === undefined) return []
+
+  const { files, paths, since, trash } = removed
+  const shown = paths.slice(0, MAX_SHOWN_PATHS)
+  return [
+    t`files removed since ${new Date(since).toLocaleDateString('sv')} because the author deleted them: ${files}; they stay for up to 30 days in ${trash}`,
+    ...shown.map(path => t`removed ${path}`),
+    ...(files > shown.length ? [t`and ${files - shown.length} more files`] : [])
   ]
 }
 

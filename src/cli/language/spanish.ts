@@ -121,6 +121,10 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'cancelled; complete files remain in {}': 'cancelada; los archivos completos permanecen en {}',
   "using the existing folder {}: files that match the author's are updated from now on, but your own files stay if the author deletes them":
     'se usa la carpeta existente {}: los archivos que coinciden con los del autor se actualizan desde ahora, pero tus propios archivos se conservan si el autor los borra',
+  'earlier downloads that the author has since deleted will be moved to {}':
+    'las descargas anteriores que el autor haya borrado desde entonces se moverán a {}',
+  'files removed since {} because the author deleted them: {}; they stay for up to 30 days in {}':
+    'archivos eliminados desde el {} porque el autor los borró: {}; se conservan hasta 30 días en {}',
   'you still follow this folder, so the download will start again; to stop following it, run: p2pnode unfollow {}':
     'todavía sigues esta carpeta, así que la descarga volverá a iniciarse; para dejar de seguir la carpeta, ejecuta: p2pnode unfollow {}',
   'removed from the list; the file stays where it is': 'quitada de la lista; el archivo permanece donde está',

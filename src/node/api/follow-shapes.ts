@@ -60,6 +60,19 @@ export const followSchema = z
     skipped: z.array(z.string()),
     /** Files and folders whose names some systems would reject or confuse. `name` is the author's path; `path` is where it was saved. */
     renamed: z.array(z.object({ name: z.string(), path: z.string() })),
+    /** The files that updates have moved to the trash. Absent 30 days after the latest removal. */
+    removed: z
+      .object({
+        files: z.number(),
+        /** The former paths of up to 100 of the files, latest update first. */
+        paths: z.array(z.string()),
+        /** The times of the first and the latest removal, in ms since the epoch. */
+        since: z.number(),
+        at: z.number(),
+        /** The folder that holds the files for up to 30 days. */
+        trash: z.string()
+      })
+      .optional(),
     /**
      * Files that were changed only locally. This list and the following lists are absent when empty; each has at most 1,000
      * paths.
@@ -116,7 +129,8 @@ export interface FollowRequest {
 
 export interface FollowsApi {
   /**
-   * Starts following a folder. Resolves when the subscription is stored; the download continues in the background.
+   * Starts following a folder. Resolves when the subscription is stored; the download continues in the background. A follow of
+   * the same folder that a change of network has paused continues in the current network.
    * @throws NodeError `bad-input`, `conflict` or `disk`
    */
   add(

@@ -31,12 +31,22 @@ export function FollowButton({ target, name, followed, only, ...rest }: FollowBu
   const w = uiStrings.value.follow
   const [isBusy, setBusy] = useState(false)
   if (!isAdmin.value) return null
-  if (followOf(target, followed) !== undefined)
-    return (
-      <a class="mine following" href={pathTo('transfers')} aria-label={`${w.following}: ${name}`}>
-        {w.following}
-      </a>
-    )
+
+  const existing = followOf(target, followed)
+  const isPaused = existing?.state === 'paused'
+  const state = isPaused ? w.paused : w.following
+  const stateLink = existing && (
+    <a
+      class={isPaused ? 'following' : 'mine following'}
+      href={pathTo('transfers')}
+      aria-label={`${state}: ${name}`}
+    >
+      {state}
+    </a>
+  )
+  const canResume = existing?.obstacle === 'other-network' && existing.groupFolder === undefined
+  if (existing !== undefined && !canResume) return stateLink
+
   const start = async (): Promise<void> => {
     const earlier = allDownloads.value.findLast(
       ({ place, state, missing }) =>
@@ -44,25 +54,30 @@ export function FollowButton({ target, name, followed, only, ...rest }: FollowBu
     )
     const hasDownloads =
       earlier !== undefined || allDownloads.value.some(({ path }) => path.split(/[/\\]/).includes(name))
-    if (isBusy || (hasDownloads && !(await ask(w.existingSure(name), w.follow)))) return
+    if (isBusy || (hasDownloads && !canResume && !(await ask(w.existingSure(name), w.follow)))) return
     setBusy(true)
-    await followFolder(target, only, earlier?.path)
+    await followFolder(target, existing ? existing.only : only, (existing ?? earlier)?.path)
       .then(follow => {
         added.value = new Map(added.value).set(target, follow.id)
         showToast(w.started(follow.name))
       }, showErrorToast)
       .finally(() => setBusy(false))
   }
+
+  const action = canResume ? w.resume : w.follow
   return (
-    <button
-      type="button"
-      {...rest}
-      title={w.help}
-      aria-label={`${w.follow}: ${name}`}
-      aria-disabled={isBusy}
-      onClick={() => void start()}
-    >
-      {w.follow}
-    </button>
+    <>
+      {stateLink}
+      <button
+        type="button"
+        {...rest}
+        title={w.help}
+        aria-label={`${action}: ${name}`}
+        aria-disabled={isBusy}
+        onClick={() => void start()}
+      >
+        {action}
+      </button>
+    </>
   )
 }

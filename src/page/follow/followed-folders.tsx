@@ -134,7 +134,7 @@ function FollowRow({ follow }: { follow: Follow }) {
 
 /** Shows the files that differ from the author's, and the decisions that the follow is waiting for. */
 export function FollowProblems({ follow }: { follow: Follow }) {
-  const { follow: w, savedAs } = uiStrings.value
+  const { follow: w, savedAs, f } = uiStrings.value
   const {
     id,
     name,
@@ -143,6 +143,7 @@ export function FollowProblems({ follow }: { follow: Follow }) {
     error,
     reason,
     conflicts,
+    removed,
     edited = [],
     waiting = [],
     unavailable = []
@@ -195,6 +196,14 @@ export function FollowProblems({ follow }: { follow: Follow }) {
         )}
         class="trouble"
       />
+      {removed && (
+        <MessageList
+          lines={[
+            w.removed(removed.files, f.time(removed.since), removed.trash),
+            ...removed.paths.map(file => w.removedFile(relativePath(file)))
+          ]}
+        />
+      )}
       <MessageList lines={edited.map(file => w.edited(relativePath(file)))} />
       <MessageList lines={unavailable.map(file => w.unavailable(relativePath(file)))} />
       <MessageList lines={(follow.kept ?? []).map(file => w.kept(relativePath(file)))} />

@@ -289,6 +289,8 @@ export const en = {
     follow: 'Keep up to date',
     help: 'Download this folder and keep it up to date',
     following: 'Kept up to date',
+    paused: 'Updates paused',
+    resume: 'Resume updates',
     started: (name: string) => `${name} will be kept up to date. It is listed in Transfers.`,
     title: 'Kept up to date',
     none: 'Choose “Keep up to date” on a folder to receive its new files, changes and deletions automatically.',
@@ -318,12 +320,16 @@ export const en = {
       unreadable: 'Some of the author’s files are temporarily unavailable. All other files are updated.',
       blocked: 'You have blocked the author. Updates resume when you unblock them.',
       removed: 'The author was removed from the group. Updates resume if they rejoin.',
-      'other-network': 'This folder belongs to a different network.'
+      'other-network':
+        'This folder was kept up to date in another network. To continue in this one, open the author’s folder and choose “Resume updates”.'
     },
     where: (author: string, path: string) => `From ${author}, in ${path}`,
     only: (patterns: string) => `Only ${patterns}`,
     readOnly: 'Updates are one-way: your changes are not sent to the author.',
     keepsDeleted: 'Files that the author deletes are kept.',
+    removed: (files: number, since: string, trash: string) =>
+      `Files removed since ${since} because the author deleted them: ${files}. They stay for up to 30 days in ${trash}`,
+    removedFile: (path: string) => `Removed: ${path}`,
     edited: (path: string) => `Edited here: ${path}`,
     waiting: (path: string) => `Waiting: ${path}`,
     unavailable: (path: string) => `Kept, because the author’s file is temporarily unavailable: ${path}`,

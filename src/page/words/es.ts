@@ -284,6 +284,8 @@ export const es: UiStrings = {
     follow: 'Mantener al día',
     help: 'Descargar esta carpeta y mantenerla al día',
     following: 'Se mantiene al día',
+    paused: 'Actualizaciones en pausa',
+    resume: 'Reanudar las actualizaciones',
     started: name => `${name} se mantendrá al día. Aparece en Transferencias.`,
     title: 'Carpetas que se mantienen al día',
     none: 'Elige «Mantener al día» en una carpeta para recibir automáticamente sus archivos nuevos, cambios y eliminaciones.',
@@ -312,10 +314,14 @@ export const es: UiStrings = {
       unreadable: 'El autor no puede ofrecer algunos archivos ahora. Los demás se actualizan.',
       blocked: 'Has bloqueado al autor. Las actualizaciones se reanudan cuando lo desbloquees.',
       removed: 'El autor fue expulsado del grupo. Las actualizaciones se reanudan si vuelve a unirse.',
-      'other-network': 'Se empezó a seguir en otra red.'
+      'other-network':
+        'Esta carpeta se mantenía al día en otra red. Para continuar en esta, abre la carpeta del autor y elige «Reanudar las actualizaciones».'
     },
     where: (author, path) => `De ${author}, en ${path}`,
     only: patterns => `Solo ${patterns}`,
+    removed: (files, since, trash) =>
+      `Archivos eliminados porque el autor los borró (desde: ${since}): ${files}. Se conservan hasta 30 días en ${trash}`,
+    removedFile: path => `Eliminado: ${path}`,
     readOnly: 'Las actualizaciones van en un solo sentido: tus cambios no se envían al autor.',
     keepsDeleted: 'Se conservan los archivos que borra el autor.',
     edited: path => `Editado aquí: ${path}`,

@@ -98,7 +98,10 @@ export async function claimCopy(
 
   const isAdopting = saved.isNew === true || (!isReused && saved.applied === version.root)
   const follow = { id: saved.id, cid: '', marks: [], keepsDeleted: saved.keepDeleted === true, isAdopting }
-  const change = { copy: { follow, identity, hasFinished: false }, rows: [...rows, ...unlisted] }
+  const change = {
+    copy: { follow, identity, hasFinished: false, removed: undefined },
+    rows: [...rows, ...unlisted]
+  }
   placed.write(id, { ...change, isDurable: true })
   return copy
 }

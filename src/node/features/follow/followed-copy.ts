@@ -23,6 +23,7 @@ import type { Destinations } from '../../files/placement/destinations.ts'
 import type { CopyMonitor, CopyMonitors, CopyObserver } from '../../files/reshare/copy-monitor.ts'
 import { unindexedFiles } from '../../files/saving/local-changes.ts'
 import type { ReplacedFile } from '../../files/saving/ports.ts'
+import { recentRemovals, TRASH_FOLDER } from '../../files/saving/trash-rules.ts'
 import { isInside } from '../../paths.ts'
 import { type ClaimPorts, claimCopy, findRenamedPath } from './claim-copy.ts'
 import type { SavedFollow } from './ports.ts'
@@ -344,6 +345,15 @@ export class FollowedCopy implements CopyObserver {
 
   onPathsChecked(paths: ReadonlySet<string>): void {
     for (const path of paths) this.#changed.add(path)
+  }
+
+  /** Returns the files that updates have recently moved to the trash. */
+  removals(): Follow['removed'] {
+    const { path: root } = this.#saved
+    const removed = recentRemovals(this.#copy()?.removed, this.#ports.clock.now())
+    if (removed === undefined) return undefined
+
+    return { ...removed, paths: removed.paths.map(path => join(root, path)), trash: join(root, TRASH_FOLDER) }
   }
 
   /** Whether the last examined folder version would remove so many files that it needs confirmation. */

@@ -136,6 +136,7 @@ export class Follower {
       this.saved
     const download = this.#download
     const folder = this.watch.latest ?? this.saved.folder
+    const removed = this.copy.removals()
     const bytesLeft = download?.size == null ? null : Math.max(0, download.size - download.bytesDone)
     this.saved.nickname = this.#ports.nicknameOf(author) ?? this.saved.nickname
     return {
@@ -160,6 +161,7 @@ export class Follower {
       conflicts,
       skipped,
       renamed,
+      ...(removed && { removed }),
       ...(this.copy.moreKept > 0 && { moreKept: this.copy.moreKept }),
       ...Object.fromEntries(Object.entries(this.copy.differences).filter(([, paths]) => paths.length > 0))
     }

@@ -5,6 +5,7 @@
 import { basename, isAbsolute, join } from 'node:path'
 import type { PeerKey, Random } from '../../../base/ports.ts'
 import type { Problem } from '../../../base/reasons.ts'
+import { shellSafeName } from '../../../base/shell-safe-name.ts'
 import { parseCid } from '../../../content/index.ts'
 import type { RetainedCidsPage, VersionRequest, VersionResponse } from '../../../wire/follow-message.ts'
 import type { AskOptions, Follow, FollowRequest, FollowsApi } from '../../api/api.ts'
@@ -35,7 +36,7 @@ export interface FollowsPorts
   targets: Pick<Targets, 'resolve' | 'entriesOf'>
   holdings: Pick<LocalContentRegistry, 'isPublic' | 'register'>
   downloadsFolder: string
-  /** The id of this node's group. Follows of another network are retained, but send no requests. */
+  /** The id of this node's group. Follows of another network are retained, but send no requests until they are added again. */
   network: string | undefined
   random: Random
   onUpdated(follow: Follow, removed?: true): void
@@ -165,18 +166,19 @@ export class Follows implements FollowsApi {
     return (await follower?.copy.versions.respond(request, signal)) ?? { type: 'no-newer', reason: 'unknown' }
   }
 
-  async add(request: FollowRequest, options: Partial<AskOptions> = {}): Promise<Follow> {
-    if (['code', 'encrypted'].includes(parseTargetOrThrow(request.target).kind))
+  async add(given: FollowRequest, options: Partial<AskOptions> = {}): Promise<Follow> {
+    if (['code', 'encrypted'].includes(parseTargetOrThrow(given.target).kind))
       throw badInputError(
         'target',
         'a code or an encrypted link never changes; only a shared folder can be followed'
       )
     // The target is resolved before entering the queue, so that a slow peer does not block changes to other followed folders.
-    const target = await this.#ports.targets.resolve(request.target, {
+    const target = await this.#ports.targets.resolve(given.target, {
       ...options,
       isFolderOfPeer: true,
       identify: (author, folder) => identifyFolder(author, folder, this.#ports, options.signal)
     })
+    const request = this.#continuingPausedFollow(target, given)
     await this.#refuseLoop(await this.#newFollow(target, request), options.signal)
     return await this.#changes.run('all', async () => {
       options.signal?.throwIfAborted()
@@ -188,6 +190,36 @@ export class Follows implements FollowsApi {
       const follow = await this.#add({ ...saved, adoption: 'copy' })
       return follow.id === saved.id && existing.length > 0 ? { ...follow, adopted: true } : follow
     })
+  }
+
+  /** Completes a request with the path and patterns of the folder's follow in another network, if it has only that one. */
+  #continuingPausedFollow({ from, folder }: DownloadTarget, request: FollowRequest): FollowRequest {
+    const [follower, another] = this.#followers.values().filter(({ saved, watch }) => {
+      const known = watch.latest ?? saved.folder
+      return saved.author === from && folder && known && isSameFolder(folder, known)
+    })
+    if (another !== undefined || follower?.watch.obstacle !== 'other-network') return request
+
+    const { path, only, groupFolder } = follower.saved
+    if (groupFolder !== undefined || (request.output ?? path) !== path) return request
+    return { ...request, output: path, only: request.only ?? only }
+  }
+
+  /** Continues a follow of another network in this one. */
+  async #moveToThisNetwork(follower: Follower): Promise<void> {
+    const { saved, watch } = follower
+    const before = { network: saved.network, peers: saved.peers }
+    // The change of network has paused any unfinished update, which would keep the next one paused too.
+    await this.#ports.downloads.cancelUnfinished(saved.path)
+
+    Object.assign(saved, { network: this.#ports.network, peers: [] })
+    await this.#save().catch(error => {
+      Object.assign(saved, before)
+      throw error
+    })
+
+    watch.obstacle = null
+    follower.start()
   }
 
   /** Gives a new follow the files at its path. It replaces a follow of their former origin, and inherits that one's settings. */
@@ -248,7 +280,7 @@ export class Follows implements FollowsApi {
     if (same !== undefined) {
       same.saved.keepDeleted = saved.keepDeleted ?? same.saved.keepDeleted
       same.saved.groupFolder ??= saved.groupFolder
-      await this.#save()
+      await (same.saved.network === saved.network ? this.#save() : this.#moveToThisNetwork(same))
       if (saved.keepDeleted && same.view().state === 'needs-confirmation') same.answerConfirmation('decline')
       return same.view()
     }
@@ -390,7 +422,7 @@ export class Follows implements FollowsApi {
   async #findIdentical(next: SavedFollow): Promise<Follower | undefined> {
     const real = await this.#ports.destinations.realPath(next.path)
     for (const follower of this.#followers.values()) {
-      const { path, name, author, only, id, network, cid, folder } = follower.saved
+      const { path, name, author, only, id, network, cid, folder, groupFolder } = follower.saved
       const other = await this.#ports.destinations.realPath(path)
       if (!isInside(other, real) && !isInside(real, other)) continue
       const { latest } = follower.watch
@@ -399,11 +431,17 @@ export class Follows implements FollowsApi {
         next.folder !== undefined && known !== undefined
           ? author === next.author && isSameFolder(next.folder, known)
           : next.cid === latest?.root || (author === next.author && next.cid === cid)
-      const isAlive = follower.watch.obstacle !== 'not-shared' && network === next.network
+      const canContinue = network === next.network || (groupFolder ?? next.groupFolder) === undefined
+      const isAlive = follower.watch.obstacle !== 'not-shared' && canContinue
       if (other === real && isSame && isAlive && String(only) === String(next.only)) return follower
       const patterns = only === undefined ? 'without --only' : `with --only ${only.join(' --only ')}`
       const used = isSame && isAlive && other === real ? `${name} (followed ${patterns})` : name
-      const message = `${path} is already used for the followed folder ${used}; choose another folder with -o, or first run: p2pnode unfollow ${id}`
+      // An author that has left a group shares its folders again, under new ids.
+      const mayBeSharedAgain = network !== next.network && !isSame && other === real && !groupFolder
+      const hint = mayBeSharedAgain
+        ? `if this is the same folder, add --same-folder -o "${shellSafeName(path, 'PATH')}"; otherwise `
+        : ''
+      const message = `${path} is already used for the followed folder ${used}; ${hint}choose another folder with -o, or first run: p2pnode unfollow ${id}`
       throw new NodeError({ code: 'conflict', message })
     }
     return undefined

@@ -36,6 +36,8 @@ export interface LocalCopy {
   /** Set if this local copy belongs, or once belonged, to a follow. */
   follow?: FollowSettings | undefined
   shrinking?: DeletionSeries | undefined
+  /** The files that the current follow has moved to the trash. */
+  removed?: Removals | undefined
   /**
    * The share or reshare that serves these files, and the real path of `root`. If that share is no longer listed, the files are
    * not served.
@@ -80,6 +82,15 @@ export interface DeletionSeries {
   lost?: number | undefined
   /** Whether the user has declined some of the author's recent deletions, so that every further deletion needs confirmation. */
   isDeclined?: boolean | undefined
+}
+
+export interface Removals {
+  files: number
+  /** The latest of the files, relative to the root. */
+  paths: string[]
+  /** The times of the first and the latest removal, in ms since the epoch. */
+  since: number
+  at: number
 }
 
 export interface FollowSettings {

@@ -50,7 +50,7 @@ import type {
 } from './ports.ts'
 import type { PreviouslyDownloadedFiles } from './previously-downloaded-files.ts'
 import { releaseFiles } from './take-over.ts'
-import { TRASH_FOLDER } from './trash-rules.ts'
+import { TRASH_FOLDER, withRemovals } from './trash-rules.ts'
 
 const CONCURRENT_FILES = 32
 const STAT_BATCH_SIZE = 250
@@ -327,8 +327,10 @@ export class LocalCopyUpdater {
         state: null,
         written: row.wanted && { ...row.wanted, stamp: null, digests: null }
       })
+    const trashed = this.copy.follow ? this.#report.removed.map(path => this.#relative(path)) : []
+    const removed = withRemovals(this.copy.removed, trashed, this.#startedAt)
     const outcome = {
-      copy: { hasFinished: true, origin: originOf(this.#record) },
+      copy: { hasFinished: true, origin: originOf(this.#record), removed },
       dropped: [...this.#deleted.filter(isDropped).map(({ row }) => row), ...deleted].map(
         ({ source }) => source
       ),
