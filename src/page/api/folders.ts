@@ -6,7 +6,15 @@ import type { Arrival, Follow, OfferList } from '../../node/api/api.ts'
 import type { GroupFolder } from '../../node/api/group-folder-shapes.ts'
 import { callApi, isAdmin } from './client.ts'
 import { latestResponseSetter } from './latest-response.ts'
-import { arrivalsRevision, foldersRevision, follows, peerDisplayName, sendsRevision, status } from './live.ts'
+import {
+  arrivalsRevision,
+  foldersRevision,
+  follows,
+  peerDisplayName,
+  sendsRevision,
+  shares,
+  status
+} from './live.ts'
 
 /** Shortest interval between two fetches of the same list from the node, ms. */
 const REFRESH_MS = 500
@@ -85,6 +93,13 @@ function readAfter(changes: Signal<number>, read: () => Promise<void>): void {
     if (changes.value !== seen && isAdmin.value && !isReading) void catchUp()
   })
 }
+
+// No event reports an inbox's handed-in or withdrawn files, which change with its shares and follows.
+effect(() => {
+  const isActive = shares.value.length + follows.value.length > 0
+  const hasInbox = groupFolders.peek().some(({ isInbox, isJoined }) => isInbox && isJoined)
+  if (isActive && hasInbox) foldersRevision.value = foldersRevision.peek() + 1
+})
 
 readAfter(foldersRevision, refreshFolders)
 readAfter(arrivalsRevision, refreshArrivals)
