@@ -289,6 +289,13 @@ async function notePaused({ client, out }: Context): Promise<void> {
     out.note(
       t`${formatCount(paused, 'download is', 'downloads are')} paused; resuming a download requests its content from this network`
     )
+
+  const { follows } = await (await client()).request('GET /follows')
+  const stopped = follows.filter(each => each.obstacle === 'other-network' && !each.groupFolder).length
+  if (stopped > 0)
+    out.note(
+      t`followed folders that are paused in this network: ${stopped}; to continue one, follow it again; see: p2pnode follows`
+    )
 }
 
 async function members({ client, out }: Context): Promise<void> {

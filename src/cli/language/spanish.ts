@@ -597,6 +597,8 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'members will see:': 'los miembros verán:',
   '{} paused; resuming a download requests its content from this network':
     '{} en pausa; al reanudar una, se pide a esta red',
+  'followed folders that are paused in this network: {}; to continue one, follow it again; see: p2pnode follows':
+    'carpetas seguidas en pausa en esta red: {}; para continuar una, síguela de nuevo; consulta: p2pnode follows',
   '{} download is': '{} descarga está',
   '{} downloads are': '{} descargas están',
   'this node is in a group and reaches only members; to reach anyone else, add --outside or use a code created with --internet':
