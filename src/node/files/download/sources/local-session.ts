@@ -11,7 +11,12 @@ import { mergeFileAttributes } from './source-requests.ts'
 export function localSession(file: ServedFile): BlockSession {
   return {
     async manifest(_root, onNode) {
-      for (const node of await file.innerNodes()) onNode(node)
+      const nodes = await file.innerNodes().catch(error => {
+        if (!(error instanceof ContentError)) throw error
+      })
+      if (nodes === undefined) return { kind: 'refused', reason: 'changed' }
+
+      for (const node of nodes) onNode(node)
       return { kind: 'end', private: file.private }
     },
     async have(_root, first): Promise<HaveResponse> {
