@@ -133,7 +133,7 @@ export function createShares({
   const list = new ShareList(ports, { group: context.group?.view().id })
   const shares = new Shares(list, { ...ports, ledger }, { dataFolder, downloadsFolder: options.downloads })
   const monitors = new CopyMonitors({ ...ports, files, onError })
-  const reshares = new Reshares(list, { ...ports, files, monitors }, reshare)
+  const reshares = new Reshares(list, { ...ports, files, monitors, placementStore: placed }, reshare)
 
   const rescan = (mount: string, signal: AbortSignal): void => {
     for (const { id, path } of shares.list())

@@ -94,7 +94,7 @@ export function resharedDownloadOf(
 ): ResharedDownload {
   return {
     path,
-    name: record.sourceName === undefined ? basename(record.target) : record.name,
+    name: placement.copy.isFolder || record.sourceName !== undefined ? record.name : basename(record.target),
     tree: record.tree,
     ancestor: record.ancestor,
     copy: placement.copy,

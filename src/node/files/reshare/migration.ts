@@ -3,11 +3,13 @@
  */
 import { basename, dirname, join } from 'node:path'
 import { type DownloadedFileRow, type LocalCopy, newRow } from '../downloaded-files/downloaded-file-index.ts'
+import type { PlacementStore } from '../placement/placements.ts'
 import type { PartFiles } from '../saving/ports.ts'
 import type { SavedShare, SharePorts } from '../share/share-ports.ts'
 
 export interface MigrationPorts extends Pick<SharePorts, 'scanner' | 'index' | 'placed' | 'onCacheError'> {
   files: Pick<PartFiles, 'lstat' | 'list' | 'checkMounted'>
+  placementStore: Pick<PlacementStore, 'placements'>
 }
 
 /** @throws NodeError `disk` */
@@ -27,6 +29,22 @@ export function migrateReshare(share: SavedShare, ports: MigrationPorts): void {
     placed.create({ id, target: '', root, isFolder: true, share: { id: share.id, real: root } })
   placed.write(id, { rows, isDurable: true })
   Object.assign(share, { cids: [], only: only && [] })
+}
+
+/** Gives folder reshares their owners' names. Up to p2pnode 0.8.0, they had the name that the user gave the directory. */
+export function useOwnersNames(
+  shares: readonly SavedShare[],
+  { placed, placementStore }: MigrationPorts
+): void {
+  const unnamed = new Map(shares.filter(({ called }) => called === undefined).map(each => [each.id, each]))
+  if (unnamed.size === 0) return
+
+  for (const { copy, path, name, kind, isGone } of placementStore.placements()) {
+    const link =
+      kind === 'file' || isGone || basename(path) === name ? undefined : placed.localCopy(copy)?.share
+    const share = link && unnamed.get(link.id)
+    if (share !== undefined && [path, link?.real].includes(share.path)) share.called = name.normalize()
+  }
 }
 
 /** Fills in the sizes and file stamps that the legacy file lists lacked. It uses the hash cache to avoid reading the files. */

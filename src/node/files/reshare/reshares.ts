@@ -28,7 +28,7 @@ import { allowedAudience } from '../share/download-audiences.ts'
 import { cacheHashes } from '../share/hashing/cache-hashes.ts'
 import type { ShareList } from '../share/share-list.ts'
 import type { RootMetadata, SavedShare } from '../share/share-ports.ts'
-import { migrateReshare } from './migration.ts'
+import { migrateReshare, useOwnersNames } from './migration.ts'
 import { recoverRules } from './recover-rules.ts'
 import { Reshare, type ResharePorts } from './reshare.ts'
 
@@ -52,6 +52,7 @@ export class Reshares {
     const { resharePolicy } = this.#ports
     const onError = (error: unknown): void => this.#ports.onError?.(error)
     for (const saved of this.#list.inactiveShares('download')) migrateReshare(saved, this.#ports)
+    useOwnersNames(this.#list.inactiveShares('download'), this.#ports)
     await resharePolicy.rules.load()
     await recoverRules([...this.#list.savedShares()], this.#ports)
 
