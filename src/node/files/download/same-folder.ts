@@ -4,10 +4,12 @@
 import { basename, join, resolve } from 'node:path'
 import type { Random } from '../../../base/ports.ts'
 import { badInputError } from '../../api/errors.ts'
+import { pathKey } from '../downloaded-files/downloaded-file-index.ts'
 import { DirectoryFacts, type DirectoryPorts } from '../placement/directory-facts.ts'
 import { compareLocations } from '../placement/origin.ts'
-import { filesOf, findSavedParts, type SavedPart, type SavedTarget } from '../saving/saved-parts.ts'
+import { filesOf, findSavedParts, type SavedTarget } from '../saving/saved-parts.ts'
 import { type TakeOverPorts, takeOverFiles } from '../saving/take-over.ts'
+import { TRASH_FOLDER } from '../saving/trash-rules.ts'
 import { sourceOfTarget } from './download-placements.ts'
 import { type DownloadTarget, folderIdentityOf } from './download-record.ts'
 
@@ -43,10 +45,18 @@ export async function declareSameFolder(
   if (former === undefined) saved.moves = 'declared'
   else if (!former.isSubfolder) saved.isSame = ({ id }) => id === former.placement.copy
   const parts = await findSavedParts(saved, ports)
-  const isParent =
+  const hasDownloads =
     directory.occupants.length === 0 &&
     directory.below().some(each => compareLocations(each.origin, source.origin) !== 'inside')
-  if (isParent && !(await hasAnyFile(parts, saved, ports)))
+  const recorded = parts.flatMap(part => Array.from(filesOf(part, saved, ports), row => row.path))
+  const holdsNone = !(await hasAnyFile(path, recorded, ports))
+  const child = holdsNone ? await childWithAnyFile(path, recorded, ports) : undefined
+  if (child !== undefined)
+    throw badInputError(
+      'output',
+      `${path} is not a copy of this folder, but contains one; use: -o "${child}"`
+    )
+  if (holdsNone && hasDownloads)
     throw badInputError(
       'output',
       `${path} contains downloads, but is not a copy of this folder; give -o the path of the copy itself`
@@ -64,12 +74,26 @@ export async function declareSameFolder(
 }
 
 async function hasAnyFile(
-  parts: readonly SavedPart[],
-  target: SavedTarget,
-  ports: TakeOverPorts
+  directory: string,
+  paths: readonly string[],
+  { files }: TakeOverPorts
 ): Promise<boolean> {
-  for (const part of parts)
-    for (const { path } of filesOf(part, target, ports))
-      if ((await ports.files.lstat(join(target.path, path))) !== undefined) return true
+  const names = new Set((await files.list(directory)).map(({ name }) => pathKey(name)))
+  for (const path of paths)
+    if (names.has(pathKey(path.split('/')[0] as string)) && (await files.lstat(join(directory, path))))
+      return true
   return false
+}
+
+async function childWithAnyFile(
+  directory: string,
+  paths: readonly string[],
+  ports: TakeOverPorts
+): Promise<string | undefined> {
+  for (const { name, isFolder } of await ports.files.list(directory)) {
+    const child = join(directory, name)
+    if (isFolder && name !== TRASH_FOLDER && (await hasAnyFile(child, paths, ports).catch(ports.onError)))
+      return child
+  }
+  return undefined
 }

@@ -43,6 +43,8 @@ export interface SavedPart extends Move {
   relation: 'same' | 'inside' | 'contains'
   /** The remote path from the outer origin to the inner one. */
   between: string
+  /** Only the user's word connects the two directories, so the record may describe another copy. */
+  isDeclared?: boolean
 }
 
 /** Returns the same, enclosing, nested and moved local copies, oldest first. Those of running follows are left out. */
@@ -53,6 +55,7 @@ export async function findSavedParts(target: SavedTarget, ports: SavedPartPorts)
     const part = possiblePart(copy, target, ports)
     if (part === undefined || (copy.follow !== undefined && destinations.follows.has(copy.root))) continue
     if (await isPresent(part, target, ports)) parts.push(part)
+    else if (target.moves === 'declared') parts.push({ ...part, isDeclared: true })
   }
   return parts
 }
@@ -85,11 +88,11 @@ function possiblePart(
 async function isPresent(part: SavedPart, { moves }: SavedTarget, ports: SavedPartPorts): Promise<boolean> {
   const { copy, from, to } = part
   const placement = ports.placements.get(copy.id)
-  if (moves === 'declared' || (from === to && placement !== undefined && !placement.isGone)) return true
+  if (from === to && placement !== undefined && !placement.isGone) return true
 
   const mayHaveMoved =
     from === to ||
-    moves === 'copied' ||
+    moves !== undefined ||
     placement?.isGone ||
     !(await ports.files.lstat(from).catch(ports.onError))
   return mayHaveMoved && (await hasMoved(part, 'some', ports))

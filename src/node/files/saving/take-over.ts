@@ -35,6 +35,12 @@ export interface TakeOver {
   isNewOrigin?: boolean
 }
 
+interface OfferedRow {
+  row: DownloadedFileRow
+  /** The row counts only for a file with its bytes. Any other file may be an older version instead of an edit. */
+  needsMatch: boolean
+}
+
 /** @throws NodeError `disk`, or the reason of `signal` */
 export async function takeOverFiles(
   { copy, target, parts: all, isNewOrigin = false }: TakeOver,
@@ -47,11 +53,13 @@ export async function takeOverFiles(
   for (const part of leaving) await reshares.copyRules(part)
 
   const offered = parts.flatMap(part =>
-    Array.from(filesOf(part, target, ports), row => withSavedContent(row, part.copy)).filter(isDownloaded)
+    Array.from(filesOf(part, target, ports), row => withSavedContent(row, part.copy))
+      .filter(isDownloaded)
+      .map((row): OfferedRow => ({ row, needsMatch: part.isDeclared === true }))
   )
   const rows = new Map<string, DownloadedFileRow>()
   await forEachLimit(
-    [...Map.groupBy(offered, ({ source }) => source)],
+    [...Map.groupBy(offered, ({ row }) => row.source)],
     CONCURRENT_FILES,
     async ([, same]) => {
       signal.throwIfAborted()
@@ -82,18 +90,18 @@ export async function takeOverFiles(
  */
 async function mergedRows(
   copy: LocalCopy,
-  offered: readonly DownloadedFileRow[],
+  offered: readonly OfferedRow[],
   ports: TakeOverPorts,
   signal: AbortSignal
 ): Promise<DownloadedFileRow[]> {
-  const stored = ports.placed.row(copy.id, (offered[0] as DownloadedFileRow).source)
+  const stored = ports.placed.row(copy.id, (offered[0] as OfferedRow).row.source)
   const own = [stored ?? []]
     .flat()
     .map(row => withSavedContent(row, copy))
     .filter(isDownloaded)
   const isKnown = (row: DownloadedFileRow): boolean =>
     own.some(each => savedPathOf(each) === savedPathOf(row) && each.written?.cid === row.written?.cid)
-  const others = offered.filter(row => !isKnown(row)).reverse()
+  const others = offered.flatMap(({ row }) => (isKnown(row) ? [] : row)).reverse()
   if (others.length === 0) return []
 
   const intact: DownloadedFileRow[] = []
@@ -107,7 +115,8 @@ async function mergedRows(
     })
     const row = rows.find(({ written }) => written?.cid === cidOf(found))
     if (row !== undefined) intact.push(own.includes(row) ? row : withStamp(row, found as InspectedFile))
-    else if (found !== undefined) edited.push(...rows)
+    else if (found !== undefined)
+      edited.push(...rows.filter(each => offered.some(({ row, needsMatch }) => row === each && !needsMatch)))
   }
 
   const hasName = ({ savedAs }: DownloadedFileRow): boolean => savedAs === null
