@@ -27,6 +27,7 @@ export const REASONS = [
   'search-expired',
   'no-more-results',
   'row-not-shown',
+  'unconfirmed-version',
   'switching-networks',
   // Addresses and sources
   'invalid-address',

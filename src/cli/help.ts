@@ -9,6 +9,7 @@ const COMMON_COMMANDS: ReadonlyArray<[usage: string, summary: string]> = [
   ['share PATH', 'share a folder or file; undo with "unshare PATH"'],
   ['search WORDS', 'search all nodes'],
   ['get TARGET', 'download by search result number, link or code'],
+  ['update [PATH]', "update a downloaded folder to its owner's version"],
   ['send PATH', 'send files with a code, or to a group member with --to NAME'],
   ['follow TARGET', 'keep a copy of a folder up to date (one-way sync)'],
   ['group', 'create a private network, invite people, share an album'],

@@ -104,6 +104,7 @@ const SYNONYMS: Readonly<Record<string, string>> = {
   share: 'add upload publish offer serve',
   unshare: 'rm remove delete del',
   get: 'download fetch pull',
+  update: 'refresh',
   follow: 'subscribe mirror',
   cat: 'print view play',
   open: 'page web browser gui ui',

@@ -3,14 +3,17 @@
  */
 import { basename } from 'node:path'
 import { debuglog } from 'node:util'
+import { shellSafeName } from '../base/shell-safe-name.ts'
 import type { ApiClient } from '../client/client.ts'
 import { CliError } from '../client/errors.ts'
 import { EXIT_CODES } from '../client/exit-codes.ts'
 import type { Download, GetEvent, GetRequest } from '../node/api/api.ts'
 import { matchingFolderLines, type NameSearch } from '../node/api/errors.ts'
+import { peerName } from '../typed/peer-name.ts'
 import { SENDER_IDLE_NOTICE_MS } from './commands/cat.ts'
 import type { Context } from './context.ts'
 import { enclosingShare } from './enclosing-share.ts'
+import { nextLine } from './input/next-line.ts'
 import { t } from './language/language.ts'
 import type { Output } from './output.ts'
 import type { CommandNode } from './own-node.ts'
@@ -47,13 +50,19 @@ export async function download(
   using silence = noteSearch(out, code)
   const result = await showProgress(context, node.client, events, event => {
     clearTimeout(silence)
+    if (latest === undefined) noteTarget(out, body, event)
     latest = event
   }).catch(async (error: unknown) => {
+    if (error instanceof CliError && error.reason === 'unconfirmed-version') return error
     if (error instanceof CliError && error.search !== undefined)
       error.message = unknownNameText(body.target, error.search)
     if (latest !== undefined) await noteUnfinished(context, node, latest, error)
     throw error
   })
+  if (result instanceof CliError) {
+    await confirmReplacing(context, result)
+    return await download(context, node, { ...body, ifConfirmed: false }, code)
+  }
   if (result === undefined) {
     throw new CliError(
       'not-running',
@@ -82,7 +91,7 @@ async function showProgress(
   client: ApiClient,
   events: DownloadEvents,
   onEvent: (event: GetEvent) => void
-): Promise<Download | undefined> {
+): Promise<GetEvent | undefined> {
   using progress = await commandProgress({ out, proc }, progressText)
   let previous: ProgressEvent | undefined
   let reportedError: string | null = null
@@ -91,7 +100,6 @@ async function showProgress(
   for await (const event of events) {
     onEvent(event)
     out.event(event)
-    if (previous === undefined) warnOfOtherMatches(out, event)
     if (event.type !== 'progress') return event
 
     if (event.waiting !== undefined && previous?.waiting === undefined) {
@@ -111,7 +119,24 @@ async function showProgress(
   return undefined
 }
 
-function warnOfOtherMatches(out: Output, { gaps, hasNamesakes, name }: GetEvent): void {
+/** @throws CliError unless the user accepts a version that no owner has confirmed */
+async function confirmReplacing({ proc }: Context, { message }: CliError): Promise<void> {
+  proc.stderr.write(`${escapeForTerminal(message)}\n${t('update anyway?')} [y/N] `)
+  if (!/^y(es)?$/i.test((await nextLine(proc)).trim())) throw new CliError('conflict', t`nothing was changed`)
+}
+
+/** Says what the node has made of the target, before anything is saved. */
+function noteTarget(out: Output, body: GetRequest, event: GetEvent): void {
+  const { gaps, hasNamesakes, name, savedFrom, isLinkOutdated, isUnconfirmed } = event
+  if (savedFrom !== undefined) {
+    const origin = escapeForTerminal(`${peerName(savedFrom)}/${savedFrom.path}`)
+    out.note(savedFrom.isPartial ? t`updating only the saved files of ${origin}` : t`updating from ${origin}`)
+  }
+  if (body.update && isLinkOutdated)
+    out.note(t`the folder has changed since this link was made; updating to the owner's current version`)
+  if (isUnconfirmed && body.ifConfirmed === undefined)
+    out.warn(t`the owner has not confirmed this version, so it may replace files with older ones`)
+
   if (gaps !== undefined) {
     out.warn(
       t`the search was incomplete, so other files may have this name: ${gaps.map(coverageGapText).join('; ')}`
@@ -156,7 +181,7 @@ async function noteUnfinished(
 }
 
 /** Prints notes on a finished download, such as files that were renamed, skipped or already saved. */
-function noteResult({ out, proc }: Pick<Context, 'out' | 'proc'>, body: GetRequest, result: Download): void {
+function noteResult({ out, proc }: Pick<Context, 'out' | 'proc'>, body: GetRequest, result: GetEvent): void {
   const { name, isFolder, skipped, unmatched, updated, waitingFiles } = result
   // `get --update` reports its own outcome.
   const isRepeated = result.alreadySaved === true && updated === undefined
@@ -171,6 +196,10 @@ function noteResult({ out, proc }: Pick<Context, 'out' | 'proc'>, body: GetReque
     )
   else if (updated === undefined) noteDestination(out, body, result)
 
+  if (result.isLinkOutdated && !body.update)
+    out.note(
+      t`the folder has changed since this link was made; for the current version, run: p2pnode update "${escapeForTerminal(shellSafeName(result.path, 'PATH'))}"`
+    )
   if (body.only !== undefined && isFolder !== true)
     out.warn(
       t`--only applies only to folders; ${escapeForTerminal(name)} is a single file, so it was not filtered`
@@ -178,7 +207,9 @@ function noteResult({ out, proc }: Pick<Context, 'out' | 'proc'>, body: GetReque
   if (body.update && updated === undefined)
     out.note(t`there was nothing to update, so this is a new download`)
   if (body.update && isFolder && !body.sameFolder && updated === undefined)
-    out.note(t`if you already have a copy of this folder, update it with: --same-folder -o PATH`)
+    out.note(
+      t`if you already have a copy of this folder, update it with: p2pnode get --update --same-folder TARGET -o PATH`
+    )
 }
 
 function noteDestination(out: Output, body: GetRequest, result: Download): void {

@@ -8,6 +8,7 @@ import { sleep } from '../../src/node/timing/timers.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { perTest } from '../support/per-test.ts'
 import { type LocalNode, LocalNodes } from './local-nodes.ts'
+import { checkNamingLaw } from './model/naming-law.ts'
 import { checkSavingLaw } from './model/saving-law.ts'
 
 const never = { signal: new AbortController().signal }
@@ -15,6 +16,10 @@ const COURSE = { 'about.txt': 'about', 'Week 1/exam.txt': 'on 12 May', 'Week 1/d
 
 describe('The law of saving', () => {
   for (const seed of [3, 92]) it(`holds for the random history ${seed}`, () => checkSavingLaw(seed))
+})
+
+describe('The law of naming', () => {
+  for (const seed of [1, 2, 8]) it(`holds for the random history ${seed}`, () => checkNamingLaw(seed))
 })
 
 describe("Ben's copy of Ana's course", () => {

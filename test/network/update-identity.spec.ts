@@ -105,7 +105,10 @@ describe('An update of an earlier download', function () {
     await get(await link(BETA))
     for (const target of [await link(ALPHA), await link('Disc', cy)])
       await get(target, { update: true, yes: true })
-    assert.deepEqual(await texts(), ['a', 'a1', 'b', 'b1', 'c'])
+    assert.deepEqual(
+      [await texts(), await texts('Disc (Alpha)'), await texts('Disc (cy)')],
+      [['b', 'b1'], ['a', 'a1'], ['c']]
+    )
   })
 
   it("replaces a folder from the peer's other share of the same name only after the user confirms with --yes", async () => {
@@ -159,7 +162,7 @@ describe('A shared folder of which other nodes have copies', () => {
     await ana.scan()
 
     await eventually(async () =>
-      assert.match((await ben.cli('get', '--update', 'Physics')).err, /PEER\/PATH:.*Physics +this node$/ms)
+      assert.match((await ben.cli('get', 'Physics')).err, /PEER\/PATH:.*Physics +this node$/ms)
     )
   })
 })

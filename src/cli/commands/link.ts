@@ -35,9 +35,7 @@ async function link({ client, out, proc }: Context, typed: string) {
   const { plainLink = view.link } = view
   out.result(view, () => `${escapeForTerminal(plainLink)}\n`)
   if (view.unavailable !== undefined)
-    out.warn(
-      t`this link omits files that are currently unavailable, so downloading it with --update would delete them from an existing copy; followers keep them. See: p2pnode shares`
-    )
+    out.warn(t`this link omits files that are currently unavailable; see: p2pnode shares`)
   const { blocks = [] } = (await undefinedIfUnavailable(node.request('GET /blocks'))) ?? {}
   if (blocks.some(block => block.target === view.cid))
     out.warn(

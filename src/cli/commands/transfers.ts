@@ -1,5 +1,5 @@
 /**
- * The transfer commands: `get`, `cat`, `downloads`, `pause`, `resume`, `cancel` and `uploads`.
+ * The transfer commands: `get`, `update`, `cat`, `downloads`, `pause`, `resume`, `cancel` and `uploads`.
  */
 
 import { debuglog } from 'node:util'
@@ -11,7 +11,7 @@ import type { BatchItem, Download, GetRequest, TransferRates } from '../../node/
 import { MAX_SOURCE_WAIT_MS } from '../../node/api/limits.ts'
 import { parseChoice } from '../../node/api/typed-values.ts'
 import type { ActionRunner, Context } from '../context.ts'
-import { type PathContext, parseOutputPath } from '../input/paths.ts'
+import { type PathContext, parseOutputPath, parsePathInput } from '../input/paths.ts'
 import { parseRowRanges, type SelectedRow } from '../input/row-ranges.ts'
 import { collectRepeatedFlag, foldCaseAndAccents, parseDurationMs } from '../input/values.ts'
 import { t } from '../language/language.ts'
@@ -57,7 +57,7 @@ export function addTransferCommands(program: Command, run: ActionRunner): void {
     )
     .option(
       '--update',
-      'update an earlier download to this version; your edits are kept, and old files go to .p2pnode-trash'
+      "update an earlier download to its owner's current version; your edits are kept, and old files go to .p2pnode-trash"
     )
     .option(
       '--yes',
@@ -76,6 +76,11 @@ export function addTransferCommands(program: Command, run: ActionRunner): void {
       'how long to look for a source, such as 30s or 5m (default: 30s; 5m after a transfer by code has started)'
     )
   addCommandNodeOptions(getCommand).action(run(get, { stream: true }))
+  program
+    .command('update [path...]')
+    .description("update saved folders to their owners' current versions (default: the current folder)")
+    .option('--yes', 'confirm an update that removes most files or exceeds the trash limit')
+    .action(run(update, { stream: true }))
   const catCommand = program
     .command('cat <target...>')
     .description('print a file while it downloads; takes the same targets as get')
@@ -178,6 +183,7 @@ async function get(context: Context, words: string[], flags: GetFlags): Promise<
     ...buildGetRequest(target, flags, context.proc),
     ...(isRow && isInteractive(context) && { ifShown: true }),
     ...((isRow || flags.parents) && isInteractive(context) && { separate: true }),
+    ...(flags.update && isInteractive(context) && context.proc.stdin.isTTY && { ifConfirmed: true }),
     ...(flags.isInternet && rendezvousOptionsOf(context, flags))
   }
   // A transfer code or a link to a restricted share is given to one person, who may not be running a node.
@@ -197,6 +203,32 @@ async function get(context: Context, words: string[], flags: GetFlags): Promise<
       error.message = t`these words were read as one path, which was not found; get one path at a time, or several rows by number`
     throw error
   }
+}
+
+/** Updates each saved folder in turn. A failed update does not stop the rest. */
+async function update(context: Context, typed: string[], flags: Pick<GetFlags, 'yes'>): Promise<number> {
+  const { out, proc, signal } = context
+  const paths = typed.length === 0 ? [proc.cwd] : typed.map(path => parsePathInput('path', path, proc))
+  const node = { client: await context.client(), owner: 'user' as const }
+
+  const failures: CliError[] = []
+  for (const path of paths)
+    await download(context, node, buildGetRequest(path, { ...flags, update: true }, proc), false).catch(
+      error => {
+        const isFatal = !(error instanceof CliError) || signal.aborted || error.code === 'not-running'
+        if (isFatal || paths.length === 1) throw error
+        failures.push(error)
+        out.warn(`${escapeForTerminal(path)}: ${error.message.split('\n').map(escapeForTerminal).join('\n')}`)
+      }
+    )
+
+  const [first] = failures
+  if (first === undefined) return EXIT_CODES.done
+  const message = t`${failures.length} of ${paths.length} folders were not updated`
+  const causes = out.json ? failures.map(each => `\n${each.message}`).join('') : ''
+  throw new CliError(failures.length < paths.length ? 'incomplete' : first.code, message + causes, {
+    cause: first
+  })
 }
 
 /** Queues the selected search result rows in one batch, then watches each download by its id. A failed download does not stop the rest. */

@@ -159,8 +159,8 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'its disk is not mounted': 'su disco no está montado',
   'if the disk is gone for good: p2pnode shares --forget-disk "{}"':
     'si el disco ya no volverá: p2pnode shares --forget-disk "{}"',
-  'this link omits files that are currently unavailable, so downloading it with --update would delete them from an existing copy; followers keep them. See: p2pnode shares':
-    'a este enlace le faltan archivos que ahora no están disponibles, y get --update los eliminaría; los seguidores los conservan. Consulta: p2pnode shares',
+  'this link omits files that are currently unavailable; see: p2pnode shares':
+    'este enlace omite archivos que ahora no están disponibles; consulta: p2pnode shares',
   'warning: {}: {}': 'aviso: {}: {}',
   'note: {}: {}': 'nota: {}: {}',
   '{} file or folder': '{} archivo o carpeta',
@@ -456,8 +456,19 @@ export const SPANISH: Readonly<Record<string, string>> = {
   "kept {}: it is not in the owner's folder": 'se conserva {}: no está en la carpeta del propietario',
   "the owner's folder is unavailable, so nothing was removed, and your copy may be outdated":
     'la carpeta del propietario no está disponible, así que no se eliminó nada y tu copia puede estar desactualizada',
-  'if you already have a copy of this folder, update it with: --same-folder -o PATH':
-    'si ya tienes una copia de esta carpeta, actualízala con: --same-folder -o RUTA',
+  'if you already have a copy of this folder, update it with: p2pnode get --update --same-folder TARGET -o PATH':
+    'si ya tienes una copia de esta carpeta, actualízala con: p2pnode get --update --same-folder TARGET -o RUTA',
+  'updating from {}': 'actualizando desde {}',
+  'updating only the saved files of {}': 'actualizando solo los archivos guardados de {}',
+  "the folder has changed since this link was made; updating to the owner's current version":
+    'la carpeta ha cambiado desde que se creó este enlace; se actualiza a la versión actual del propietario',
+  'the folder has changed since this link was made; for the current version, run: p2pnode update "{}"':
+    'la carpeta ha cambiado desde que se creó este enlace; para obtener la versión actual, ejecuta: p2pnode update "{}"',
+  'the owner has not confirmed this version, so it may replace files with older ones':
+    'el propietario no ha confirmado esta versión, así que puede sustituir archivos por otros más antiguos',
+  'update anyway?': '¿actualizar de todos modos?',
+  'nothing was changed': 'no se ha cambiado nada',
+  '{} of {} folders were not updated': '{} de {} carpetas no se han actualizado',
   'already up to date': 'ya está al día',
   '{} added, {} replaced, {} removed': '{} añadidos, {} reemplazados, {} eliminados',
   '{} moved': '{} movidos',

@@ -16,8 +16,11 @@ import { DownloadBatch } from '../../node/files/requests/download-batch.ts'
 import { GetRequestHandler } from '../../node/files/requests/get-request-handler.ts'
 import { Lookups } from '../../node/files/requests/lookups.ts'
 import { PeerRequests } from '../../node/files/requests/peer-requests.ts'
+import { UpdateResolver } from '../../node/files/requests/update-resolver.ts'
 import { FolderInspector } from '../../node/files/results/folder-inspector.ts'
+import { SavedCopies } from '../../node/files/saving/saved-copies.ts'
 import { Targets } from '../../node/files/targets.ts'
+import { peerName } from '../../typed/peer-name.ts'
 import { isFolder } from '../../wire/list-message.ts'
 import { batchPorts } from '../core/batch-ports.ts'
 import type { Core } from '../core/core.ts'
@@ -31,6 +34,7 @@ import { createThumbnails } from './thumbnails.ts'
 export interface DownloadFeature extends Feature {
   downloads: Downloads
   fetching: GetRequestHandler
+  updates: UpdateResolver
   targets: Targets
   rooms: Rooms
 }
@@ -130,7 +134,8 @@ export function createDownloads(core: Core, sharing: ShareFeature): DownloadFeat
         network.neighbours().length > 0
           ? await memberCatalogContentAt(catalog.kept?.library, remotePath)
           : undefined,
-      uniqueName: (...share) => peerFolders.uniqueName(...share),
+      findFolder: (...folder) => peerFolders.findFolder(...folder),
+      findShare: (...share) => peerFolders.findShare(...share),
       resolveFolder: (...folder) => listings.resolve(...folder)
     },
     search.rows
@@ -148,8 +153,20 @@ export function createDownloads(core: Core, sharing: ShareFeature): DownloadFeat
   const { listings, downloaded, peerFolders } = listed
   const thumbnails = createThumbnails(core, { listings, downloaded, peerFolders })
   const requestPorts = { targets, peerFolders, onUserWaits: () => transfer.hashPool.throttle() }
+  const updates = new UpdateResolver({
+    self,
+    targets,
+    savedCopies: new SavedCopies({
+      ...sharing,
+      nameOf: peer => peerName({ peerId: peer, nickname: targets.nickname(peer) }),
+      onError
+    }),
+    onError
+  })
   const fetching = new GetRequestHandler({
     ...requestPorts,
+    ...batchPorts(core),
+    updates,
     guard: destinations.guard,
     self,
     holdings,
@@ -200,6 +217,7 @@ export function createDownloads(core: Core, sharing: ShareFeature): DownloadFeat
   return {
     downloads,
     fetching,
+    updates,
     targets,
     rooms,
     api: {

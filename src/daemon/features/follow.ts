@@ -13,7 +13,7 @@ import { FollowStreams } from '../../adapters/libp2p/follow/follow-streams.ts'
 import type { Block, NodeEvent } from '../../node/api/api.ts'
 import { FolderVersionServer } from '../../node/features/follow/folder-version-server.ts'
 import { Follows } from '../../node/features/follow/follows.ts'
-import { unavailableMarksOf } from '../../node/features/follow/identify-folder.ts'
+import { currentVersionOf } from '../../node/features/follow/identify-folder.ts'
 import { LoopDetector } from '../../node/features/follow/loop-detector.ts'
 import { ShareHistoryLog } from '../../node/features/follow/share-history-log.ts'
 import { ShareRecoveries } from '../../node/features/follow/share-recoveries.ts'
@@ -60,9 +60,10 @@ export function createFollows(
       return versions.respond(request, requester, signal)
     }
   })
-  base.fetching.unavailableMarksOf = (target, signal) =>
-    unavailableMarksOf(
-      target,
+  base.updates.currentVersionOf = (owner, folder, signal) =>
+    currentVersionOf(
+      owner,
+      folder,
       { links, seal, clock, onError: err => log.debug({ err }, 'cannot ask for a folder version') },
       signal
     )

@@ -40,7 +40,7 @@ interface ListingsFeature extends Feature {
 }
 
 export function createListings(
-  base: Omit<FeatureBase, 'fetching' | 'rooms'> & { offlineMember(peer: PeerKey): OfflineMember }
+  base: Omit<FeatureBase, 'fetching' | 'updates' | 'rooms'> & { offlineMember(peer: PeerKey): OfflineMember }
 ): ListingsFeature {
   const { self, nickname, events, clock, group, log, node } = base.context
   const { contacts, access, dialer } = base.network

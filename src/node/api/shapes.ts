@@ -366,7 +366,7 @@ export type Download = z.infer<typeof downloadSchema>
 export type DownloadState = Download['state']
 export type DownloadSource = Download['sources'][number]
 
-const nameSearchFields = {
+const targetNotes = {
   gaps: z
     .array(gapSchema)
     .optional()
@@ -374,13 +374,26 @@ const nameSearchFields = {
   hasNamesakes: z
     .boolean()
     .optional()
-    .meta({ description: 'the target was a name, and subfolders of other shares have that name too' })
+    .meta({ description: 'the target was a name, and subfolders of other shares have that name too' }),
+  isLinkOutdated: z.boolean().optional().meta({
+    description: "the owner's current version is not the link's; only an update delivers the current one"
+  }),
+  isUnconfirmed: z.boolean().optional().meta({
+    description: 'no owner has confirmed the version of this update, so it may be older than the copy'
+  }),
+  savedFrom: z
+    .object({ peerId, nickname: z.string().nullable(), path: z.string(), isPartial: z.boolean() })
+    .optional()
+    .meta({
+      description:
+        'the target was a saved folder, and this is its origin; with `isPartial`, only its saved files are updated'
+    })
 }
 
 export const getEventSchema = z.discriminatedUnion('type', [
   /** `waiting`: why the download makes no progress. */
-  downloadSchema.extend({ type: z.literal('progress'), waiting: z.string().optional(), ...nameSearchFields }),
-  downloadSchema.extend({ type: z.literal('done'), ...nameSearchFields })
+  downloadSchema.extend({ type: z.literal('progress'), waiting: z.string().optional(), ...targetNotes }),
+  downloadSchema.extend({ type: z.literal('done'), ...targetNotes })
 ])
 export type GetEvent = z.infer<typeof getEventSchema>
 

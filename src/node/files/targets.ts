@@ -3,6 +3,7 @@
  */
 
 import { isAbsolute } from 'node:path'
+import { remoteFolderPath } from '../../base/hit-folders.ts'
 import { addressesForLink } from '../../base/join-addresses.ts'
 import type { PeerKey } from '../../base/ports.ts'
 import { reasonOf } from '../../base/reasons.ts'
@@ -21,6 +22,7 @@ import { parseTarget, type Target as Typed } from '../../typed/parse-target.ts'
 import { distinctNames, peerName, peersNamed } from '../../typed/peer-name.ts'
 import type { Entry } from '../../wire/entry.ts'
 import type { FolderByName, FolderId } from '../../wire/follow-message.ts'
+import type { FolderPageItem } from '../../wire/list-message.ts'
 import type { AskOptions, Download, Gap, GuestApi, Hit, LinkView } from '../api/api.ts'
 import {
   badInputError,
@@ -42,8 +44,9 @@ import type { DownloadTarget, RemotePath } from './download/download-record.ts'
 import type { ProviderFinder } from './download/sources/provider-finder.ts'
 import { cleanPath, type Listings } from './listings/listings.ts'
 import type { MemberCatalogContent } from './listings/member-catalog-content.ts'
-import type { PeerFolders } from './listings/peer-folders.ts'
+import { entryOf, type PeerFolders } from './listings/peer-folders.ts'
 import { findFilesByName, foldersMatching, requireSingleFile } from './named-files.ts'
+import { originFrom } from './placement/origin.ts'
 import type { LocatedEntry } from './share/share-lookup.ts'
 import type { Shares } from './share/shares.ts'
 
@@ -59,7 +62,8 @@ export interface TargetPorts {
   resolveFolder: Listings['resolve']
   /** Returns the content at a path of an offline member, according to its stored member catalog. */
   memberCatalogContent?(place: RemotePath): Promise<MemberCatalogContent | undefined>
-  uniqueName?: PeerFolders['uniqueName']
+  findFolder: PeerFolders['findFolder']
+  findShare: PeerFolders['findShare']
   self: PeerKey
   ownNickname?: string
   store: Pick<EntryStore, 'byCid'>
@@ -92,6 +96,8 @@ export interface ResolveOptions extends Partial<AskOptions> {
   unanswered?: Map<PeerKey, number>
   /** Requires a name to match a folder of exactly one other node. */
   isFolderOfPeer?: boolean
+  /** Ignores the matches of a name that only this node has. */
+  isRemoteOnly?: boolean
   /** Disables the search by name. */
   isKnownOnly?: boolean
   /**
@@ -112,6 +118,8 @@ export interface ResolvedTarget extends DownloadTarget {
   gaps?: Gap[] | undefined
   /** The target was found by name, and subfolders of other shares have that name too. */
   hasNamesakes?: true
+  /** The peer `from` has just listed this content at `place`. Anything else about an owner is only a claim. */
+  isListed?: true
 }
 
 /** @throws NodeError `bad-input` for text that is never a valid target: an invitation, part of a link, or several links */
@@ -219,6 +227,27 @@ export class Targets {
     return { ...target, folder: await options.identify(from, { cid, name, listed }) }
   }
 
+  /**
+   * Resolves a folder of a share, which a link or a saved copy names by its id, as if the user had typed its current path.
+   *
+   * @param shareName - the share's name when it was last seen
+   * @throws NodeError `not-found` or `unreachable`; ListUnsupportedError
+   */
+  async resolveFolderId(
+    peer: PeerKey,
+    { share, path, shareName }: FolderId & { shareName?: string | undefined },
+    options: ResolveOptions & AskOptions
+  ): Promise<ResolvedTarget> {
+    const top = await this.#ports.findShare(peer, { id: share, name: shareName }, options)
+    const found = top && (await this.resolve(remoteFolderPath(peer, `${shownPathOf(top)}/${path}`), options))
+
+    if (found !== undefined && originFrom(found).shareId === share) return found
+    throw notFoundError(
+      `${this.nickname(peer) ?? peer} no longer shares this folder with you`,
+      'path-missing'
+    )
+  }
+
   /** Resolves a remote path to its current content. @throws NodeError */
   async resolveRemotePath(
     { peer, path, pinned = path, publicOnly }: RemotePath,
@@ -249,25 +278,11 @@ export class Targets {
         const { cid, name, restricted, from } = row
         if (cid.includes('/')) return await this.#resolve(cid, options)
         if (from !== undefined) this.#ports.finder.addHints(cid, [from])
-        // The paths of restricted hits are not stored, so every restricted cid other than a raw leaf is assumed to be a share's
-        // root.
-        const isShare = restricted
-          ? parseCid(cid).codec !== 'raw'
-          : this.entriesOf(cid).some(({ path, mime }) => path === name && mime === FOLDER_MIME)
-        const hasNamesake =
-          isShare && (await (options.rows ?? this.#rows).hasDuplicateName(row, options.terminal))
-        const unique =
-          isShare && from && (await this.#ports.uniqueName?.(from, { name, cid, hasNamesake }, options))
-        if (unique) return await this.#resolveAtPeer(from, unique, options)
-        const place = isShare && !restricted && from ? { peer: from, path: name, isFolder: true } : undefined
-        return {
-          cid,
-          name,
-          restricted,
-          from,
-          ...(row.path && { listedAt: row.path }),
-          ...(place && { place })
-        }
+
+        const hasNamesake = (): Promise<boolean> =>
+          (options.rows ?? this.#rows).hasDuplicateName(row, options.terminal)
+        const shown = { cid, name, restricted, from, ...(row.path && { listedAt: row.path }) }
+        return (await this.#resolveShownFolder(shown, options, hasNamesake)) ?? shown
       }
       case 'peer':
         return await this.#resolveAtPeer(typed.peer, typed.path, options).catch(error =>
@@ -287,6 +302,26 @@ export class Targets {
       default:
         return await this.#resolveLink(typed.text)
     }
+  }
+
+  /** Resolves a row or a name as if the user had typed its `PEER/PATH`. Undefined unless it is known to be a folder of a peer. */
+  async #resolveShownFolder(
+    shown: DownloadTarget,
+    options: ResolveOptions,
+    hasNamesake: () => Promise<boolean> = async () => false
+  ): Promise<(ResolvedTarget & Pick<FolderByName, 'listed'>) | undefined> {
+    const { cid, name = cid, restricted, from, listedAt: path = name } = shown
+    const entries = this.entriesOf(cid)
+    const isFolder = entries.some(({ mime }) => mime === FOLDER_MIME)
+    // Restricted hits and listings leave no entries, so a share's root may be a folder unless it is a raw leaf.
+    const mayBeFolder = entries.length === 0 && !path.includes('/') && parseCid(cid).codec !== 'raw'
+    if (from === undefined || !(isFolder || mayBeFolder)) return undefined
+
+    const item = await this.#ports.findFolder(from, { path, cid, hasNamesake: await hasNamesake() }, options)
+    if (item !== undefined) return await this.#resolveAtPeer(from, shownPathOf(item), { ...options, item })
+
+    // The download starts from other sources, and asks the owner again when it connects.
+    return isFolder && !restricted ? { ...shown, place: { peer: from, path, isFolder } } : undefined
   }
 
   async #searchName(
@@ -320,16 +355,19 @@ export class Targets {
     if (row?.cid.includes('/')) return await this.resolvePeerPath(row.cid, options)
     if (typed.kind === 'words' && typed.path !== '' && this.#isSelf(typed.peer))
       throw this.#noSuchPeerError(typed.peer)
-    const { cid, from } = await this.resolve(text, { ...options, isFolderOfPeer: true }).catch(error => {
-      throw typed.kind === 'words' && reasonOf(error) === 'unknown-name'
-        ? this.#noSuchPeerError(typed.peer)
-        : error
-    })
+    const { cid, from, place } = await this.resolve(text, { ...options, isFolderOfPeer: true }).catch(
+      error => {
+        throw typed.kind === 'words' && reasonOf(error) === 'unknown-name'
+          ? this.#noSuchPeerError(typed.peer)
+          : error
+      }
+    )
     const providerEntry = this.#ports.store
       .byCid(cid)
       .find(({ provider }) => (from === undefined ? provider !== this.#ports.self : provider === from))
     if (providerEntry !== undefined)
       return { peer: this.resolvePeer(providerEntry.provider), path: providerEntry.entry.path }
+    if (place !== undefined) return { peer: place.peer, path: place.pinned ?? place.path }
     const message = 'no known peer lists this content; to see what a peer shares, run: p2pnode browse PEER'
     throw notFoundError(message)
   }
@@ -358,8 +396,9 @@ export class Targets {
   async #resolveAtPeer(
     peer: PeerKey,
     path: string,
-    { signal, identify, publicOnly, isQueued, mayWait, unanswered }: ResolveOptions & { isQueued?: boolean }
-  ): Promise<DownloadTarget & Pick<FolderByName, 'listed'>> {
+    options: ResolveOptions & { isQueued?: boolean; item?: FolderPageItem }
+  ): Promise<ResolvedTarget & Pick<FolderByName, 'listed'>> {
+    const { signal, identify, publicOnly, isQueued, mayWait, unanswered, item } = options
     if (path === '')
       throw badInputError(
         'target',
@@ -373,7 +412,7 @@ export class Targets {
     if (unanswered?.get(peer) === Infinity)
       throw unreachableError(`${this.nickname(peer) ?? peer} cannot be reached`, 'peer-unreachable')
     const target = await this.#ports
-      .resolveFolder(peer, path, { signal, publicOnly, isQueued, isFollow: identify !== undefined })
+      .resolveFolder(peer, path, { signal, publicOnly, isQueued, item, isFollow: identify !== undefined })
       .catch(error => {
         if (hasErrorCode(error, 'unreachable')) unanswered?.set(peer, Infinity)
         throw error
@@ -385,7 +424,7 @@ export class Targets {
       ...(restricted && { restricted }),
       addresses: [`/p2p/${peer}`]
     })
-    return { ...target, from: peer }
+    return { ...target, from: peer, isListed: true }
   }
 
   /** Resolves a path from an offline member's stored catalog. The member is queried again when it is back online. */
@@ -433,7 +472,8 @@ export class Targets {
     const others = ({ providers }: Pick<Hit, 'providers'>): Hit['providers'] =>
       providers.filter(({ peerId, denied }) => peerId !== self && !denied)
     const accepts = (hit: Hit): boolean =>
-      !isFolderOfPeer || (hit.mime === FOLDER_MIME && others(hit).length > 0)
+      (!isFolderOfPeer || hit.mime === FOLDER_MIME) &&
+      (!(isFolderOfPeer || options.isRemoteOnly) || others(hit).length > 0)
     const named = await findFilesByName(node, text, signal, accepts)
     const mayBeFolder = named.files.length === 0 && named.hasOthers && !isFolderOfPeer && !isLocal
     const folders =
@@ -450,11 +490,14 @@ export class Targets {
       file.cid,
       sources.map(({ peerId }) => peerId)
     )
-    const from = isFolderOfPeer ? sources[0]?.peerId : undefined
+
+    const found = { ...(await this.#resolveLink(file.link)), listedAt: file.path }
+    // A name with several providers has no known owner.
+    const [owner] = sources.length === 1 ? sources : []
+    const owned = owner && { ...found, from: owner.peerId, listedAt: owner.path ?? file.path }
+    const folder = owned && (await this.#resolveShownFolder(owned, options))
     return {
-      ...(await this.#resolveLink(file.link)),
-      listedAt: file.path,
-      ...(from !== undefined && { from }),
+      ...(folder ?? (isFolderOfPeer ? owned : undefined) ?? found),
       ...(named.hasSubfolders && { hasNamesakes: true as const }),
       ...(gaps.length > 0 && { gaps })
     }
@@ -564,6 +607,11 @@ export class Targets {
     const cause = this.#ports.host.contacts().length === 0 ? ' (this node is not connected to any peer)' : ''
     return notFoundError(`no known peer is called ${text}; see: p2pnode peers${cause}`)
   }
+}
+
+/** Returns the path that leads to exactly this item. */
+function shownPathOf(item: FolderPageItem): string {
+  return entryOf(item).uniquePath ?? item.path
 }
 
 /** @throws NodeError `bad-input` */

@@ -24,6 +24,7 @@ const CAUSES: Readonly<Record<Reason, string>> = {
   'misplaced-secret':
     'Esto parece un código, una clave o una invitación, y aquí quedaría a la vista de otros',
   'search-expired': 'La búsqueda ha caducado; repítela',
+  'unconfirmed-version': 'El propietario no ha confirmado esta versión',
   'row-not-shown': 'La búsqueda no mostró esa fila',
   'no-more-results': 'No hay más resultados',
   'unknown-name': 'No se encontró nada con ese nombre',

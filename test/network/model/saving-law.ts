@@ -41,6 +41,7 @@ class History {
   readonly #course: string
   /** Ben's copy of Ana's course, and whether he has ever requested all of it. */
   #copy = ''
+  #oldLink = ''
   #isWhole = false
   #hasMoved = false
   readonly #edits: string[] = []
@@ -65,6 +66,7 @@ class History {
     }
     await this.#net.sleep(SCAN_MS)
 
+    this.#oldLink = (await this.#net.node(ANA).link(this.#rootOf(ANA))).link
     if (this.#pick([true, false, false])) await this.#getCleos()
     // Parts that are fetched before their whole share stay beside it.
     await this.#get(this.#course === 'Course' ? '' : this.#pick(FOLDERS))
@@ -134,7 +136,18 @@ class History {
   }
 
   async #update(): Promise<void> {
-    await this.#get('', { update: true, inPlace: undefined, ...this.#destination() })
+    const request = { update: true, inPlace: undefined, ...this.#destination() }
+    if (!this.#isWhole) return await this.#get('', request)
+
+    const [way, naming] = this.#pick(
+      Object.entries({
+        path: {},
+        'old link': { target: this.#oldLink },
+        'saved path': { target: this.#copy, output: undefined }
+      })
+    )
+    this.steps.push(`by ${way}`)
+    await this.#get('', { ...request, ...naming })
   }
 
   async #follow(): Promise<void> {
@@ -298,12 +311,12 @@ function isWithin(path: string, folder: string): boolean {
   return folder === '' || `${path}/`.startsWith(`${folder}/`)
 }
 
-function write(path: string, text: string): void {
+export function write(path: string, text: string): void {
   mkdirSync(dirname(path), { recursive: true })
   writeFileSync(path, text)
 }
 
-function textsIn(root: string): Map<string, string> {
+export function textsIn(root: string): Map<string, string> {
   const paths = readdirSync(root, { recursive: true, withFileTypes: true })
     .filter(entry => entry.isFile())
     .map(({ parentPath, name }) => relative(root, join(parentPath, name)).replaceAll(sep, '/'))

@@ -34,7 +34,7 @@ async function savedName(cids: string[], delayMs: number, response = LISTED) {
     onError: () => {}
   })
   const ports = {
-    uniqueName: folders.uniqueName.bind(folders),
+    findFolder: folders.findFolder.bind(folders),
     resolveFolder: async (_peer: string, name: string) => ({ cid: 'x', name }),
     store: { byCid: () => [{ provider: 'ana', entry: NOTES }] },
     finder: { addHints: () => {} },

@@ -69,7 +69,8 @@ const SCHEMA = z.looseObject({
     .object({
       isConfirmed: z.boolean(),
       marks: z.union([z.array(z.string()), z.literal('all')]).optional(),
-      isSameFolder: z.boolean().optional()
+      isSameFolder: z.boolean().optional(),
+      replacesNothing: z.boolean().optional()
     })
     .optional(),
   updated: z

@@ -1,5 +1,5 @@
 /**
- * Single requests for the signed version of a folder that is not followed yet: for its id, or for the paths that an update must spare.
+ * Single requests for the signed version of a folder that is not followed yet: for its id, or for an update.
  */
 import type { PeerKey } from '../../../base/ports.ts'
 import {
@@ -11,8 +11,6 @@ import {
 } from '../../../wire/follow-message.ts'
 import { MAX_UNREADABLE_PATHS } from '../../../wire/limits.ts'
 import { badInputError } from '../../api/errors.ts'
-import type { DownloadTarget } from '../../files/download/download-record.ts'
-import type { UnavailableMarks } from '../../files/saving/ports.ts'
 import { timeLimit } from '../../timing/time-limit.ts'
 import type { WatchPorts } from './version-watch.ts'
 
@@ -47,23 +45,19 @@ export async function identifyFolder(
   )
 }
 
-/** Asks the owner of a folder which paths an update to `target` must not remove. Undefined if there are none, or no owner. */
-export async function unavailableMarksOf(
-  { from: author, folder, cid, waitingFiles }: DownloadTarget,
+/** Returns the version that an owner signs for a folder now. Undefined if it signs no such folder. */
+export async function currentVersionOf(
+  author: PeerKey,
+  folder: FolderId,
   ports: Ports,
   signal: AbortSignal
-): Promise<UnavailableMarks | undefined> {
-  if (author === undefined || folder === undefined) return undefined
-
+): Promise<FolderVersion | 'unavailable' | undefined> {
   let version = await requestVersion({ author, folder, wait: false }, ports, signal, UPDATE_TIMEOUT_MS)
   // A folder is briefly unavailable during every change.
   if (version === 'unavailable') version = await requestVersion({ author, folder, wait: true }, ports, signal)
 
-  if (version === 'unavailable' || version === 'silent') return 'all'
-  if (typeof version !== 'object') return waitingFiles ? 'all' : undefined
-  // The marks of a later version may lack a file that was waiting when the folder was listed.
-  if (waitingFiles && version.root !== cid) return 'all'
-  return version.unreadable.length > 0 ? [...version.unreadable] : undefined
+  if (version === 'unavailable' || version === 'silent') return 'unavailable'
+  return typeof version === 'object' ? version : undefined
 }
 
 /** Returns `silent` if the author does not respond in time, and `unknown` if it signs no such folder. @throws the reason of `signal` */

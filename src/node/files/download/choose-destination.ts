@@ -1,13 +1,14 @@
 /**
  * Applies the chooser to a download request.
  */
-import { basename, join, resolve } from 'node:path'
+import { basename, dirname, join, resolve } from 'node:path'
 import { withoutShareIdSuffix } from '../../../wire/list-message.ts'
 import { badInputError } from '../../api/errors.ts'
 import { isInside } from '../../paths.ts'
+import { isFolderRow } from '../downloaded-files/downloaded-file-index.ts'
 import { chooseDirectory, firstUsable, labelSubfolders, type WantedFolder } from '../placement/chooser.ts'
 import { DirectoryFacts, type DirectoryPorts } from '../placement/directory-facts.ts'
-import { originsAbove } from '../placement/origin.ts'
+import { compareLocations, originsAbove } from '../placement/origin.ts'
 import type { Placement, Placements } from '../placement/placements.ts'
 import { findSavedParts, type SavedPartPorts } from '../saving/saved-parts.ts'
 import { TRASH_FOLDER } from '../saving/trash-rules.ts'
@@ -40,6 +41,8 @@ export async function chooseDestination(request: DownloadRequest, ports: Ports):
     return at(path)
   }
 
+  if (request.copyPath !== undefined) return await inCopy(request, at(request.copyPath), facts, placements)
+
   const ancestor = await savedAncestorOf(request, facts, ports)
   if (ancestor !== undefined && ancestor.origin.path === sourceOfRequest(request).origin.path)
     return { ...at(ancestor.path), tree: ancestor.tree, ancestor: ancestor.copy, apart: ancestor.renamed }
@@ -49,9 +52,13 @@ export async function chooseDestination(request: DownloadRequest, ports: Ports):
     : destinationOf(request, ports))
   if (request.offer !== undefined) return await forOffer(request, named, facts, placements)
 
-  const { output, separate, target } = request
+  const { output, separate, update, target } = request
   const isFolder = target.place?.isFolder || target.folder !== undefined
-  const mayLabel = output === undefined || (separate && resolve(output) !== resolve(named.target))
+  const isInOutput = output === undefined || resolve(output) !== resolve(named.target)
+  const copy = update && isFolder && isInOutput ? await siblingCopy(request, named, facts, ports) : undefined
+  if (copy !== undefined) return await inCopy(request, { ...named, target: copy.path }, facts, placements)
+
+  const mayLabel = output === undefined || ((separate || update) && isInOutput)
   const own = isFolder && mayLabel ? await forFolder(request, named, facts) : named
 
   const destination = (await repeatedOutput(request, own, ports)) ?? own
@@ -90,18 +97,75 @@ async function forFolder(
   named: Destination,
   facts: DirectoryFacts
 ): Promise<Destination> {
-  const { place } = request.target
-  const wanted: WantedFolder = {
-    ...sourceOfRequest(request),
-    isLink: place === undefined,
-    isUpdate: request.update,
-    files: async () => place && (await facts.list(place))
-  }
+  const wanted = wantedFolderOf(request, facts)
   const role = request.parents ? 'nested' : 'alone'
   const directory = await chooseDirectory({ wanted, plain: resolve(named.target), role }, facts)
 
   const labels = request.names === undefined ? await labelSubfolders(wanted, directory, facts) : []
   return { ...named, target: directory.path, ...(labels.length > 0 && { apart: Object.fromEntries(labels) }) }
+}
+
+function wantedFolderOf(request: DownloadRequest, facts: DirectoryFacts): WantedFolder {
+  const { place } = request.target
+  return {
+    ...sourceOfRequest(request),
+    isLink: place === undefined,
+    isUpdate: request.update,
+    files: async () => place && (await facts.list(place))
+  }
+}
+
+/** Returns the copy of an update's origin in the directory of `named`, whatever it is called there. */
+async function siblingCopy(
+  request: DownloadRequest,
+  named: Destination,
+  facts: DirectoryFacts,
+  { placements, placed }: Ports
+): Promise<Placement | undefined> {
+  const { origin } = sourceOfRequest(request)
+  const plain = resolve(named.target)
+  const siblings = placements
+    .of(origin)
+    .filter(({ path, kind }) => kind !== 'file' && dirname(path) === dirname(plain))
+    .filter(({ path, chosenBy }) => request.output !== undefined || chosenBy === 'node' || path === plain)
+
+  for (const each of [...siblings.filter(({ path }) => path === plain), ...siblings.reverse()]) {
+    // Anyone can forge a link that names a folder, so a link must not be redirected into a share.
+    const isRedirected = request.target.place === undefined && each.path !== plain
+    if ((await facts.isFollowed(each.path)) || (isRedirected && (await facts.isShared(each.path)))) continue
+
+    const { occupants } = await facts.directory(each.path)
+    if (!occupants.some(({ placement }) => placement.copy === each.copy)) continue
+
+    // Another origin's directory counts only if the user has merged this folder into it, and not just because they were equal.
+    const isFirst = compareLocations(occupants[0]?.origin ?? {}, origin) === 'same'
+    const hasOwnFile = (): boolean =>
+      Iterator.from(placed.rows(each.copy)).some(row => !isFolderRow(row) && row.written && !row.isUsers)
+    if (isFirst || (request.output !== undefined && hasOwnFile())) return each
+  }
+  return undefined
+}
+
+/** Completes the destination of an update that goes into a saved copy, or into a part of one. */
+async function inCopy(
+  request: DownloadRequest,
+  copy: Destination,
+  facts: DirectoryFacts,
+  placements: Placements
+): Promise<Destination> {
+  const wanted = wantedFolderOf(request, facts)
+  const saved = placements
+    .enclosing(copy.target)
+    .findLast(({ origin }) => ['same', 'contains'].includes(compareLocations(origin, wanted.origin)))
+  const isInside = saved !== undefined && saved.path !== copy.target
+  const labels = await labelSubfolders(wanted, await facts.directory(copy.target), facts)
+
+  return {
+    ...copy,
+    tree: copy.tree ?? saved?.tree,
+    ancestor: isInside ? saved.copy : copy.ancestor,
+    ...(labels.length > 0 && { apart: Object.fromEntries(labels) })
+  }
 }
 
 /**
@@ -157,7 +221,7 @@ async function belowParents(
       isLink:
         place === undefined ||
         request.target.cid === '' ||
-        (request.output !== undefined && !request.separate),
+        (request.output !== undefined && !request.separate && !request.update),
       isUpdate: request.update,
       files: async () =>
         place &&

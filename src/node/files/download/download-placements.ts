@@ -2,6 +2,7 @@
  * Derives placements from download records, so that a queued download or a follow restores a placement that was lost.
  */
 import { basename, resolve } from 'node:path'
+import { withoutShareIdSuffix } from '../../../wire/list-message.ts'
 import { compareLocations, originFrom } from '../placement/origin.ts'
 import type { Placement, Placements } from '../placement/placements.ts'
 import {
@@ -59,9 +60,17 @@ export function recordPlacement(
     copy,
     path: resolve(kindOf(record) === 'file' ? record.target : (record.path ?? record.target)),
     name,
-    origin: { ...origin, cid },
+    // A link to a share's root names the share only in the download's name.
+    origin: {
+      ...origin,
+      shareName:
+        origin.shareName ??
+        (origin.path === '' ? withoutShareIdSuffix(record.sourceName ?? name) : undefined),
+      cid
+    },
     place: rest.place,
     isDownload: rest.isDownload,
+    isByCid: (!(record.identity ?? place) && (earlier ?? request)?.isByCid) || undefined,
     sources: origin.peer === undefined && isPublic ? [...new Set(sources)] : undefined,
     kind: kindOf(record),
     chosenBy: earlier?.chosenBy ?? (isDefault ? 'node' : 'user'),
@@ -90,9 +99,9 @@ function bestSource(
 /** Gives a download's directory to the original, when a request for the original finds the same content there. */
 export function claimPlacement(record: DownloadRecord, target: DownloadTarget, placements: Placements): void {
   const placement = placements.get(localCopyIdOf(record))
-  const hasOwner = placement?.origin.peer !== undefined && !placement.isDownload
+  const hasOwner = placement?.origin.peer !== undefined && !placement.isDownload && !placement.isByCid
   if (placement && !hasOwner && target.place && target.folder)
-    placements.save({ ...placement, ...sourceOfTarget(target) })
+    placements.save({ ...placement, ...sourceOfTarget(target), isByCid: undefined })
 }
 
 /** Ends a download's claim on its placement, which remains if it has left a folder, or a file inside one. */
@@ -117,6 +126,6 @@ export function releasePlacement(record: DownloadRecord, placements: Placements)
 
 function kindOf({ isFolder, place, identity, names, filtered }: DownloadRecord): Placement['kind'] {
   if (!isFolder && !place?.isFolder && identity === undefined) return 'file'
-  if (names !== undefined) return 'selection'
+  if (names !== undefined) return names.some(name => name.includes('/')) ? 'part' : 'selection'
   return filtered ? 'part' : 'folder'
 }

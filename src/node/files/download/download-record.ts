@@ -73,6 +73,10 @@ export interface DownloadRequest
   /** For an update of a followed folder, the id of that folder's local copy in the downloaded-file index. */
   copy?: string | undefined
   marks?: UnavailableMarks | undefined
+  /** For an update, the exact path of the saved copy. */
+  copyPath?: string | undefined
+  /** The user gave a bare cid, which means that content and no folder of an owner. */
+  isByCid?: boolean | undefined
   /** Lists a peer's entries, so that an update can distinguish between downloads of the same name. */
   entriesOf?(peer: PeerKey, path: string): AsyncIterable<Pick<Entry, 'path' | 'cid'>>
 }
@@ -140,7 +144,7 @@ export interface RecordFields extends FileTask {
   account?: string | undefined
   /** Local names, by source path, for the subfolders that would otherwise merge with an unrelated download. */
   apart?: Record<string, string> | undefined
-  /** The exact names of the only files to fetch, directly inside the folder. */
+  /** The source paths of the only files to fetch. Only an update selects files in subfolders. */
   names?: string[] | undefined
   /** The folder that holds the files that a newer version of the remote folder replaced during the download. */
   trash?: string | undefined
@@ -276,10 +280,16 @@ export function updateOptionsOf({
   update,
   yes,
   marks,
-  sameFolder
+  sameFolder,
+  ifConfirmed
 }: DownloadRequest): DownloadRecord['update'] {
   return update
-    ? { isConfirmed: yes === true, ...(marks && { marks }), ...(sameFolder && { isSameFolder: true }) }
+    ? {
+        isConfirmed: yes === true,
+        ...(marks && { marks }),
+        ...(sameFolder && { isSameFolder: true }),
+        ...(ifConfirmed && { replacesNothing: true })
+      }
     : undefined
 }
 

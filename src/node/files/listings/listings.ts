@@ -10,7 +10,7 @@ import { setMostRecent } from '../../../base/set-most-recent.ts'
 import { formatLink } from '../../../content/index.ts'
 import type { SavedState } from '../../../search/index.ts'
 import type { ListedEntry } from '../../../wire/entry.ts'
-import { isFolder, type ListDepth, uniquePath } from '../../../wire/list-message.ts'
+import { type FolderPageItem, isFolder, type ListDepth, uniquePath } from '../../../wire/list-message.ts'
 import { audioPropertiesOf } from '../../../wire/tags.ts'
 import type { AskOptions } from '../../api/api.ts'
 import { badInputError, NodeError, stoppingError } from '../../api/errors.ts'
@@ -171,13 +171,18 @@ export class Listings {
    * Resolves `PEER/PATH`. A download waits for a folder that is being scanned, whereas a request to follow the folder gets its
    * version from the author.
    *
+   * @param given.item - the item at the path, if the peer has just listed it
    * @throws the same errors as `list`; NodeError `no-source` if the scan does not finish in time, or `conflict` for an ambiguous
    * path
    */
   async resolve(
     peer: PeerKey,
     input: string,
-    given: Partial<AskOptions> & { isFollow: boolean; isQueued?: boolean | undefined }
+    given: Partial<AskOptions> & {
+      isFollow: boolean
+      isQueued?: boolean | undefined
+      item?: FolderPageItem | undefined
+    }
   ): Promise<ListedTarget> {
     const { signal = this.#stopped.signal, publicOnly, isFollow } = given
     const [source, path] = [this.resolveSource(peer), cleanPath(input)]
@@ -187,7 +192,9 @@ export class Listings {
         await sleep(this.#ports.clock, backoffMs(attempts - 1, FIRST_RELIST_MS, MAX_RELIST_MS), { signal })
         this.invalidate(peer)
       }
-      const reading = await this.#read(source, path, 'item', { signal, publicOnly })
+      const reading = await (attempts === 0 && given.item?.cid !== undefined
+        ? readFolder([{ items: [given.item], more: false, listing: 'whole' }], path, 'item')
+        : this.#read(source, path, 'item', { signal, publicOnly }))
       const mayWait = this.#ports.clock.steadyNow() < giveUpAt
       const isUnscanned = reading.listing === 'scanning' && reading.heads.length === 0
       if (isUnscanned && mayWait) continue

@@ -28,7 +28,7 @@ export interface LoadedFolder {
 
 /** @throws NodeError `conflict` if shares with the same name have different content at the path */
 export async function readFolder(
-  pages: AsyncIterable<FolderPage>,
+  pages: AsyncIterable<FolderPage> | Iterable<FolderPage>,
   requested: string,
   depth: ListDepth
 ): Promise<LoadedFolder> {

@@ -17,6 +17,7 @@ import {
   isFolder,
   type ListDepth,
   needsUniquePath,
+  uniqueName,
   uniquePath
 } from '../../../wire/list-message.ts'
 import { audioPropertiesOf } from '../../../wire/tags.ts'
@@ -227,38 +228,59 @@ export class PeerFolders {
   }
 
   /**
-   * Returns the unique name of the share with this name and cid. Undefined if no other share has that name, or if the peer does
-   * not report it.
+   * Returns the folder that a row or a name stands for: the one at its path with its cid, or else the only one there. Undefined
+   * if there is none, or if the peer does not respond soon.
    *
    * @param options.unanswered - see `ResolveOptions`
    * @throws NodeError `unreachable`, only with `hasNamesake`, because without a response two shares could be saved into one
    *   folder
    */
-  async uniqueName(
+  async findFolder(
     peer: PeerKey,
-    { name, cid, hasNamesake }: Pick<ListedEntry, 'name' | 'cid'> & { hasNamesake: boolean },
+    { path, cid, hasNamesake }: Pick<ListedEntry, 'path' | 'cid'> & { hasNamesake: boolean },
     { unanswered, ...options }: Partial<AskOptions> & { unanswered?: Map<PeerKey, number> }
-  ): Promise<string | undefined> {
+  ): Promise<FolderPageItem | undefined> {
     const given = options.signal ?? new AbortController().signal
     const waitMs = hasNamesake ? REQUIRED_NAME_TIMEOUT_MS : OPTIONAL_NAME_TIMEOUT_MS
     const hasFailed = (unanswered?.get(peer) ?? 0) >= waitMs
     using limit = timeLimit(this.#ports.clock, waitMs, given)
+
     try {
       if (hasFailed) throw new Error('the peer did not answer an earlier request')
-      for await (const [, items] of this.items(peer, [name], { ...options, signal: limit.signal }))
-        return items
-          .filter(isFolder)
-          .map(entryOf)
-          .find(entry => entry.cid === cid)?.uniquePath
+      for await (const [, items] of this.items(peer, [path], { ...options, signal: limit.signal })) {
+        const folders = items.filter(isFolder)
+        const equal = folders.filter(item => item.cid === cid)
+        const sole = folders.length === 1 && !hasNamesake ? folders[0] : undefined
+        return equal.find(({ isCopy }) => !isCopy) ?? equal[0] ?? sole
+      }
     } catch (error) {
       given.throwIfAborted()
       if (!hasFailed && !(error instanceof ListUnsupportedError)) unanswered?.set(peer, waitMs)
       if (hasNamesake && !(error instanceof ListUnsupportedError)) {
-        const message = `${this.#ports.nameOf(peer)} has several items named ${name} and did not answer the request to identify the selected item; to save it separately, run: p2pnode get ${cid} -o DIRECTORY/`
+        const message = `${this.#ports.nameOf(peer)} has several items named ${posix.basename(path)} and did not answer the request to identify the selected item; to save it separately, run: p2pnode get ${cid} -o DIRECTORY/`
         throw new NodeError({ code: 'unreachable', reason: 'peer-unreachable', message }, { cause: error })
       }
       this.#ports.onError(error)
     }
+    return undefined
+  }
+
+  /**
+   * Returns the top item of a share, which its owner may have renamed. Undefined if this node may not see such a share.
+   *
+   * @param name - the name to try before all shares are listed
+   * @throws the same errors as `pages`
+   */
+  async findShare(
+    peer: PeerKey,
+    { id, name }: { id: string; name: string | undefined },
+    options: AskOptions
+  ): Promise<FolderPageItem | undefined> {
+    for (const path of name === undefined ? [''] : [uniqueName(name, id, false), ''])
+      for await (const { items } of this.pages(peer, path, path === '' ? 'children' : 'item', options)) {
+        const top = items.find(({ share }) => share === id)
+        if (top !== undefined) return top
+      }
     return undefined
   }
 

@@ -87,10 +87,18 @@ export class Destinations {
   async isManaged(path: string): Promise<boolean> {
     const real = await this.realPath(path)
     if (this.shares.values().some(share => containsRealPath(share.real, real))) return true
+    return (await this.followedFolderAround(path)) !== undefined
+  }
 
-    for (const folder of [...this.follows, ...this.groupFolders.map(each => each.path)])
-      if (containsRealPath(await this.realPath(folder), real)) return true
-    return false
+  /** Returns the group folder or followed folder that is, or contains, a path. */
+  async followedFolderAround(path: string): Promise<{ path: string; isGroupFolder: boolean } | undefined> {
+    const real = await this.realPath(path)
+    const group = this.groupFolders.find(each => containsRealPath(each.path, real))
+    if (group !== undefined) return { path: group.path, isGroupFolder: true }
+
+    for (const folder of this.follows)
+      if (containsRealPath(await this.realPath(folder), real)) return { path: folder, isGroupFolder: false }
+    return undefined
   }
 
   /** Records that a download is writing to the downloaded files with the id `copy`, until the returned value is disposed. */

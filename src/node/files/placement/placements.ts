@@ -20,6 +20,8 @@ export interface Placement {
   place?: StoredOrigin['place']
   /** Set if the origin is itself a download. */
   isDownload?: boolean | undefined
+  /** Set if a bare cid was requested, so that the origin is only where a catalog listed it. */
+  isByCid?: boolean | undefined
   /** For an origin without a peer, the peers that had the content publicly. */
   sources?: PeerKey[] | undefined
   /** `part` is a folder of which only some files were requested, and `selection` one of which only direct files were. */
@@ -201,7 +203,7 @@ function keysOf({ path, origin, isGone }: Placement): string[] {
 }
 
 /** Returns the directories above a path, nearest first. */
-function ancestorsOf(path: string): string[] {
+export function ancestorsOf(path: string): string[] {
   const parent = dirname(path)
   return parent === path ? [] : [parent, ...ancestorsOf(parent)]
 }

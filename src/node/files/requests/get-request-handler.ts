@@ -1,8 +1,11 @@
+import { abortable } from '../../../base/abort.ts'
 import type { ListedEntry } from '../../../wire/entry.ts'
 import type { AskOptions, Content, GetEvent, GetRequest } from '../../api/api.ts'
-import { badInputError, type NodeError } from '../../api/errors.ts'
+import { badInputError, hasErrorCode, type NodeError } from '../../api/errors.ts'
 import type { ReadRequest } from '../../api/requests.ts'
 import type { LocalContentRegistry } from '../../network/local-content/local-content-registry.ts'
+import { KeyedTaskQueue } from '../../timing/keyed-task-queue.ts'
+import { timeLimit } from '../../timing/time-limit.ts'
 import { contentOf, openContent } from '../download/content-reader.ts'
 import type { DownloadTarget } from '../download/download-record.ts'
 import type { Downloads } from '../download/downloads.ts'
@@ -11,14 +14,21 @@ import type { LocalCopySearch } from '../listings/local-copy-search.ts'
 import type { PeerFolders } from '../listings/peer-folders.ts'
 import type { DataFolderGuard } from '../placement/guard.ts'
 import type { Previews } from '../previews.ts'
-import type { PartFiles, UnavailableMarks } from '../saving/ports.ts'
-import { parseTargetOrThrow, type ResolveOptions, type Targets } from '../targets.ts'
+import type { PartFiles } from '../saving/ports.ts'
+import { isCid, parseTargetOrThrow, type ResolveOptions, type Targets } from '../targets.ts'
+import type { BatchPorts } from './download-batch.ts'
 import { EncryptedFiles } from './encrypted-files.ts'
+import { isSavedPath, type ResolvedRequest, type UpdateResolver } from './update-resolver.ts'
 
-export interface GetRequestHandlerPorts {
+/** The timeout for asking a link's owner about its folder, and the part of it for which a finished download waits, in ms. */
+const OWNER_TIMEOUT_MS = 10_000
+const OWNER_GRACE_MS = 2_000
+
+export interface GetRequestHandlerPorts extends BatchPorts {
   self: string
   guard: DataFolderGuard
   targets: Targets
+  updates: UpdateResolver
   holdings: LocalContentRegistry
   downloads: Downloads
   previews: Previews
@@ -28,6 +38,8 @@ export interface GetRequestHandlerPorts {
   mimeOf(name: string): string
   onUserWaits?(): void
 }
+
+type LinkNotes = Pick<GetEvent, 'waitingFiles' | 'isLinkOutdated'>
 
 /** Receives what a peer sends by code. */
 export interface CodeDownloads {
@@ -40,44 +52,92 @@ export interface CodeDownloads {
 export class GetRequestHandler {
   /** Set by the send feature, which builds on downloads. */
   codes: CodeDownloads | undefined
-  /** Asks a folder's owner which paths an update must not remove. Set by the follow feature, whose protocol it uses. */
-  unavailableMarksOf:
-    | ((target: DownloadTarget, signal: AbortSignal) => Promise<UnavailableMarks | undefined>)
-    | undefined
   readonly #ports: GetRequestHandlerPorts
+  /** Each owner of linked folders gets one question at a time. */
+  readonly #questions = new KeyedTaskQueue(1)
 
   constructor(ports: GetRequestHandlerPorts) {
     this.#ports = ports
   }
 
   async *get(request: GetRequest, options: AskOptions & ResolveOptions): AsyncGenerator<GetEvent> {
-    const { downloads } = this.#ports
+    const { downloads, updates, peerFolders } = this.#ports
     await this.#validate(request)
 
-    const { kind, text } = parseTargetOrThrow(request.target)
-    if (kind === 'code' && this.codes) return yield* this.codes.get({ ...request, target: text }, options)
-    if (kind === 'encrypted')
-      return yield* this.#encryptedFiles.get({ ...request, target: text }, options.signal)
+    const typed = isSavedPath(request) ? undefined : parseTargetOrThrow(request.target)
+    if (typed?.kind === 'code' && this.codes)
+      return yield* this.codes.get({ ...request, target: typed.text }, options)
+    if (typed?.kind === 'encrypted')
+      return yield* this.#encryptedFiles.get({ ...request, target: typed.text }, options.signal)
 
-    const { gaps, hasNamesakes, ...target } = await this.#ports.targets.resolve(request.target, {
-      ...options,
-      findsName: true,
-      ifShown: request.ifShown,
-      mayWait: request.update !== true
-    })
+    const asking = { ...options, findsName: true, ifShown: request.ifShown }
+    const {
+      target: resolved,
+      notes,
+      ...update
+    }: ResolvedRequest = request.update
+      ? await updates.resolve(request, asking)
+      : { target: await this.#ports.targets.resolve(request.target, { ...asking, mayWait: true }) }
+    const { gaps, hasNamesakes, isListed, ...target } = resolved
     if (request.names !== undefined && !mayBeFolder(target)) throw namesNeedFolderError()
     if (options.publicOnly && target.place) target.place.publicOnly = true
+
     const entriesOf = (peer: string, path: string): AsyncIterable<ListedEntry> =>
-      this.#ports.peerFolders.entries(peer, path, { signal: options.signal })
-    const marks = request.update ? await this.unavailableMarksOf?.(target, options.signal) : undefined
-    const { waitingFiles } = target
-    for await (const event of downloads.get({ ...request, target, entriesOf, marks }, options))
+      peerFolders.entries(peer, path, { signal: options.signal })
+    const isByCid = typed !== undefined && isCid(typed.text)
+    let late: Promise<LinkNotes> | undefined
+    for await (const event of downloads.get({ ...request, ...update, target, entriesOf, isByCid }, options)) {
+      late ??=
+        request.update || isListed ? Promise.resolve({}) : this.#askOwnerOfLink(event.id, target, options)
       yield {
         ...event,
-        ...(event.alreadySaved && target.place && { waitingFiles }),
+        ...(event.alreadySaved && target.place && { waitingFiles: target.waitingFiles }),
         ...(gaps && { gaps }),
-        ...(hasNamesakes && { hasNamesakes })
+        ...(hasNamesakes && { hasNamesakes }),
+        ...notes,
+        ...(event.type === 'done' && (await this.#ifAnsweredSoon(late, target, options.signal)))
       }
+    }
+  }
+
+  /** Asks a linked folder's owner what the link does not say, while the download runs. Never rejects. */
+  async #askOwnerOfLink(
+    id: string,
+    { cid, name, from, folder }: DownloadTarget,
+    { publicOnly, unanswered }: ResolveOptions
+  ): Promise<LinkNotes> {
+    const { targets, downloads, clock, onError } = this.#ports
+    if (from === undefined || folder === undefined) return {}
+
+    return await this.#questions.run(from, async () => {
+      if (unanswered?.has(from)) return {}
+      using limit = timeLimit(clock, OWNER_TIMEOUT_MS)
+      try {
+        const linked = { ...folder, shareName: folder.path === '' ? name : undefined }
+        const current = await targets.resolveFolderId(from, linked, { signal: limit.signal, publicOnly })
+        if (current.cid !== cid) return { isLinkOutdated: true }
+
+        await downloads.setWaitingFiles(id, current.waitingFiles)
+        return { waitingFiles: current.waitingFiles }
+      } catch (error) {
+        onError(error)
+        if (!hasErrorCode(error, 'not-found')) unanswered?.set(from, unanswered.get(from) ?? 0)
+        return {}
+      }
+    })
+  }
+
+  /** An offline owner does not delay the end of a download that other peers have served. */
+  async #ifAnsweredSoon(
+    answer: Promise<LinkNotes>,
+    { from }: DownloadTarget,
+    signal: AbortSignal
+  ): Promise<LinkNotes | undefined> {
+    const { clock, isConnected } = this.#ports
+    if (from === undefined || !isConnected(from)) return undefined
+
+    using limit = timeLimit(clock, OWNER_GRACE_MS, signal)
+    return await abortable(answer, limit.signal).catch(error => void this.#ports.onError(error))
   }
 
   async openContent(request: ReadRequest, { signal, terminal, publicOnly }: AskOptions): Promise<Content> {

@@ -42,6 +42,11 @@ export class NeedsConfirmationError extends NodeError {
   }
 }
 
+export function unconfirmedVersionError({ root }: LocalCopy, files: number): NodeError {
+  const message = `the owner has not confirmed this version, which may be older than your copy; the update would replace ${files === 1 ? '1 file' : `${files} files`} in ${root}`
+  return new NodeError({ code: 'conflict', reason: 'unconfirmed-version', message })
+}
+
 /**
  * Defers the steps that need the user's confirmation by setting their action to `held`, and records the deletion series.
  * @returns the confirmation request, if any

@@ -27,7 +27,11 @@ import {
 import { writeInSlices } from '../downloaded-files/write-in-slices.ts'
 import { foldersAbove } from '../share/published-paths.ts'
 import type { FolderFile } from '../share/share-ports.ts'
-import { holdUnconfirmedSteps, type NeedsConfirmationError } from './deletion-guard.ts'
+import {
+  holdUnconfirmedSteps,
+  type NeedsConfirmationError,
+  unconfirmedVersionError
+} from './deletion-guard.ts'
 import {
   cidOf,
   expectedContentOf,
@@ -376,7 +380,7 @@ export class LocalCopyUpdater {
         !follow && { addedPaths: addedPaths.toSorted().slice(0, MAX_ADDED_PATHS) }),
       removed,
       ...(unavailable.length > 0 && { unavailable }),
-      ...(marks === 'all' && { isOwnerUnavailable: true }),
+      ...(marks === 'all' && this.copy.isFolder && { isOwnerUnavailable: true }),
       ...(kept.length > 0 && { kept: kept.map(row => this.#absolute(savedPathOf(row))) }),
       // A file is replaced twice if its conflict ends and the author has changed it again.
       replaced: [...new Set(this.#report.replaced)],
@@ -427,6 +431,10 @@ export class LocalCopyUpdater {
     if (copy.shrinking && update?.isConfirmed)
       this.#ports.placed.write(copy.id, { copy: { shrinking: undefined } })
     if (update?.isConfirmed !== false) return
+
+    const replaced = wanted.filter(({ action }) => action === 'replace').length
+    if (update.replacesNothing && copy.isFolder && replaced > 0) throw unconfirmedVersionError(copy, replaced)
+
     const donors = new Set([...this.#findMovableFiles(wanted).values()].flat())
     const isPart = only !== undefined && copy.follow === undefined
     this.confirmation = await holdUnconfirmedSteps(

@@ -40,6 +40,8 @@ export interface UpdateOptions {
   isConfirmed: boolean
   marks?: UnavailableMarks | undefined
   isSameFolder?: boolean | undefined
+  /** The update fails instead of replacing a file, because no owner has confirmed its version. */
+  replacesNothing?: boolean | undefined
 }
 
 /** The fields of a download's record that decide how its files are saved. `DownloadRecord` documents them. */

@@ -39,6 +39,7 @@ export function baseVersionOf(
     record.update !== undefined &&
     copy.hasFinished === true &&
     !copy.isSelection &&
+    record.names === undefined &&
     placed.row(copy.id, '')?.wanted != null &&
     String(copy.only?.typed) === String(record.only) &&
     mayReuseContent(copy.origin, record)
@@ -73,11 +74,13 @@ export function versionChangesOf(
   const empty = new Set(listing.folders.flatMap(({ source, isEmpty }) => (isEmpty ? source : [])))
   for (const row of rows.values()) if (isFolderRow(row)) row.note = empty.has(row.source) ? 'empty' : null
   const isWanted = pathFilterFor(listing.only)
+  const selected = record.names && new Set(record.names)
   // A file that was retained after the author deleted it is not removed later, even if the follow's settings have changed.
   const isOpen = (row: DownloadedFileRow): boolean =>
     !rows.has(row.source) &&
     row.state !== 'kept' &&
-    (isFolderRow(row) || isWanted(row.path, row.source.split(SOURCE_SUFFIX)[0] as string))
+    (isFolderRow(row) ||
+      (selected?.has(row.source) ?? isWanted(row.path, row.source.split(SOURCE_SUFFIX)[0] as string)))
   for (const row of removedRows(copy, listing, placed)) if (isOpen(row)) want(row, null)
   if (listing.isDifference)
     for (const row of placed.rowsWithState(copy.id, copy.follow ? RETRIED : UNSETTLED))

@@ -15,6 +15,7 @@ import {
 } from '../../downloaded-files/downloaded-file-index.ts'
 import { pathFilterFor, relativizePatterns } from '../../saving/only-patterns.ts'
 import type { PartFiles } from '../../saving/ports.ts'
+import { foldersAbove } from '../../share/published-paths.ts'
 import type { DownloadRecord } from '../download-record.ts'
 import { changedLinks, type NodeLookup, nodesBySlotPath } from './changed-links.ts'
 import type { FolderOrFile } from './folder-reader.ts'
@@ -93,7 +94,7 @@ export interface FetchListing {
  * @throws NodeError `bad-content` or `bad-input`
  */
 export async function listFolder(
-  record: Pick<DownloadRecord, 'cid' | 'only' | 'sourceName' | 'selection' | 'names' | 'apart'> & {
+  record: Pick<DownloadRecord, 'cid' | 'only' | 'sourceName' | 'selection' | 'names' | 'apart' | 'update'> & {
     name?: string
   },
   read: (cid: string, old?: NodeLookup) => Promise<FolderOrFile | undefined>,
@@ -102,10 +103,10 @@ export async function listFolder(
 ): Promise<FetchListing> {
   const { cid: root, selection } = record
   const fileNames = record.names && new Set(record.names)
+  const parents = new Set(record.names?.flatMap(name => foldersAbove(name)))
   let hasOmitted = false
   const isSelected = ({ cid, source }: ListedNode): boolean => {
-    // A selected name may turn out to be a subfolder, whose entries are not selected.
-    const isNamed = fileNames === undefined || (fileNames.has(source) && !source.includes('/'))
+    const isNamed = fileNames === undefined || fileNames.has(source) || parents.has(source)
     if (isNamed && selection?.has(cid) !== false) return true
     hasOmitted = true
     return false
@@ -131,7 +132,7 @@ export async function listFolder(
     ...listing,
     hasAllFiles: !listing.isDifference && !hasOmitted && found.unread.length === 0,
     isFiltered: listing.isFiltered || hasOmitted,
-    unmatched: [...listing.unmatched, ...(fileNames ? missingNames(fileNames, found) : [])]
+    unmatched: [...listing.unmatched, ...(fileNames && !record.update ? missingNames(fileNames, found) : [])]
   }
 }
 

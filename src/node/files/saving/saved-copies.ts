@@ -1,0 +1,240 @@
+/**
+ * Finds the saved folder that a path or a name on this computer stands for, and the origin from which it can be updated.
+ */
+import { basename, dirname, join, relative, resolve } from 'node:path'
+import type { PeerKey } from '../../../base/ports.ts'
+import { withoutShareIdSuffix } from '../../../wire/list-message.ts'
+import { badInputError, type NodeError } from '../../api/errors.ts'
+import { containsRealPath, pathInside } from '../../paths.ts'
+import {
+  isFolderRow,
+  type LocalCopy,
+  pathKey,
+  unescapeSourcePath
+} from '../downloaded-files/downloaded-file-index.ts'
+import { hasMoved } from '../downloaded-files/moved-files.ts'
+import { compareLocations, type Origin, originFrom, originInside } from '../placement/origin.ts'
+import { ancestorsOf, type Placement } from '../placement/placements.ts'
+import { filesOf, findSavedParts, type SavedPartPorts } from './saved-parts.ts'
+
+const MAX_LISTED = 20
+
+/** An origin that its owner can be asked about. */
+export type OwnedOrigin = Origin & { peer: PeerKey; path: string }
+
+export interface SavedCopy {
+  path: string
+  /** The owner's name for it. */
+  name: string
+  origin: OwnedOrigin
+  /** The source paths of the only files to update. */
+  files?: string[] | undefined
+}
+
+type SavedFolder = Pick<Placement, 'copy' | 'path' | 'name' | 'origin' | 'isByCid' | 'isDownload'>
+
+export interface SavedCopiesPorts extends SavedPartPorts {
+  nameOf(peer: PeerKey): string
+}
+
+export function ownedOriginAt(place: NonNullable<Placement['place']>): OwnedOrigin {
+  return originFrom({ place }) as OwnedOrigin
+}
+
+export class SavedCopies {
+  readonly #ports: SavedCopiesPorts
+
+  constructor(ports: SavedCopiesPorts) {
+    this.#ports = ports
+  }
+
+  /** Returns the saved folder at a path, or the part of one. @throws NodeError `bad-input`, with the command to use instead */
+  async at(given: string): Promise<SavedCopy> {
+    const { files, placements } = this.#ports
+    const path = await this.#recordedSpellingOf(resolve(given))
+    await this.#refuseFollowed(path)
+    if ((await files.lstat(path)) === undefined) throw badInputError('target', `${path} does not exist`)
+
+    const moved = await this.#movedTo([path, ...ancestorsOf(path)])
+    const folders =
+      moved.length > 0 ? moved : placements.enclosing(path).filter(({ kind }) => kind !== 'file')
+    const parts = folders.flatMap(folder => this.#partOf(folder, path) ?? [])
+    if (folders.length > 0 && parts.length === 0) parts.push(...placements.at(path))
+
+    const [copy, ...others] = ownedAmong(parts)
+    if (copy !== undefined && others.length === 0) return copy
+    if (copy !== undefined) {
+      const advice = `${path} holds the folders of several origins; update one with: p2pnode get --update PEER/PATH -o "${path}"`
+      throw this.#choiceError(advice, [copy, ...others])
+    }
+    if (parts.length + placements.at(path).length > 0)
+      throw badInputError(
+        'target',
+        `${path} has no recorded owner, as after a download by code or cid; to update it, run: p2pnode get --update CODE-OR-LINK -o "${path}"`
+      )
+
+    const below = await this.#updatable(placements.below(path))
+    const outermost = below.filter(
+      each => !placements.enclosing(dirname(each.path)).some(outer => containsRealPath(path, outer.path))
+    )
+    throw below.length > 0
+      ? this.#choiceError(
+          `${path} is not a saved folder; run p2pnode update with one of these:`,
+          outermost.length > 0 ? outermost : below
+        )
+      : badInputError(
+          'target',
+          `${path} is not a saved folder, and contains none; if you moved a copy here from another disk, run: p2pnode get --update --same-folder PEER/PATH -o "${path}"`
+        )
+  }
+
+  /**
+   * Returns the saved folder that has a name, here or at its owner.
+   *
+   * @param output - the folder itself, or the directory that it must be in
+   * @throws NodeError `bad-input` if there are several
+   */
+  async named(name: string, output: string | undefined): Promise<SavedCopy | undefined> {
+    const hasName = (folder: SavedFolder): boolean =>
+      [basename(folder.path), folder.name, withoutShareIdSuffix(folder.name)].some(
+        each => pathKey(each) === pathKey(name)
+      )
+    const moved = output === undefined ? [] : await this.#movedTo([resolve(output), resolve(output, name)])
+    const [copy, ...others] = await this.#updatable([...this.#placementsIn(output), ...moved].filter(hasName))
+
+    if (copy === undefined || others.length === 0) return copy
+    const message = `${others.length + 1} saved folders are named ${name}; run p2pnode update with one of these:`
+    throw this.#choiceError(message, [copy, ...others])
+  }
+
+  /** Returns the origin of the saved folders that have a cid or one of these origins. Undefined unless there is exactly one. */
+  originWith(cid: string, origins: readonly Origin[], output: string | undefined): OwnedOrigin | undefined {
+    const matches = this.#placementsIn(output).filter(
+      ({ origin, kind }) =>
+        kind !== 'file' &&
+        (origin.cid === cid || origins.some(each => compareLocations(each, origin) === 'same'))
+    )
+    const [first, second] = ownedAmong(matches)
+    return second === undefined ? first?.origin : undefined
+  }
+
+  /** Returns the source paths of a partial download's files. Undefined if the whole folder was requested. */
+  async selectionOf({ origin, path }: SavedCopy): Promise<string[] | undefined> {
+    const target = { origin, path, isFolder: true }
+    const isFolder = (await this.#ports.files.stat(path))?.isFolder
+    const parts = isFolder ? await findSavedParts(target, this.#ports) : []
+    const isWhole = parts.some(
+      ({ relation, copy }) => relation !== 'inside' && !copy.only && !copy.isSelection
+    )
+    if (isWhole || parts.length === 0) return undefined
+
+    const rows = parts.flatMap(part => [...filesOf(part, target, this.#ports)])
+    return [...new Set(rows.map(({ source }) => source))]
+  }
+
+  #placementsIn(output: string | undefined): Placement[] {
+    const isThere = ({ path, tree }: Placement): boolean =>
+      output === undefined || [path, dirname(path), tree].includes(resolve(output))
+    return this.#ports.placements.all().filter(each => !each.isGone && isThere(each))
+  }
+
+  /** Returns the folders that have an owner, still exist and are not followed. */
+  async #updatable(folders: Iterable<SavedFolder & Partial<Placement>>): Promise<SavedCopy[]> {
+    const { files, destinations, onError } = this.#ports
+    const byPath = Map.groupBy(folders, ({ path }) => path)
+    const found: SavedCopy[] = []
+
+    for (const [path, same] of byPath) {
+      const copies = ownedAmong(same.filter(({ kind }) => kind !== 'file'))
+      const exists = copies.length > 0 && (await files.stat(path).catch(onError))?.isFolder
+      if (exists && (await destinations.followedFolderAround(path)) === undefined) found.push(...copies)
+    }
+    return found
+  }
+
+  /** Returns the folders that the user has moved to one of these paths, within one disk. */
+  async #movedTo(paths: readonly string[]): Promise<SavedFolder[]> {
+    const { placed, placements, files, onError } = this.#ports
+    const isInPlace = async ({ id, root }: LocalCopy): Promise<boolean> =>
+      placements.get(id)?.isGone === undefined && (await files.lstat(root).catch(onError)) !== undefined
+
+    const moved: SavedFolder[] = []
+    for (const copy of placed.copies().filter(({ isFolder }) => isFolder)) {
+      if (await isInPlace(copy)) continue
+      const origin = originFrom({ ...copy.requested, identity: copy.identity })
+      const folder = placements.get(copy.id) ?? { copy: copy.id, name: basename(copy.root), origin }
+      for (const to of paths)
+        if (await hasMoved({ copy, from: copy.root, to }, 'most', this.#ports))
+          moved.push({ ...folder, path: to })
+    }
+    return moved
+  }
+
+  /** Returns a folder's file or subfolder at a path. Undefined if it has saved nothing there. */
+  #partOf(folder: SavedFolder, path: string): SavedFolder | undefined {
+    const inside = pathInside(pathKey(folder.path), pathKey(path)) && pathInside(folder.path, path)
+    if (inside === '') return folder
+
+    const { placed } = this.#ports
+    const [below] = placed.rowsBelow(folder.copy, inside)
+    const row = placed.rowsAt(folder.copy, inside).find(each => !isFolderRow(each)) ?? below
+    if (row === undefined) return undefined
+
+    const names = unescapeSourcePath(row.source).split('/').slice(0, inside.split('/').length)
+    return {
+      ...folder,
+      path,
+      name: names.at(-1) as string,
+      origin: originInside(folder.origin, names.join('/'))
+    }
+  }
+
+  /** A shell resolves the symbolic links in its working directory, whereas a placement has the path that was requested. */
+  async #recordedSpellingOf(path: string): Promise<string> {
+    const { placements, destinations } = this.#ports
+    if (placements.enclosing(path).length > 0) return path
+
+    const real = await destinations.realPath(path)
+    const parents = new Set(this.#placementsIn(undefined).map(each => dirname(each.path)))
+    for (const parent of parents) {
+      const realParent = await destinations.realPath(parent)
+      if (containsRealPath(realParent, real)) return join(parent, relative(realParent, real))
+    }
+    return path
+  }
+
+  async #refuseFollowed(path: string): Promise<void> {
+    const followed = await this.#ports.destinations.followedFolderAround(path)
+    if (followed === undefined) return
+
+    const [kind, command] = followed.isGroupFolder
+      ? ['a group folder', 'group folder ls']
+      : ['followed', 'follows']
+    throw badInputError(
+      'target',
+      `${followed.path} is ${kind}, so it updates by itself; see: p2pnode ${command}`
+    )
+  }
+
+  #choiceError(advice: string, copies: readonly SavedCopy[]): NodeError {
+    const lines = copies.slice(0, MAX_LISTED).map(({ path, name, origin }) => {
+      const remote =
+        origin.shareName === undefined ? name : [origin.shareName, origin.path].filter(Boolean).join('/')
+      return `\n  ${path}  (from ${this.#ports.nameOf(origin.peer)}/${remote})`
+    })
+    if (copies.length > MAX_LISTED) lines.push(`\n  and ${copies.length - MAX_LISTED} more`)
+    return badInputError('target', advice + lines.join(''), 'ambiguous-name')
+  }
+}
+
+/** Returns the latest folder of each origin that has an owner. Someone's copy does not count beside its original. */
+function ownedAmong(folders: readonly SavedFolder[]): SavedCopy[] {
+  const owned = folders.filter(({ origin, isByCid }) => origin.peer && origin.path !== undefined && !isByCid)
+  const originals = owned.filter(({ isDownload }) => !isDownload)
+
+  const distinct: SavedCopy[] = []
+  for (const { path, name, origin } of (originals.length > 0 ? originals : owned).reverse())
+    if (!distinct.some(each => compareLocations(each.origin, origin) === 'same'))
+      distinct.push({ path, name, origin: origin as OwnedOrigin })
+  return distinct
+}
