@@ -52,7 +52,7 @@ export function recordPlacement(
   const isDefault = request
     ? request.output === undefined && request.destination === undefined
     : place?.isDefault
-  const isPublic = record.finish === 'hold' || record.update !== undefined
+  const isFromShare = record.finish !== 'decrypt' && record.sourcePolicy === undefined
   const sources = [...(record.peers ?? []), ...record.sources.map(({ peerId }) => peerId)]
 
   placements.setPending(copy, id, state !== 'done')
@@ -71,7 +71,10 @@ export function recordPlacement(
     place: rest.place,
     isDownload: rest.isDownload,
     isByCid: (!(record.identity ?? place) && (earlier ?? request)?.isByCid) || undefined,
-    sources: origin.peer === undefined && isPublic ? [...new Set(sources)] : undefined,
+    sources:
+      origin.peer === undefined && (isFromShare || record.update !== undefined)
+        ? [...new Set(sources)]
+        : undefined,
     kind: kindOf(record),
     chosenBy: earlier?.chosenBy ?? (isDefault ? 'node' : 'user'),
     tree: tree ?? earlier?.tree,

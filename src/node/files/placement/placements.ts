@@ -22,7 +22,7 @@ export interface Placement {
   isDownload?: boolean | undefined
   /** Set if a bare cid was requested, so that the origin is only where a catalog listed it. */
   isByCid?: boolean | undefined
-  /** For an origin without a peer, the peers that had the content publicly. */
+  /** For an origin without a peer, the peers that shared the content. */
   sources?: PeerKey[] | undefined
   /** `part` is a folder of which only some files were requested, and `selection` one of which only direct files were. */
   kind: 'file' | 'folder' | 'part' | 'selection'
