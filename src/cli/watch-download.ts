@@ -135,7 +135,7 @@ function noteTarget(out: Output, body: GetRequest, event: GetEvent): void {
   if (body.update && isLinkOutdated)
     out.note(t`the folder has changed since this link was made; updating to the owner's current version`)
   if (isUnconfirmed && body.ifConfirmed === undefined)
-    out.warn(t`the owner has not confirmed this version, so it may replace files with older ones`)
+    out.warn(t`the owner has not confirmed this version, so the update may replace files with older ones`)
 
   if (gaps !== undefined) {
     out.warn(

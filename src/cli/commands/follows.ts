@@ -116,7 +116,7 @@ async function noteRemovals(context: Context, added: Follow): Promise<void> {
   for (const line of removalLines(current)) out.note(escapeForTerminal(line))
   if (mayRemove && current.state !== 'up-to-date')
     out.note(
-      t`earlier downloads that the author has since deleted will be moved to ${escapeForTerminal(join(added.path, TRASH_FOLDER))}`
+      t`previously downloaded files that the author has since deleted will be moved to ${escapeForTerminal(join(added.path, TRASH_FOLDER))}`
     )
 }
 

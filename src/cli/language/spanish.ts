@@ -121,8 +121,8 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'cancelled; complete files remain in {}': 'cancelada; los archivos completos permanecen en {}',
   "using the existing folder {}: files that match the author's are updated from now on, but your own files stay if the author deletes them":
     'se usa la carpeta existente {}: los archivos que coinciden con los del autor se actualizan desde ahora, pero tus propios archivos se conservan si el autor los borra',
-  'earlier downloads that the author has since deleted will be moved to {}':
-    'las descargas anteriores que el autor haya borrado desde entonces se moverán a {}',
+  'previously downloaded files that the author has since deleted will be moved to {}':
+    'los archivos ya descargados que el autor haya borrado desde entonces se moverán a {}',
   'files removed since {} because the author deleted them: {}; they stay for up to 30 days in {}':
     'archivos eliminados desde el {} porque el autor los borró: {}; se conservan hasta 30 días en {}',
   'you still follow this folder, so the download will start again; to stop following it, run: p2pnode unfollow {}':
@@ -464,8 +464,8 @@ export const SPANISH: Readonly<Record<string, string>> = {
     'la carpeta ha cambiado desde que se creó este enlace; se actualiza a la versión actual del propietario',
   'the folder has changed since this link was made; for the current version, run: p2pnode update "{}"':
     'la carpeta ha cambiado desde que se creó este enlace; para obtener la versión actual, ejecuta: p2pnode update "{}"',
-  'the owner has not confirmed this version, so it may replace files with older ones':
-    'el propietario no ha confirmado esta versión, así que puede sustituir archivos por otros más antiguos',
+  'the owner has not confirmed this version, so the update may replace files with older ones':
+    'el propietario no ha confirmado esta versión, así que la actualización puede sustituir archivos por otros más antiguos',
   'update anyway?': '¿actualizar de todos modos?',
   'nothing was changed': 'no se ha cambiado nada',
   '{} of {} folders were not updated': '{} de {} carpetas no se han actualizado',

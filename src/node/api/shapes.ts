@@ -376,17 +376,17 @@ const targetNotes = {
     .optional()
     .meta({ description: 'the target was a name, and subfolders of other shares have that name too' }),
   isLinkOutdated: z.boolean().optional().meta({
-    description: "the owner's current version is not the link's; only an update delivers the current one"
+    description: 'the folder has changed since the link was made; only an update fetches the current version'
   }),
   isUnconfirmed: z.boolean().optional().meta({
-    description: 'no owner has confirmed the version of this update, so it may be older than the copy'
+    description: 'no owner has confirmed the version of this update, so it may be older than the local copy'
   }),
   savedFrom: z
     .object({ peerId, nickname: z.string().nullable(), path: z.string(), isPartial: z.boolean() })
     .optional()
     .meta({
       description:
-        'the target was a saved folder, and this is its origin; with `isPartial`, only its saved files are updated'
+        'the origin of the target, if the target is a saved folder; with `isPartial`, only the saved files are updated'
     })
 }
 

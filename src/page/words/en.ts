@@ -456,7 +456,7 @@ export const en = {
     staysWith: (name: string) => `Deleting a file does not take it back once ${name} has received it.`,
     addedToHandIn: (folder: string, n: number) =>
       `${files(n)} added to your folder in ${folder}. The inbox shows what has been received.`,
-    withdrawn: (n: number) => `Withdrew ${files(n)}, which you still have:`,
+    withdrawn: (n: number) => `This member withdrew ${files(n)}, which you still have:`,
     leaveReshares:
       'The other members’ files stay available to the group from this device until you stop sharing them in “My shares”.',
     shareAgain: 'Share it again',

@@ -71,8 +71,7 @@ export class UpdateResolver {
     const { savedCopies } = this.#ports
     const { target, output, sameFolder, only } = request
     if (isSavedPath(request)) {
-      if (output !== undefined)
-        throw badInputError('output', 'a saved folder is updated where it is; omit -o')
+      if (output !== undefined) throw badInputError('output', 'a saved folder is updated in place; omit -o')
       const copy = await savedCopies.at(target)
       return { ...copy, files: only === undefined ? await savedCopies.selectionOf(copy) : undefined }
     }

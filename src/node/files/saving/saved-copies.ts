@@ -64,7 +64,7 @@ export class SavedCopies {
     const [copy, ...others] = ownedAmong(parts)
     if (copy !== undefined && others.length === 0) return copy
     if (copy !== undefined) {
-      const advice = `${path} holds the folders of several origins; update one with: p2pnode get --update PEER/PATH -o "${path}"`
+      const advice = `${path} contains folders from several origins; update one with: p2pnode get --update PEER/PATH -o "${path}"`
       throw this.#choiceError(advice, [copy, ...others])
     }
     if (parts.length + placements.at(path).length > 0)
@@ -212,7 +212,7 @@ export class SavedCopies {
       : ['followed', 'follows']
     throw badInputError(
       'target',
-      `${followed.path} is ${kind}, so it updates by itself; see: p2pnode ${command}`
+      `${followed.path} is ${kind}, so it is updated automatically; see: p2pnode ${command}`
     )
   }
 
