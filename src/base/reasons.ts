@@ -26,8 +26,8 @@ export const REASONS = [
   'ambiguous-name',
   'search-expired',
   'no-more-results',
-  'row-not-shown',
   'unconfirmed-version',
+  'row-not-shown',
   'switching-networks',
   // Addresses and sources
   'invalid-address',

@@ -20,7 +20,6 @@ import { UpdateResolver } from '../../node/files/requests/update-resolver.ts'
 import { FolderInspector } from '../../node/files/results/folder-inspector.ts'
 import { SavedCopies } from '../../node/files/saving/saved-copies.ts'
 import { Targets } from '../../node/files/targets.ts'
-import { peerName } from '../../typed/peer-name.ts'
 import { isFolder } from '../../wire/list-message.ts'
 import { batchPorts } from '../core/batch-ports.ts'
 import type { Core } from '../core/core.ts'
@@ -158,7 +157,7 @@ export function createDownloads(core: Core, sharing: ShareFeature): DownloadFeat
     targets,
     savedCopies: new SavedCopies({
       ...sharing,
-      nameOf: peer => peerName({ peerId: peer, nickname: targets.nickname(peer) }),
+      nicknameOf: peer => targets.nickname(peer),
       onError
     }),
     onError

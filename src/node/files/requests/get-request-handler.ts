@@ -130,11 +130,11 @@ export class GetRequestHandler {
   /** An offline owner does not delay the end of a download that other peers have served. */
   async #ifAnsweredSoon(
     answer: Promise<LinkNotes>,
-    { from }: DownloadTarget,
+    { from, folder }: DownloadTarget,
     signal: AbortSignal
   ): Promise<LinkNotes | undefined> {
     const { clock, isConnected } = this.#ports
-    if (from === undefined || !isConnected(from)) return undefined
+    if (from === undefined || folder === undefined || !isConnected(from)) return undefined
 
     using limit = timeLimit(clock, OWNER_GRACE_MS, signal)
     return await abortable(answer, limit.signal).catch(error => void this.#ports.onError(error))

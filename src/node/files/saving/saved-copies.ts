@@ -3,6 +3,7 @@
  */
 import { basename, dirname, join, relative, resolve } from 'node:path'
 import type { PeerKey } from '../../../base/ports.ts'
+import { peerName } from '../../../typed/peer-name.ts'
 import { withoutShareIdSuffix } from '../../../wire/list-message.ts'
 import { badInputError, type NodeError } from '../../api/errors.ts'
 import { containsRealPath, pathInside } from '../../paths.ts'
@@ -34,7 +35,7 @@ export interface SavedCopy {
 type SavedFolder = Pick<Placement, 'copy' | 'path' | 'name' | 'origin' | 'isByCid' | 'isDownload'>
 
 export interface SavedCopiesPorts extends SavedPartPorts {
-  nameOf(peer: PeerKey): string
+  nicknameOf(peer: PeerKey): string | undefined
 }
 
 export function ownedOriginAt(place: NonNullable<Placement['place']>): OwnedOrigin {
@@ -220,7 +221,7 @@ export class SavedCopies {
     const lines = copies.slice(0, MAX_LISTED).map(({ path, name, origin }) => {
       const remote =
         origin.shareName === undefined ? name : [origin.shareName, origin.path].filter(Boolean).join('/')
-      return `\n  ${path}  (from ${this.#ports.nameOf(origin.peer)}/${remote})`
+      return `\n  ${path}  (from ${peerName({ peerId: origin.peer, nickname: this.#ports.nicknameOf(origin.peer) })}/${remote})`
     })
     if (copies.length > MAX_LISTED) lines.push(`\n  and ${copies.length - MAX_LISTED} more`)
     return badInputError('target', advice + lines.join(''), 'ambiguous-name')
