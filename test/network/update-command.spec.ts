@@ -68,9 +68,34 @@ describe('Updating a saved folder', () => {
     const { 'new.pdf': _, ...others } = NEW
     assert.deepEqual([code, await saved()], [0, { ...others, 'slides.pdf': OLD['slides.pdf'] }])
 
+    await eventually(async () =>
+      assert.deepEqual(
+        (await ana.browse(ben.peerId)).flatMap(({ path, mime }) => (mime === 'inode/directory' ? [] : path)),
+        ['Course/Week 1/notes.txt', 'Course/exam.txt', 'Course/slides.pdf']
+      )
+    )
+
     await ben.cli('update', net.path(COPY))
     assert.deepEqual(await saved(), NEW)
   })
+
+  it('moves a saved file of a partial download when its owner does', async () => {
+    await ben.get({ target: `${ana.peerId}/Course`, only: ['*.pdf'] })
+    await rename(net.path('ana/Course/slides.pdf'), net.path('ana/Course/Week 1/deck.pdf'))
+    await ana.scan()
+
+    await ben.cli('update', net.path(COPY))
+    assert.deepEqual(await saved(), { 'Week 1/deck.pdf': OLD['slides.pdf'] })
+  })
+
+  for (const name of ['Course', 'Mine'])
+    it(`finds a copy that was renamed in the downloads folder by the name ${name}`, async () => {
+      await rename((await ben.get({ target: await link() })).path, net.path('ben/downloads/Mine'))
+      await correct()
+
+      await ben.get({ target: name, update: true })
+      assert.deepEqual(await saved('ben/downloads/Mine'), NEW)
+    })
 
   for (const [selection, expected] of [
     [{ only: ['*.pdf', 'draft.txt'] }, { 'slides.pdf': NEW['slides.pdf'] }],

@@ -218,7 +218,8 @@ async function update(context: Context, typed: string[], flags: Pick<GetFlags, '
         const isFatal = !(error instanceof CliError) || signal.aborted || error.code === 'not-running'
         if (isFatal || paths.length === 1) throw error
         failures.push(error)
-        out.warn(`${escapeForTerminal(path)}: ${error.message.split('\n').map(escapeForTerminal).join('\n')}`)
+        const message = error.message.includes(path) ? error.message : `${path}: ${error.message}`
+        out.warn(message.split('\n').map(escapeForTerminal).join('\n'))
       }
     )
 

@@ -157,6 +157,7 @@ export function createDownloads(core: Core, sharing: ShareFeature): DownloadFeat
     targets,
     savedCopies: new SavedCopies({
       ...sharing,
+      downloadsFolder: options.downloads,
       nicknameOf: peer => targets.nickname(peer),
       onError
     }),

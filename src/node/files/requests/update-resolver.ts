@@ -60,9 +60,7 @@ export class UpdateResolver {
   /** @throws NodeError */
   async resolve(request: GetRequest, options: Options): Promise<ResolvedRequest> {
     const copy = await this.#savedCopyOf(request)
-    const resolved = await (copy
-      ? this.#resolveCopy(copy, request, options)
-      : this.#resolveRemote(request, options))
+    const resolved = await (copy ? this.#resolveCopy(copy, options) : this.#resolveRemote(request, options))
 
     return { ...resolved, ifConfirmed: request.ifConfirmed && resolved.notes?.isUnconfirmed }
   }
@@ -83,7 +81,7 @@ export class UpdateResolver {
     return isName && !sameFolder ? await savedCopies.named(name, output) : undefined
   }
 
-  async #resolveCopy(copy: SavedCopy, { only }: GetRequest, options: Options): Promise<ResolvedRequest> {
+  async #resolveCopy(copy: SavedCopy, options: Options): Promise<ResolvedRequest> {
     const { origin, path, name, files } = copy
     const current = await this.#askOwner(origin, name, options).catch(error => {
       if (!hasErrorCode(error, 'not-found') && !hasErrorCode(error, 'bad-input')) throw error
@@ -95,7 +93,7 @@ export class UpdateResolver {
       peerId: origin.peer,
       nickname: this.#ports.targets.nickname(origin.peer) ?? null,
       path: current.target.place?.path ?? name,
-      isPartial: (files ?? only) !== undefined
+      isPartial: files !== undefined
     }
     return { ...current, copyPath: path, names: files, notes: { savedFrom } }
   }

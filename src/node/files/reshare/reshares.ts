@@ -133,7 +133,8 @@ export class Reshares {
     if (share !== undefined && copy.share === undefined) await link(share)
     if (share !== undefined) return await share.onDownloadFinished(arrival)
 
-    const listed = this.#reshareAt(root, copy)
+    const listed =
+      this.#reshareAt(root, copy) ?? (isUpdate ? this.#reshareOfAncestor(ancestor, real) : undefined)
     if (listed === undefined && overlapsShare) return
     if (listed === undefined && copy.isFolder && fetched.some(({ wasThere }) => wasThere))
       await this.#inheritFromMovedCopies(copy)
@@ -279,6 +280,12 @@ export class Reshares {
       return each.real === real ? each.isFolder === (kind === 'folder') : this.#hasFile(each, real)
     }
     return this.#resharesContaining(real).find(fits)
+  }
+
+  /** Returns the reshare of the saved folder whose part has been updated, so that the part does not become a share of its own. */
+  #reshareOfAncestor(ancestor: string | undefined, real: string): Reshare | undefined {
+    const id = ancestor && this.#ports.placed.localCopy(ancestor)?.share?.id
+    return this.#resharesContaining(real).find(({ saved }) => saved.id === id)
   }
 
   #treeAt(top: RootMetadata, to: Audience): Promise<Reshare> {

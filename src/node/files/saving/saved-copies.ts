@@ -35,6 +35,7 @@ export interface SavedCopy {
 type SavedFolder = Pick<Placement, 'copy' | 'path' | 'name' | 'origin' | 'isByCid' | 'isDownload'>
 
 export interface SavedCopiesPorts extends SavedPartPorts {
+  downloadsFolder: string
   nicknameOf(peer: PeerKey): string | undefined
 }
 
@@ -54,7 +55,11 @@ export class SavedCopies {
     const { files, placements } = this.#ports
     const path = await this.#recordedSpellingOf(resolve(given))
     await this.#refuseFollowed(path)
-    if ((await files.lstat(path)) === undefined) throw badInputError('target', `${path} does not exist`)
+    if ((await files.lstat(path)) === undefined)
+      throw badInputError(
+        'target',
+        `${path} does not exist; to update by a name, link or row, run: p2pnode get --update TARGET`
+      )
 
     const moved = await this.#movedTo([path, ...ancestorsOf(path)])
     const folders =
@@ -100,7 +105,7 @@ export class SavedCopies {
       [basename(folder.path), folder.name, withoutShareIdSuffix(folder.name)].some(
         each => pathKey(each) === pathKey(name)
       )
-    const moved = output === undefined ? [] : await this.#movedTo([resolve(output), resolve(output, name)])
+    const moved = await this.#movedTo(await this.#unrecordedFoldersIn(output), hasName)
     const [copy, ...others] = await this.#updatable([...this.#placementsIn(output), ...moved].filter(hasName))
 
     if (copy === undefined || others.length === 0) return copy
@@ -139,6 +144,16 @@ export class SavedCopies {
     return this.#ports.placements.all().filter(each => !each.isGone && isThere(each))
   }
 
+  /** Returns the directories that a renamed copy may be: `output`, and those in it or in the downloads folder. */
+  async #unrecordedFoldersIn(output: string | undefined): Promise<string[]> {
+    const { files, placements, downloadsFolder, onError } = this.#ports
+    const parent = resolve(output ?? downloadsFolder)
+    const entries = (await files.list(parent).catch(onError)) ?? []
+    const children = entries.flatMap(({ name, isFolder }) => (isFolder ? join(parent, name) : []))
+
+    return [parent, ...children].filter(path => placements.at(path).length === 0)
+  }
+
   /** Returns the folders that have an owner, still exist and are not followed. */
   async #updatable(folders: Iterable<SavedFolder & Partial<Placement>>): Promise<SavedCopy[]> {
     const { files, destinations, onError } = this.#ports
@@ -154,7 +169,10 @@ export class SavedCopies {
   }
 
   /** Returns the folders that the user has moved to one of these paths, within one disk. */
-  async #movedTo(paths: readonly string[]): Promise<SavedFolder[]> {
+  async #movedTo(
+    paths: readonly string[],
+    isWanted: (folder: SavedFolder) => boolean = () => true
+  ): Promise<SavedFolder[]> {
     const { placed, placements, files, onError } = this.#ports
     const isInPlace = async ({ id, root }: LocalCopy): Promise<boolean> =>
       placements.get(id)?.isGone === undefined && (await files.lstat(root).catch(onError)) !== undefined
@@ -165,7 +183,10 @@ export class SavedCopies {
       const origin = originFrom({ ...copy.requested, identity: copy.identity })
       const folder = placements.get(copy.id) ?? { copy: copy.id, name: basename(copy.root), origin }
       for (const to of paths)
-        if (await hasMoved({ copy, from: copy.root, to }, 'most', this.#ports))
+        if (
+          isWanted({ ...folder, path: to }) &&
+          (await hasMoved({ copy, from: copy.root, to }, 'most', this.#ports))
+        )
           moved.push({ ...folder, path: to })
     }
     return moved

@@ -15,7 +15,6 @@ import {
 } from '../../downloaded-files/downloaded-file-index.ts'
 import { pathFilterFor, relativizePatterns } from '../../saving/only-patterns.ts'
 import type { PartFiles } from '../../saving/ports.ts'
-import { foldersAbove } from '../../share/published-paths.ts'
 import type { DownloadRecord } from '../download-record.ts'
 import { changedLinks, type NodeLookup, nodesBySlotPath } from './changed-links.ts'
 import type { FolderOrFile } from './folder-reader.ts'
@@ -102,11 +101,12 @@ export async function listFolder(
   base?: LocalVersion
 ): Promise<FetchListing> {
   const { cid: root, selection } = record
-  const fileNames = record.names && new Set(record.names)
-  const parents = new Set(record.names?.flatMap(name => foldersAbove(name)))
+  // An update reads every subfolder, because the owner may have moved a selected file.
+  const fileNames = record.names && !record.update ? new Set(record.names) : undefined
   let hasOmitted = false
   const isSelected = ({ cid, source }: ListedNode): boolean => {
-    const isNamed = fileNames === undefined || fileNames.has(source) || parents.has(source)
+    // A selected name may turn out to be a subfolder, whose entries are not selected.
+    const isNamed = fileNames === undefined || (fileNames.has(source) && !source.includes('/'))
     if (isNamed && selection?.has(cid) !== false) return true
     hasOmitted = true
     return false
@@ -122,7 +122,12 @@ export async function listFolder(
     level = reads.flatMap(({ below }) => below).filter(isSelected)
   }
   const { found } = tree
-  if (selection !== undefined || fileNames !== undefined) {
+  if (record.names && record.update) {
+    const saved = savedFilesAmong(found.allFiles, record.names, base)
+    hasOmitted = true
+    found.allFiles = saved
+  }
+  if (selection !== undefined || record.names !== undefined) {
     const needed = withAncestors(found.allFiles)
     hasOmitted ||= fileNames !== undefined && found.allFolders.length > needed.size
     found.allFolders = found.allFolders.filter(({ path }) => needed.has(path))
@@ -132,8 +137,21 @@ export async function listFolder(
     ...listing,
     hasAllFiles: !listing.isDifference && !hasOmitted && found.unread.length === 0,
     isFiltered: listing.isFiltered || hasOmitted,
-    unmatched: [...listing.unmatched, ...(fileNames && !record.update ? missingNames(fileNames, found) : [])]
+    unmatched: [...listing.unmatched, ...(fileNames ? missingNames(fileNames, found) : [])]
   }
+}
+
+/** Returns the files at these source paths, and those that the owner has moved from one of them. */
+function savedFilesAmong(
+  files: ListedFile[],
+  sources: readonly string[],
+  base: LocalVersion | undefined
+): ListedFile[] {
+  const saved = new Set(sources)
+  const missing = saved.difference(new Set(files.map(({ source }) => source)))
+  const moved = new Set(missing.values().map(source => base?.rowBySourcePath(source)?.written?.cid))
+
+  return files.filter(({ source, cid }) => saved.has(source) || moved.delete(cid))
 }
 
 /**
