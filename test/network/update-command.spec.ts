@@ -173,6 +173,11 @@ describe('Updating a saved folder', () => {
     await (await net.join('cleo')).get({ target: current })
     await ana.kill()
 
+    await assert.rejects(ben.get({ target: current, update: true, ifConfirmed: true }), {
+      reason: 'unconfirmed-version'
+    })
+    assert.deepEqual(await saved(), OLD)
+
     const { code, err } = await ben.cli('get', '--update', '--quiet', current)
     assert.match(err, /warning: the owner has not confirmed this version/)
     assert.deepEqual([code, await saved()], [0, { ...OLD, ...NEW }])
