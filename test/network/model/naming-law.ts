@@ -240,7 +240,7 @@ class History {
 
   async #forgery() {
     const root = dirname(await this.#net.write('dan/Forgery/exam.txt', 'the exam is cancelled'))
-    await this.#dan.share(root)
+    if (!(await this.#dan.shares()).some(({ path }) => path === root)) await this.#dan.share(root)
     await sleep(systemClock, SCAN_MS)
     return await this.#dan.link(root)
   }
