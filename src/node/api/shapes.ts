@@ -133,6 +133,9 @@ const waitingFileSchema = z.object({
 })
 export type WaitingFile = z.infer<typeof waitingFileSchema>
 
+const UNREAD_REASONS = ['no-text', 'encrypted', 'damaged', 'too-large', 'too-slow', 'cut'] as const
+export type UnreadReason = (typeof UNREAD_REASONS)[number]
+
 export const shareSchema = z
   .object({
     id: z.string(),
@@ -173,6 +176,21 @@ export const shareSchema = z
     hasMusic: z.literal(true).optional(),
     /** The share is mostly music, and its owner has not chosen whether to share tags. */
     suggestsTags: z.literal(true).optional(),
+    /** The share's documents are also searchable by their text. */
+    text: z.literal(true).optional(),
+    hasDocuments: z.literal(true).optional(),
+    /** The share has documents, and its owner has not chosen whether to share their text. */
+    suggestsText: z.literal(true).optional(),
+    /** Only with `text`. `unread` lists the documents that are not searchable, or only in part (`cut`). */
+    documents: z
+      .object({
+        indexed: z.number(),
+        waiting: z.number(),
+        unread: z.array(z.object({ path: z.string(), reason: z.enum(UNREAD_REASONS) })),
+        /** The number of documents omitted from `unread`. */
+        moreUnread: z.number()
+      })
+      .optional(),
     /** Followers still have files that the share has lost. `files` is null if their number is unknown. */
     kept: z.object({ files: z.number().nullable(), isFetching: z.boolean() }).optional(),
     /** The share is a reshare of a finished download. */

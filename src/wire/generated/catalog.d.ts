@@ -15,6 +15,7 @@ export interface Head {
     hasTags?: boolean;
     isKept?: boolean;
     keepsSeq?: number;
+    hasText?: boolean;
 }
 export declare namespace Head {
     const codec: () => Codec<Head>;
@@ -74,9 +75,13 @@ export declare namespace Head {
         field: '$.keepsSeq';
         value: number;
     }
+    interface HeadHasTextFieldEvent {
+        field: '$.hasText';
+        value: boolean;
+    }
     function encode(obj: Partial<Head>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Head>): Head;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Head>): Generator<HeadProviderFieldEvent | HeadNicknameFieldEvent | HeadSeqFieldEvent | HeadTtlSFieldEvent | HeadFilesFieldEvent | HeadBytesFieldEvent | HeadPledgeFreeFieldEvent | HeadPageCountFieldEvent | HeadPagesRootFieldEvent | HeadListingFieldEvent | HeadFoldersFieldEvent | HeadHasTagsFieldEvent | HeadIsKeptFieldEvent | HeadKeepsSeqFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Head>): Generator<HeadProviderFieldEvent | HeadNicknameFieldEvent | HeadSeqFieldEvent | HeadTtlSFieldEvent | HeadFilesFieldEvent | HeadBytesFieldEvent | HeadPledgeFreeFieldEvent | HeadPageCountFieldEvent | HeadPagesRootFieldEvent | HeadListingFieldEvent | HeadFoldersFieldEvent | HeadHasTagsFieldEvent | HeadIsKeptFieldEvent | HeadKeepsSeqFieldEvent | HeadHasTextFieldEvent>;
 }
 export interface Page {
     entries: Entry[];
@@ -518,4 +523,27 @@ export declare namespace Sound {
     function encode(obj: Partial<Sound>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Sound>): Sound;
     function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Sound>): Generator<SoundDurationFieldEvent | SoundBitrateFieldEvent | SoundDiscFieldEvent | SoundTrackFieldEvent>;
+}
+export interface Passage {
+    text: Uint8Array<ArrayBuffer>;
+    page: number;
+    count: number;
+}
+export declare namespace Passage {
+    const codec: () => Codec<Passage>;
+    interface PassageTextFieldEvent {
+        field: '$.text';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface PassagePageFieldEvent {
+        field: '$.page';
+        value: number;
+    }
+    interface PassageCountFieldEvent {
+        field: '$.count';
+        value: number;
+    }
+    function encode(obj: Partial<Passage>): Uint8Array<ArrayBuffer>;
+    function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Passage>): Passage;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Passage>): Generator<PassageTextFieldEvent | PassagePageFieldEvent | PassageCountFieldEvent>;
 }

@@ -66,6 +66,10 @@ export var Head;
                     w.uint32(112);
                     w.uint64Number(obj.keepsSeq);
                 }
+                if (obj.hasText != null) {
+                    w.uint32(120);
+                    w.bool(obj.hasText);
+                }
                 if (opts.lengthDelimited !== false) {
                     w.ldelim();
                 }
@@ -140,6 +144,10 @@ export var Head;
                         }
                         case 14: {
                             obj.keepsSeq = reader.uint64Number();
+                            break;
+                        }
+                        case 15: {
+                            obj.hasText = reader.bool();
                             break;
                         }
                         default: {
@@ -249,6 +257,13 @@ export var Head;
                             yield {
                                 field: `${prefix}.keepsSeq`,
                                 value: reader.uint64Number()
+                            };
+                            break;
+                        }
+                        case 15: {
+                            yield {
+                                field: `${prefix}.hasText`,
+                                value: reader.bool()
                             };
                             break;
                         }
@@ -1962,3 +1977,105 @@ export var Sound;
     }
     Sound.stream = stream;
 })(Sound || (Sound = {}));
+export var Passage;
+(function (Passage) {
+    let _codec;
+    Passage.codec = () => {
+        if (_codec == null) {
+            _codec = message((obj, w, opts = {}) => {
+                if (opts.lengthDelimited !== false) {
+                    w.fork();
+                }
+                if ((obj.text != null && obj.text.byteLength > 0)) {
+                    w.uint32(10);
+                    w.bytes(obj.text);
+                }
+                if ((obj.page != null && obj.page !== 0)) {
+                    w.uint32(16);
+                    w.uint32(obj.page);
+                }
+                if ((obj.count != null && obj.count !== 0)) {
+                    w.uint32(24);
+                    w.uint32(obj.count);
+                }
+                if (opts.lengthDelimited !== false) {
+                    w.ldelim();
+                }
+            }, (reader, length, opts = {}) => {
+                const obj = {
+                    text: uint8ArrayAlloc(0),
+                    page: 0,
+                    count: 0
+                };
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            obj.text = reader.bytes();
+                            break;
+                        }
+                        case 2: {
+                            obj.page = reader.uint32();
+                            break;
+                        }
+                        case 3: {
+                            obj.count = reader.uint32();
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+                return obj;
+            }, function* (reader, length, prefix, opts = {}) {
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            yield {
+                                field: `${prefix}.text`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
+                        case 2: {
+                            yield {
+                                field: `${prefix}.page`,
+                                value: reader.uint32()
+                            };
+                            break;
+                        }
+                        case 3: {
+                            yield {
+                                field: `${prefix}.count`,
+                                value: reader.uint32()
+                            };
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+            });
+        }
+        return _codec;
+    };
+    function encode(obj) {
+        return encodeMessage(obj, Passage.codec());
+    }
+    Passage.encode = encode;
+    function decode(buf, opts) {
+        return decodeMessage(buf, Passage.codec(), opts);
+    }
+    Passage.decode = decode;
+    function stream(buf, opts) {
+        return streamMessage(buf, Passage.codec(), opts);
+    }
+    Passage.stream = stream;
+})(Passage || (Passage = {}));

@@ -570,3 +570,26 @@ export declare namespace Sound {
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Sound>): Sound;
     function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Sound>): Generator<SoundDurationFieldEvent | SoundBitrateFieldEvent | SoundDiscFieldEvent | SoundTrackFieldEvent>;
 }
+export interface Passage {
+    text: Uint8Array<ArrayBuffer>;
+    page: number;
+    count: number;
+}
+export declare namespace Passage {
+    const codec: () => Codec<Passage>;
+    interface PassageTextFieldEvent {
+        field: '$.text';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface PassagePageFieldEvent {
+        field: '$.page';
+        value: number;
+    }
+    interface PassageCountFieldEvent {
+        field: '$.count';
+        value: number;
+    }
+    function encode(obj: Partial<Passage>): Uint8Array<ArrayBuffer>;
+    function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Passage>): Passage;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Passage>): Generator<PassageTextFieldEvent | PassagePageFieldEvent | PassageCountFieldEvent>;
+}

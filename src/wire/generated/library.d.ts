@@ -160,6 +160,21 @@ export declare namespace LibraryMessage {
         value: number;
         index: number;
     }
+    interface LibraryMessageFoundPassagesTextFieldEvent {
+        field: '$.found.passages[].text';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface LibraryMessageFoundPassagesPageFieldEvent {
+        field: '$.found.passages[].page';
+        value: number;
+        index: number;
+    }
+    interface LibraryMessageFoundPassagesCountFieldEvent {
+        field: '$.found.passages[].count';
+        value: number;
+        index: number;
+    }
     interface LibraryMessageBusyRetryMsFieldEvent {
         field: '$.busy.retryMs';
         value: number;
@@ -365,7 +380,7 @@ export declare namespace LibraryMessage {
     }
     function encode(obj: Partial<LibraryMessage>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<LibraryMessage>): LibraryMessage;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<LibraryMessage>): Generator<LibraryMessageFindTextFieldEvent | LibraryMessageFindCursorFieldEvent | LibraryMessageFindLimitFieldEvent | LibraryMessageFindSuggestFieldEvent | LibraryMessageFoundEntriesCidFieldEvent | LibraryMessageFoundEntriesPathFieldEvent | LibraryMessageFoundEntriesSizeFieldEvent | LibraryMessageFoundEntriesMimeFieldEvent | LibraryMessageFoundEntriesModifiedFieldEvent | LibraryMessageFoundCursorFieldEvent | LibraryMessageFoundListingFieldEvent | LibraryMessageFoundFilesFieldEvent | LibraryMessageFoundTagsArtistFieldEvent | LibraryMessageFoundTagsAlbumFieldEvent | LibraryMessageFoundTagsTitleFieldEvent | LibraryMessageFoundSoundsDurationFieldEvent | LibraryMessageFoundSoundsBitrateFieldEvent | LibraryMessageFoundSoundsDiscFieldEvent | LibraryMessageFoundSoundsTrackFieldEvent | LibraryMessageFoundNearEntriesCidFieldEvent | LibraryMessageFoundNearEntriesPathFieldEvent | LibraryMessageFoundNearEntriesSizeFieldEvent | LibraryMessageFoundNearEntriesMimeFieldEvent | LibraryMessageFoundNearEntriesModifiedFieldEvent | LibraryMessageFoundNearTagsArtistFieldEvent | LibraryMessageFoundNearTagsAlbumFieldEvent | LibraryMessageFoundNearTagsTitleFieldEvent | LibraryMessageFoundNearSoundsDurationFieldEvent | LibraryMessageFoundNearSoundsBitrateFieldEvent | LibraryMessageFoundNearSoundsDiscFieldEvent | LibraryMessageFoundNearSoundsTrackFieldEvent | LibraryMessageBusyRetryMsFieldEvent | LibraryMessageListPathFieldEvent | LibraryMessageListDepthFieldEvent | LibraryMessageListAfterPathFieldEvent | LibraryMessageListAfterShareFieldEvent | LibraryMessageListPublicOnlyFieldEvent | LibraryMessageListAlsoFieldEvent | LibraryMessageListNewestFieldEvent | LibraryMessageListedItemsPathFieldEvent | LibraryMessageListedItemsShareFieldEvent | LibraryMessageListedItemsCidFieldEvent | LibraryMessageListedItemsSizeFieldEvent | LibraryMessageListedItemsMimeFieldEvent | LibraryMessageListedItemsModifiedFieldEvent | LibraryMessageListedItemsFilesFieldEvent | LibraryMessageListedItemsEntriesCidFieldEvent | LibraryMessageListedItemsEntriesPathFieldEvent | LibraryMessageListedItemsEntriesSizeFieldEvent | LibraryMessageListedItemsEntriesMimeFieldEvent | LibraryMessageListedItemsEntriesModifiedFieldEvent | LibraryMessageListedItemsRestrictedFieldEvent | LibraryMessageListedItemsHasNamesakeFieldEvent | LibraryMessageListedItemsIsCopyFieldEvent | LibraryMessageListedItemsDurationFieldEvent | LibraryMessageListedItemsBitrateFieldEvent | LibraryMessageListedItemsKeepsNameFieldEvent | LibraryMessageListedItemsTagsArtistFieldEvent | LibraryMessageListedItemsTagsAlbumFieldEvent | LibraryMessageListedItemsTagsTitleFieldEvent | LibraryMessageListedItemsSinceFieldEvent | LibraryMessageListedItemsDiscFieldEvent | LibraryMessageListedItemsTrackFieldEvent | LibraryMessageListedItemsHasAudioFieldEvent | LibraryMessageListedItemsWaitingFilesFieldEvent | LibraryMessageListedMoreFieldEvent | LibraryMessageListedListingFieldEvent | LibraryMessageListedNowFieldEvent | LibraryMessageListedIsCutFieldEvent | LibraryMessageGetThumbnailCidFieldEvent | LibraryMessageGetThumbnailFolderFieldEvent | LibraryMessageGetThumbnailSizeFieldEvent | LibraryMessageGetThumbnailPublicOnlyFieldEvent | LibraryMessageThumbnailJpegFieldEvent | LibraryMessageThumbnailKindFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<LibraryMessage>): Generator<LibraryMessageFindTextFieldEvent | LibraryMessageFindCursorFieldEvent | LibraryMessageFindLimitFieldEvent | LibraryMessageFindSuggestFieldEvent | LibraryMessageFoundEntriesCidFieldEvent | LibraryMessageFoundEntriesPathFieldEvent | LibraryMessageFoundEntriesSizeFieldEvent | LibraryMessageFoundEntriesMimeFieldEvent | LibraryMessageFoundEntriesModifiedFieldEvent | LibraryMessageFoundCursorFieldEvent | LibraryMessageFoundListingFieldEvent | LibraryMessageFoundFilesFieldEvent | LibraryMessageFoundTagsArtistFieldEvent | LibraryMessageFoundTagsAlbumFieldEvent | LibraryMessageFoundTagsTitleFieldEvent | LibraryMessageFoundSoundsDurationFieldEvent | LibraryMessageFoundSoundsBitrateFieldEvent | LibraryMessageFoundSoundsDiscFieldEvent | LibraryMessageFoundSoundsTrackFieldEvent | LibraryMessageFoundNearEntriesCidFieldEvent | LibraryMessageFoundNearEntriesPathFieldEvent | LibraryMessageFoundNearEntriesSizeFieldEvent | LibraryMessageFoundNearEntriesMimeFieldEvent | LibraryMessageFoundNearEntriesModifiedFieldEvent | LibraryMessageFoundNearTagsArtistFieldEvent | LibraryMessageFoundNearTagsAlbumFieldEvent | LibraryMessageFoundNearTagsTitleFieldEvent | LibraryMessageFoundNearSoundsDurationFieldEvent | LibraryMessageFoundNearSoundsBitrateFieldEvent | LibraryMessageFoundNearSoundsDiscFieldEvent | LibraryMessageFoundNearSoundsTrackFieldEvent | LibraryMessageFoundPassagesTextFieldEvent | LibraryMessageFoundPassagesPageFieldEvent | LibraryMessageFoundPassagesCountFieldEvent | LibraryMessageBusyRetryMsFieldEvent | LibraryMessageListPathFieldEvent | LibraryMessageListDepthFieldEvent | LibraryMessageListAfterPathFieldEvent | LibraryMessageListAfterShareFieldEvent | LibraryMessageListPublicOnlyFieldEvent | LibraryMessageListAlsoFieldEvent | LibraryMessageListNewestFieldEvent | LibraryMessageListedItemsPathFieldEvent | LibraryMessageListedItemsShareFieldEvent | LibraryMessageListedItemsCidFieldEvent | LibraryMessageListedItemsSizeFieldEvent | LibraryMessageListedItemsMimeFieldEvent | LibraryMessageListedItemsModifiedFieldEvent | LibraryMessageListedItemsFilesFieldEvent | LibraryMessageListedItemsEntriesCidFieldEvent | LibraryMessageListedItemsEntriesPathFieldEvent | LibraryMessageListedItemsEntriesSizeFieldEvent | LibraryMessageListedItemsEntriesMimeFieldEvent | LibraryMessageListedItemsEntriesModifiedFieldEvent | LibraryMessageListedItemsRestrictedFieldEvent | LibraryMessageListedItemsHasNamesakeFieldEvent | LibraryMessageListedItemsIsCopyFieldEvent | LibraryMessageListedItemsDurationFieldEvent | LibraryMessageListedItemsBitrateFieldEvent | LibraryMessageListedItemsKeepsNameFieldEvent | LibraryMessageListedItemsTagsArtistFieldEvent | LibraryMessageListedItemsTagsAlbumFieldEvent | LibraryMessageListedItemsTagsTitleFieldEvent | LibraryMessageListedItemsSinceFieldEvent | LibraryMessageListedItemsDiscFieldEvent | LibraryMessageListedItemsTrackFieldEvent | LibraryMessageListedItemsHasAudioFieldEvent | LibraryMessageListedItemsWaitingFilesFieldEvent | LibraryMessageListedMoreFieldEvent | LibraryMessageListedListingFieldEvent | LibraryMessageListedNowFieldEvent | LibraryMessageListedIsCutFieldEvent | LibraryMessageGetThumbnailCidFieldEvent | LibraryMessageGetThumbnailFolderFieldEvent | LibraryMessageGetThumbnailSizeFieldEvent | LibraryMessageGetThumbnailPublicOnlyFieldEvent | LibraryMessageThumbnailJpegFieldEvent | LibraryMessageThumbnailKindFieldEvent>;
 }
 export interface Find {
     text: Uint8Array<ArrayBuffer>;
@@ -403,6 +418,7 @@ export interface Found {
     tags: Tags[];
     sounds: Sound[];
     near?: Near;
+    passages: Passage[];
 }
 export declare namespace Found {
     const codec: () => Codec<Found>;
@@ -538,9 +554,24 @@ export declare namespace Found {
         value: number;
         index: number;
     }
+    interface FoundPassagesTextFieldEvent {
+        field: '$.passages[].text';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface FoundPassagesPageFieldEvent {
+        field: '$.passages[].page';
+        value: number;
+        index: number;
+    }
+    interface FoundPassagesCountFieldEvent {
+        field: '$.passages[].count';
+        value: number;
+        index: number;
+    }
     function encode(obj: Partial<Found>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Found>): Found;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Found>): Generator<FoundEntriesCidFieldEvent | FoundEntriesPathFieldEvent | FoundEntriesSizeFieldEvent | FoundEntriesMimeFieldEvent | FoundEntriesModifiedFieldEvent | FoundCursorFieldEvent | FoundListingFieldEvent | FoundFilesFieldEvent | FoundTagsArtistFieldEvent | FoundTagsAlbumFieldEvent | FoundTagsTitleFieldEvent | FoundSoundsDurationFieldEvent | FoundSoundsBitrateFieldEvent | FoundSoundsDiscFieldEvent | FoundSoundsTrackFieldEvent | FoundNearEntriesCidFieldEvent | FoundNearEntriesPathFieldEvent | FoundNearEntriesSizeFieldEvent | FoundNearEntriesMimeFieldEvent | FoundNearEntriesModifiedFieldEvent | FoundNearTagsArtistFieldEvent | FoundNearTagsAlbumFieldEvent | FoundNearTagsTitleFieldEvent | FoundNearSoundsDurationFieldEvent | FoundNearSoundsBitrateFieldEvent | FoundNearSoundsDiscFieldEvent | FoundNearSoundsTrackFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Found>): Generator<FoundEntriesCidFieldEvent | FoundEntriesPathFieldEvent | FoundEntriesSizeFieldEvent | FoundEntriesMimeFieldEvent | FoundEntriesModifiedFieldEvent | FoundCursorFieldEvent | FoundListingFieldEvent | FoundFilesFieldEvent | FoundTagsArtistFieldEvent | FoundTagsAlbumFieldEvent | FoundTagsTitleFieldEvent | FoundSoundsDurationFieldEvent | FoundSoundsBitrateFieldEvent | FoundSoundsDiscFieldEvent | FoundSoundsTrackFieldEvent | FoundNearEntriesCidFieldEvent | FoundNearEntriesPathFieldEvent | FoundNearEntriesSizeFieldEvent | FoundNearEntriesMimeFieldEvent | FoundNearEntriesModifiedFieldEvent | FoundNearTagsArtistFieldEvent | FoundNearTagsAlbumFieldEvent | FoundNearTagsTitleFieldEvent | FoundNearSoundsDurationFieldEvent | FoundNearSoundsBitrateFieldEvent | FoundNearSoundsDiscFieldEvent | FoundNearSoundsTrackFieldEvent | FoundPassagesTextFieldEvent | FoundPassagesPageFieldEvent | FoundPassagesCountFieldEvent>;
 }
 export interface Near {
     entries: Entry[];
@@ -1138,4 +1169,27 @@ export declare namespace Sound {
     function encode(obj: Partial<Sound>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Sound>): Sound;
     function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Sound>): Generator<SoundDurationFieldEvent | SoundBitrateFieldEvent | SoundDiscFieldEvent | SoundTrackFieldEvent>;
+}
+export interface Passage {
+    text: Uint8Array<ArrayBuffer>;
+    page: number;
+    count: number;
+}
+export declare namespace Passage {
+    const codec: () => Codec<Passage>;
+    interface PassageTextFieldEvent {
+        field: '$.text';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface PassagePageFieldEvent {
+        field: '$.page';
+        value: number;
+    }
+    interface PassageCountFieldEvent {
+        field: '$.count';
+        value: number;
+    }
+    function encode(obj: Partial<Passage>): Uint8Array<ArrayBuffer>;
+    function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Passage>): Passage;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Passage>): Generator<PassageTextFieldEvent | PassagePageFieldEvent | PassageCountFieldEvent>;
 }

@@ -87,9 +87,24 @@ export declare namespace RestrictedMessage {
         value: number;
         index: number;
     }
+    interface RestrictedMessageListedPassagesTextFieldEvent {
+        field: '$.listed.passages[].text';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface RestrictedMessageListedPassagesPageFieldEvent {
+        field: '$.listed.passages[].page';
+        value: number;
+        index: number;
+    }
+    interface RestrictedMessageListedPassagesCountFieldEvent {
+        field: '$.listed.passages[].count';
+        value: number;
+        index: number;
+    }
     function encode(obj: Partial<RestrictedMessage>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<RestrictedMessage>): RestrictedMessage;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<RestrictedMessage>): Generator<RestrictedMessageListTextFieldEvent | RestrictedMessageListLimitFieldEvent | RestrictedMessageListTagsFieldEvent | RestrictedMessageListedEntriesCidFieldEvent | RestrictedMessageListedEntriesPathFieldEvent | RestrictedMessageListedEntriesSizeFieldEvent | RestrictedMessageListedEntriesMimeFieldEvent | RestrictedMessageListedEntriesModifiedFieldEvent | RestrictedMessageListedLastFieldEvent | RestrictedMessageListedListingFieldEvent | RestrictedMessageListedTagsArtistFieldEvent | RestrictedMessageListedTagsAlbumFieldEvent | RestrictedMessageListedTagsTitleFieldEvent | RestrictedMessageListedSoundsDurationFieldEvent | RestrictedMessageListedSoundsBitrateFieldEvent | RestrictedMessageListedSoundsDiscFieldEvent | RestrictedMessageListedSoundsTrackFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<RestrictedMessage>): Generator<RestrictedMessageListTextFieldEvent | RestrictedMessageListLimitFieldEvent | RestrictedMessageListTagsFieldEvent | RestrictedMessageListedEntriesCidFieldEvent | RestrictedMessageListedEntriesPathFieldEvent | RestrictedMessageListedEntriesSizeFieldEvent | RestrictedMessageListedEntriesMimeFieldEvent | RestrictedMessageListedEntriesModifiedFieldEvent | RestrictedMessageListedLastFieldEvent | RestrictedMessageListedListingFieldEvent | RestrictedMessageListedTagsArtistFieldEvent | RestrictedMessageListedTagsAlbumFieldEvent | RestrictedMessageListedTagsTitleFieldEvent | RestrictedMessageListedSoundsDurationFieldEvent | RestrictedMessageListedSoundsBitrateFieldEvent | RestrictedMessageListedSoundsDiscFieldEvent | RestrictedMessageListedSoundsTrackFieldEvent | RestrictedMessageListedPassagesTextFieldEvent | RestrictedMessageListedPassagesPageFieldEvent | RestrictedMessageListedPassagesCountFieldEvent>;
 }
 export interface Notice {
 }
@@ -128,6 +143,7 @@ export interface Listed {
     listing: number;
     tags: Tags[];
     sounds: Sound[];
+    passages: Passage[];
 }
 export declare namespace Listed {
     const codec: () => Codec<Listed>;
@@ -199,9 +215,24 @@ export declare namespace Listed {
         value: number;
         index: number;
     }
+    interface ListedPassagesTextFieldEvent {
+        field: '$.passages[].text';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface ListedPassagesPageFieldEvent {
+        field: '$.passages[].page';
+        value: number;
+        index: number;
+    }
+    interface ListedPassagesCountFieldEvent {
+        field: '$.passages[].count';
+        value: number;
+        index: number;
+    }
     function encode(obj: Partial<Listed>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Listed>): Listed;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Listed>): Generator<ListedEntriesCidFieldEvent | ListedEntriesPathFieldEvent | ListedEntriesSizeFieldEvent | ListedEntriesMimeFieldEvent | ListedEntriesModifiedFieldEvent | ListedLastFieldEvent | ListedListingFieldEvent | ListedTagsArtistFieldEvent | ListedTagsAlbumFieldEvent | ListedTagsTitleFieldEvent | ListedSoundsDurationFieldEvent | ListedSoundsBitrateFieldEvent | ListedSoundsDiscFieldEvent | ListedSoundsTrackFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Listed>): Generator<ListedEntriesCidFieldEvent | ListedEntriesPathFieldEvent | ListedEntriesSizeFieldEvent | ListedEntriesMimeFieldEvent | ListedEntriesModifiedFieldEvent | ListedLastFieldEvent | ListedListingFieldEvent | ListedTagsArtistFieldEvent | ListedTagsAlbumFieldEvent | ListedTagsTitleFieldEvent | ListedSoundsDurationFieldEvent | ListedSoundsBitrateFieldEvent | ListedSoundsDiscFieldEvent | ListedSoundsTrackFieldEvent | ListedPassagesTextFieldEvent | ListedPassagesPageFieldEvent | ListedPassagesCountFieldEvent>;
 }
 export interface Entry {
     cid: Uint8Array<ArrayBuffer>;
@@ -304,4 +335,27 @@ export declare namespace Sound {
     function encode(obj: Partial<Sound>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Sound>): Sound;
     function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Sound>): Generator<SoundDurationFieldEvent | SoundBitrateFieldEvent | SoundDiscFieldEvent | SoundTrackFieldEvent>;
+}
+export interface Passage {
+    text: Uint8Array<ArrayBuffer>;
+    page: number;
+    count: number;
+}
+export declare namespace Passage {
+    const codec: () => Codec<Passage>;
+    interface PassageTextFieldEvent {
+        field: '$.text';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface PassagePageFieldEvent {
+        field: '$.page';
+        value: number;
+    }
+    interface PassageCountFieldEvent {
+        field: '$.count';
+        value: number;
+    }
+    function encode(obj: Partial<Passage>): Uint8Array<ArrayBuffer>;
+    function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Passage>): Passage;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Passage>): Generator<PassageTextFieldEvent | PassagePageFieldEvent | PassageCountFieldEvent>;
 }

@@ -316,6 +316,12 @@ export var Listed;
                         Sound.codec().encode(value, w);
                     }
                 }
+                if (obj.passages != null && obj.passages.length > 0) {
+                    for (const value of obj.passages) {
+                        w.uint32(82);
+                        Passage.codec().encode(value, w);
+                    }
+                }
                 if (opts.lengthDelimited !== false) {
                     w.ldelim();
                 }
@@ -325,7 +331,8 @@ export var Listed;
                     last: false,
                     listing: 0,
                     tags: [],
-                    sounds: []
+                    sounds: [],
+                    passages: []
                 };
                 const end = length == null ? reader.len : reader.pos + length;
                 while (reader.pos < end) {
@@ -366,6 +373,15 @@ export var Listed;
                             }));
                             break;
                         }
+                        case 10: {
+                            if (opts.limits?.passages != null && obj.passages.length === opts.limits.passages) {
+                                throw new MaxLengthError('Decode error - repeated field "passages" had too many elements');
+                            }
+                            obj.passages.push(Passage.codec().decode(reader, reader.uint32(), {
+                                limits: opts.limits?.passages$
+                            }));
+                            break;
+                        }
                         default: {
                             reader.skipType(tag & 7);
                             break;
@@ -377,7 +393,8 @@ export var Listed;
                 const obj = {
                     entries: 0,
                     tags: 0,
-                    sounds: 0
+                    sounds: 0,
+                    passages: 0
                 };
                 const end = length == null ? reader.len : reader.pos + length;
                 while (reader.pos < end) {
@@ -440,6 +457,21 @@ export var Listed;
                                 };
                             }
                             obj.sounds++;
+                            break;
+                        }
+                        case 10: {
+                            if (opts.limits?.passages != null && obj.passages === opts.limits.passages) {
+                                throw new MaxLengthError('Streaming decode error - repeated field "passages" had too many elements');
+                            }
+                            for (const evt of Passage.codec().stream(reader, reader.uint32(), `${prefix}.passages[]`, {
+                                limits: opts.limits?.passages$
+                            })) {
+                                yield {
+                                    ...evt,
+                                    index: obj.passages
+                                };
+                            }
+                            obj.passages++;
                             break;
                         }
                         default: {
@@ -905,3 +937,105 @@ export var Sound;
     }
     Sound.stream = stream;
 })(Sound || (Sound = {}));
+export var Passage;
+(function (Passage) {
+    let _codec;
+    Passage.codec = () => {
+        if (_codec == null) {
+            _codec = message((obj, w, opts = {}) => {
+                if (opts.lengthDelimited !== false) {
+                    w.fork();
+                }
+                if ((obj.text != null && obj.text.byteLength > 0)) {
+                    w.uint32(10);
+                    w.bytes(obj.text);
+                }
+                if ((obj.page != null && obj.page !== 0)) {
+                    w.uint32(16);
+                    w.uint32(obj.page);
+                }
+                if ((obj.count != null && obj.count !== 0)) {
+                    w.uint32(24);
+                    w.uint32(obj.count);
+                }
+                if (opts.lengthDelimited !== false) {
+                    w.ldelim();
+                }
+            }, (reader, length, opts = {}) => {
+                const obj = {
+                    text: uint8ArrayAlloc(0),
+                    page: 0,
+                    count: 0
+                };
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            obj.text = reader.bytes();
+                            break;
+                        }
+                        case 2: {
+                            obj.page = reader.uint32();
+                            break;
+                        }
+                        case 3: {
+                            obj.count = reader.uint32();
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+                return obj;
+            }, function* (reader, length, prefix, opts = {}) {
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            yield {
+                                field: `${prefix}.text`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
+                        case 2: {
+                            yield {
+                                field: `${prefix}.page`,
+                                value: reader.uint32()
+                            };
+                            break;
+                        }
+                        case 3: {
+                            yield {
+                                field: `${prefix}.count`,
+                                value: reader.uint32()
+                            };
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+            });
+        }
+        return _codec;
+    };
+    function encode(obj) {
+        return encodeMessage(obj, Passage.codec());
+    }
+    Passage.encode = encode;
+    function decode(buf, opts) {
+        return decodeMessage(buf, Passage.codec(), opts);
+    }
+    Passage.decode = decode;
+    function stream(buf, opts) {
+        return streamMessage(buf, Passage.codec(), opts);
+    }
+    Passage.stream = stream;
+})(Passage || (Passage = {}));

@@ -27,7 +27,7 @@ const REFUSED: Array<[name: string, code: WireFault['code'], field: string, mess
       'a short page before the last',
       'malformed',
       'entries',
-      { listed: { entries: [], last: false, listing: 0, tags: [], sounds: [] } }
+      { listed: { entries: [], last: false, listing: 0, tags: [], sounds: [], passages: [] } }
     ],
     [
       '101 entries',
@@ -39,7 +39,8 @@ const REFUSED: Array<[name: string, code: WireFault['code'], field: string, mess
           last: true,
           listing: 0,
           tags: [],
-          sounds: []
+          sounds: [],
+          passages: []
         }
       }
     ]

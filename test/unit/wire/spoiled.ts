@@ -66,7 +66,16 @@ export const inFind = (fields: Partial<library.Find>) =>
   inLibrary({ find: { text: utf8('blue'), cursor: zeros(0), limit: 1, suggest: 0, ...fields } })
 export const inFound = (fields: Partial<library.Found>) =>
   inLibrary({
-    found: { tags: [], sounds: [], entries: [], cursor: zeros(0), listing: 0, files: 0, ...fields }
+    found: {
+      tags: [],
+      sounds: [],
+      passages: [],
+      entries: [],
+      cursor: zeros(0),
+      listing: 0,
+      files: 0,
+      ...fields
+    }
   })
 export const inProvider = (fields: Partial<search.Provider>) => {
   const provider = { ...(wireHit.providers[0] as search.Provider), ...fields }

@@ -1,0 +1,40 @@
+/**
+ * The text of one share's documents, as the library searches it.
+ */
+import type { ParsedQuery } from '../../../catalog/index.ts'
+import type { Entry } from '../../../wire/entry.ts'
+import type { Passage } from '../../../wire/passage.ts'
+
+export interface TextRange {
+  /**
+   * `phrase`: the documents in which the query's words are consecutive. `rest`: the others that match. A query of one word or
+   * one phrase has no `rest`.
+   */
+  round: 'phrase' | 'rest'
+  /** The cid of the previous step's last match. A cid that is not searchable counts as none. */
+  after?: string | undefined
+}
+
+export interface TextMatch {
+  cid: string
+  /** The share's files with this cid; at least one. */
+  entries: Entry[]
+  /** Cuts the passage from the best page. Undefined in the round `rest` for a document of the round `phrase`. */
+  passage(): Passage | undefined
+}
+
+export interface TextSummary {
+  /** The number of documents whose text is searchable. */
+  documents: number
+  /** The number of documents that could not be read. */
+  unread: number
+  /** Whether documents are waiting to be read. */
+  isScanning: boolean
+}
+
+/** A removed, withheld or blocked document affects no result of these methods. Both are synchronous, and cheap. */
+export interface CollectionText {
+  /** Runs one bounded step of a search, in a stable order. Only the last step may be empty. @throws if the index cannot be read */
+  search(query: ParsedQuery, range: TextRange): { matches: TextMatch[]; isLast: boolean }
+  summary(): TextSummary
+}
