@@ -11,7 +11,13 @@ export {
 } from './member-catalogs.ts'
 export { fuzzyPathTokens, fuzzyTokensOf, splitIntoTokens } from './name-pieces.ts'
 export { folderNameTerms, nameTermsOf } from './name-terms.ts'
-export { fitsPage, OwnCatalog, type PageList, type PublishedHead } from './own-catalog.ts'
+export {
+  fitsPage,
+  OwnCatalog,
+  type PageList,
+  type PublishedHead,
+  type UncachedContent
+} from './own-catalog.ts'
 export type {
   AnnounceTopic,
   CachedFolder,
@@ -33,6 +39,8 @@ export {
   entryWords,
   folderMatches,
   fuzzyEntryTokens,
+  highestWordCount,
+  insideQueryText,
   MATCH_ALL_QUERY,
   matches,
   matchesFilters,
@@ -44,6 +52,8 @@ export {
   requiredTags,
   requiredWord,
   similarQueryText,
+  splitAtTextFilter,
+  withoutTextFilter,
   wordCount
 } from './query-text.ts'
 export { promoteExactFolderMatch, rank } from './ranking.ts'

@@ -1,0 +1,24 @@
+/**
+ * The limits on the words after `text:`, which bound a provider's work for one query. Pure. Rules: ../wire/SPEC.md, "Documents".
+ */
+import { QueryError } from './errors.ts'
+import { UNSPACED_SCRIPT_CHARS } from './words.ts'
+
+const MAX_WORDS = 8
+/** A pair of Chinese, Japanese or Korean characters counts as this part of a word. */
+const PAIR_WEIGHT = 1 / 4
+const MIN_PREFIX_LETTERS = 5
+const UNSPACED = new RegExp(`^[${UNSPACED_SCRIPT_CHARS}]`, 'v')
+
+/** @param words - with exclusions and repeats @throws QueryError */
+export function checkTextWords(words: readonly string[]): void {
+  const pairs = words.filter(word => UNSPACED.test(word))
+  const prefixes = words.filter(word => word.endsWith('*'))
+
+  if (words.length - pairs.length + pairs.length * PAIR_WEIGHT > MAX_WORDS)
+    throw new QueryError({ code: 'bad-text', problem: 'too-many-words' })
+  if (pairs.some(pair => [...pair].length === 1))
+    throw new QueryError({ code: 'bad-text', problem: 'single-character' })
+  if (prefixes.length > 1 || prefixes.some(prefix => [...prefix].length - 1 < MIN_PREFIX_LETTERS))
+    throw new QueryError({ code: 'bad-text', problem: 'prefix' })
+}
