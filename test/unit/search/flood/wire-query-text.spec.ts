@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
-import { parseQuery, QueryError, wordCount } from '../../../../src/catalog/index.ts'
+import { tryOrUndefined } from '../../../../src/base/try-or-undefined.ts'
+import { highestWordCount, parseQuery, QueryError, wordCount } from '../../../../src/catalog/index.ts'
 import { wireQueryText } from '../../../../src/search/index.ts'
+import { MAX_QUERY_WORDS } from '../../../../src/wire/limits.ts'
+import { decodeSearchMessage, encodeSearchMessage } from '../../../../src/wire/search-message.ts'
 
 const NOW = Date.UTC(2026, 5, 1)
 const none = () => 0
@@ -44,17 +47,51 @@ describe('the query text sent to peers', () => {
     )
   })
 
-  it('is never empty and stays within 128 bytes and eight words', () => {
-    const words = fc.array(fc.string({ unit: 'grapheme', maxLength: 60 }), { maxLength: 20 })
+  it('floods one word of a long search inside documents', () => {
+    const query = parseQuery('lectures text:to be or not to be that is', NOW)
+    assert.equal(wireQueryText(query, none), 'text:to')
+  })
+
+  it('is accepted by every receiver, whatever the grammar accepts @slow', () => {
+    const word = fc.oneof(
+      fc.constantFrom(
+        'to',
+        'be',
+        'a-b-c',
+        'holid*',
+        '分布式',
+        'ext:pdf',
+        'size:> 1 MB',
+        '"',
+        'x"y',
+        'a\u200bb'
+      ),
+      fc.string({ unit: 'grapheme', maxLength: 30 })
+    )
+    const term = fc
+      .tuple(
+        fc.constantFrom('', '-', 'title:', '-album:', 'text:'),
+        fc.array(word, { minLength: 1, maxLength: 12 }),
+        fc.boolean()
+      )
+      .map(([prefix, words, isQuoted]) => prefix + (isQuoted ? `"${words.join(' ')}"` : words.join(' ')))
+
     fc.assert(
-      fc.property(words, given => {
-        try {
-          const text = wireQueryText(parseQuery(given.join(' '), NOW), none)
-          assert.ok(text !== '' && Buffer.byteLength(text) <= 128 && wordCount(text) <= 8, text)
-        } catch (error) {
-          assert.ok(error instanceof QueryError)
-        }
-      })
+      fc.property(fc.array(term, { minLength: 1, maxLength: 3 }), terms => {
+        const query = tryOrUndefined(QueryError, () => parseQuery(terms.join(' '), NOW))
+        if (query === undefined) return
+
+        const text = wireQueryText(query, none)
+        const sent = { type: 'query', nonce: new Uint8Array(16), text, ttl: 1, hops: 0, budget: 1 } as const
+        assert.doesNotThrow(() =>
+          decodeSearchMessage(encodeSearchMessage({ ...sent, ownOnly: false, report: false } as never))
+        )
+        assert.ok(
+          text !== '' && wordCount(text) <= MAX_QUERY_WORDS && highestWordCount(text) <= MAX_QUERY_WORDS,
+          text
+        )
+      }),
+      { numRuns: 2_000 }
     )
   })
 })
