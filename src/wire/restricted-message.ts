@@ -25,7 +25,7 @@ export interface ListRequest {
 }
 
 export type RestrictedMessage =
-  | { type: 'notice' }
+  | { type: 'notice'; hasText?: true | undefined }
   | ({ type: 'list' } & ListRequest)
   | { type: 'listed'; entries: TaggedEntry[]; last: boolean; listing?: ListingState }
 
@@ -39,7 +39,7 @@ const PAGE = withTagFieldLists(
 )
 
 const MESSAGE = form.oneOf<RestrictedMessage, pb.RestrictedMessage>({
-  notice: form.record({}),
+  notice: form.record({ hasText: form.optionalFlag }),
   list: form.record({
     text: form.text(MAX_TYPED_QUERY_BYTES),
     limit: form.integer(1, MAX_RESTRICTED_ENTRIES),

@@ -62,6 +62,7 @@ const HELP = `
   holid*         words with this prefix of at least three letters
   mime:video  ext:jpg,png  size:>10MB  newer:7d
   artist:simone  album:"pastel blues"  title:sinnerman
+  text:finger table   the words after text: must be on one page of a document
 
   A single dash always excludes a word, except that -h on its own shows this help.
   To download row N of the last search in this terminal: p2pnode get N
@@ -70,7 +71,7 @@ const HELP = `
 export function addSearchCommands(program: Command, run: ActionRunner): void {
   program
     .command('search [words...]')
-    .description('search the network by file name and music tags')
+    .description('search the network by file name, music tags and the text of documents')
     .option('--more', 'show the next results of the last search in this terminal')
     .option('--all', 'show every match; implies --wide')
     .option('--from <peer>', "search only this peer's files")
@@ -130,11 +131,12 @@ async function search(context: Context, words: string[], flags: SearchFlags) {
     if (event.type === 'hit') for (const { peerId, nickname } of event.providers) found.set(peerId, nickname)
     if (event.type !== 'done') continue
     const similar = out.json ? undefined : await showSimilar(context, request, event)
+    const inside = out.json ? undefined : await showInside(context, event, similar)
     if (flags.explain === true && !out.json) {
       const notes = searchStageNotes(event.stages)
       proc.stdout.write(`\n${searchStageTable(event.stages)}${notes === '' ? '' : `\n${notes}`}`)
     }
-    if (!out.json) await explainEnd(context, request, event, similar)
+    if (!out.json) await explainEnd(context, request, event, { similar, inside })
     if (svg !== undefined) {
       const node = await client()
       const { peerId, nickname } = await node.request('GET /status')
@@ -164,13 +166,13 @@ function hitCountText(hits: number): string {
 /**
  * Prints the notes that follow the hits. The last line reports the search's coverage.
  *
- * @param similar - the end of the search for similar words that followed, if any
+ * @param followUps - the ends of the searches for similar words and inside documents that followed, if any
  */
 async function explainEnd(
   context: Context,
   request: SearchQuery,
   done: SearchDone,
-  similar: SearchDone | undefined
+  { similar, inside }: Record<'similar' | 'inside', SearchDone | undefined>
 ): Promise<void> {
   const { client, out, proc } = context
   const { text = '', after, ttl, strategy = 'auto' } = request
@@ -183,6 +185,8 @@ async function explainEnd(
   if (last === similar && done.similar !== undefined)
     out.wrappedNote(t`no exact match; download a similar result with: p2pnode get ROW`)
   else if (last === similar) out.wrappedNote(t`download one with: p2pnode get ROW`)
+  else if (!isFound && inside && hasResults(inside))
+    out.wrappedNote(t`no name matches; download a document with: p2pnode get ROW`)
   else if (isEmpty && (await (await client()).request('GET /status')).neighbours === 0)
     out.wrappedNote(t`nothing found locally, and this node has no neighbours to query; see: p2pnode status`)
   else if (!isFound) out.wrappedNote(t`nothing found in ${formatDuration(elapsedMs)}`)
@@ -211,6 +215,29 @@ async function explainEnd(
   if (leftOut !== undefined) out.wrappedNote(leftOut)
   // A node of an earlier release does not report the search's coverage.
   if ('coverage' in done) out.wrappedNote(searchCoverageLine(last, request))
+  if (done.insideRefusal !== undefined)
+    out.wrappedNote(t`not searched inside documents: ${escapeForTerminal(done.insideRefusal)}`)
+  if (inside !== undefined)
+    out.wrappedNote(
+      t`inside documents: ${searchCoverageLine({ ...inside, offlineMembers: [] }, { ...request, inside: done.inside })}`
+    )
+}
+
+/** Lists the documents that have the words, after the first page of names. */
+async function showInside(
+  { client, proc }: Context,
+  done: SearchDone,
+  similar: SearchDone | undefined
+): Promise<SearchDone | undefined> {
+  if (done.inside === undefined) return undefined
+
+  const above = [...(done.rows ?? []), ...(done.similar === undefined ? [] : (similar?.rows ?? []))]
+  const events = (await client()).events('GET /search', { query: { inside: done.inside, rows: true } })
+  for await (const event of printHits(events, proc.stdout, { inside: done.inside }, above)) {
+    reportRows(proc, event)
+    if (event.type === 'done') return event
+  }
+  throw new CliError('not-running', 'the node stopped during the search')
 }
 
 /** Lists the results for other forms of the words, after the last exact result. */
@@ -244,7 +271,8 @@ async function retryWithPrefixes(
   // The retry would reveal a query that the node withheld from peers.
   const isWithheld = (done.gaps ?? []).some(({ reason }) => reason === 'withheld')
   const text = asPrefixQuery(request.text ?? '')
-  if (hasResults(done) || request.after !== undefined || isWithheld || text === undefined) return undefined
+  if (hasResults(done) || request.after !== undefined || isWithheld || done.documents || text === undefined)
+    return undefined
   if (out.quiet || Buffer.byteLength(text) > MAX_TYPED_QUERY_BYTES) return undefined
   const query = {
     text,
@@ -286,7 +314,7 @@ function foldersFor({ isTTY }: OutputStream): Pick<SearchQuery, 'group' | 'folde
 async function* printHits(
   events: AsyncIterable<SearchEvent> | SearchEvent[],
   screen: OutputStream,
-  { all }: SearchQuery,
+  { all, inside }: SearchQuery,
   above: readonly ResultRow[] = []
 ): AsyncGenerator<SearchEvent> {
   const hits = new Map<number, Hit>()
@@ -316,6 +344,7 @@ async function* printHits(
         similarText === undefined ? t`similar words:` : t`similar words (${escapeForTerminal(similarText)}):`
       lines.unshift(shorten(title, terminalWidth(screen)))
     }
+    if (lines.length > 0 && inside !== undefined) lines.unshift(t`Inside documents:`)
     if (lines.length > 0) screen.write(`${lines.join('\n')}\n`)
     hits.clear()
     rows = undefined

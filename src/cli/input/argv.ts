@@ -16,9 +16,9 @@ const SEARCH_VALUE_FLAGS = new Set([
   '--svg'
 ])
 const VALUE_VALUE_FLAGS = new Set([...COMMON_VALUE_FLAGS, '--as', '--file'])
-const FILTER = /^(?:mime|ext|size|newer|cid|artist|album|title):/i
+const FILTER = /^(?:mime|ext|size|newer|cid|artist|album|title|text):/i
 /** Matches a tag filter such as `album:"pastel blues"` after the shell has removed its quotes. */
-const TAG_PHRASE = /^(-?(?:artist|album|title):)([^\s":*]+:?(?: +(?!-\S)[^\s":*]+:?)+)$/i
+const TAG_PHRASE = /^(-?(?:artist|album|title|text):)([^\s":*]+:?(?: +(?!-\S)[^\s":*]+:?)+)$/i
 const INFO_FLAGS = new Set(['-h', '--help', '-V', '--version'])
 
 /**

@@ -23,6 +23,17 @@ const MEMBER_ORDER = { partial: 0, 'no-room': 0, whole: 1, none: 2 } as const
  * explains what is missing, and otherwise in the gap that it caused.
  */
 export function searchCoverageLine(done: SearchDone, request: SearchQuery): string {
+  const { providersWithoutText = 0, unread = 0 } = done.documents ?? {}
+  return [
+    coveredText(done, request),
+    ...(providersWithoutText > 0
+      ? [t`no text is shared by ${formatCount(providersWithoutText, 'node')}`]
+      : []),
+    ...(unread > 0 ? [t`${formatCount(unread, 'document')} could not be read`] : [])
+  ].join('; ')
+}
+
+function coveredText(done: SearchDone, request: SearchQuery): string {
   const absences = done.gaps.filter(({ reason }) => ABSENCE_REASONS.has(reason))
   const unreached = new Set(absences.flatMap(({ peers }) => peers.map(({ peerId }) => peerId)))
   const members = (done.offlineMembers ?? [])
@@ -55,24 +66,34 @@ function withoutPeers(gap: Gap, peerIds: ReadonlySet<string>): Gap[] {
 function searchedText(done: SearchDone, namedGaps: readonly Gap[], request: SearchQuery): string {
   const { coverage, gaps } = done
   const { providers, covered, files, filesCovered } = coverage
+  const count = done.documents ? formatCount(files, 'document') : formatCount(files, 'file')
   if (gaps.length === 0) {
-    if (files === 1) return t`searched ${formatCount(files, 'file')} on ${formatCount(providers, 'node')}`
-    if (files > 1) return t`searched all ${formatCount(files, 'file')} on ${formatCount(providers, 'node')}`
+    if (files === 1) return t`searched ${count} on ${formatCount(providers, 'node')}`
+    if (files > 1) return t`searched all ${count} on ${formatCount(providers, 'node')}`
+    if (done.documents)
+      return providers > 0
+        ? t`searched all documents that are shared with you`
+        : t`there is no document to search; an owner adds them with: p2pnode share --text PATH`
     // The file count is 0 if peers have only restricted shares, whose files are searched but not counted.
     if (providers > 0) return t`searched all files that are shared with you`
     return request.from === undefined
       ? t`no known node shares any public files`
       : t`${escapeForTerminal(request.from)} shares no public files`
   }
-  const clauses = namedGaps.map(gap => `${coverageGapText(gap)}: ${remedyOf(gap, done, request)}`)
+
+  const causeOf = (gap: Gap): string =>
+    done.documents && gap.reason === 'unlisted'
+      ? t`some documents of ${namesOf(gap)} are not read yet`
+      : coverageGapText(gap)
+  const clauses = namedGaps.map(gap => `${causeOf(gap)}: ${remedyOf(gap, done, request)}`)
   // A provider with more matches than it returned counts as not searched, so "searched N of M files" would be misleading.
   if (gaps.some(({ reason }) => reason === 'more')) return clauses.join('; ')
   const searched =
     covered === providers
-      ? t`searched ${formatCount(files, 'file')} on ${formatCount(providers, 'known node')}`
+      ? t`searched ${count} on ${formatCount(providers, 'known node')}`
       : filesCovered === files
-        ? t`searched ${formatCount(files, 'file')}`
-        : t`searched ${formatInteger(filesCovered)} of ${formatCount(files, 'file')}`
+        ? t`searched ${count}`
+        : t`searched ${formatInteger(filesCovered)} of ${count}`
   return [searched, ...clauses].join('; ')
 }
 
@@ -104,10 +125,12 @@ export function coverageGapText(gap: Gap): string {
 
 function remedyOf(
   gap: Gap,
-  { next, wholeWordsOnly }: SearchDone,
-  { ttl, strategy, wide, all }: SearchQuery
+  { next, wholeWordsOnly, documents }: SearchDone,
+  { ttl, strategy, wide, all, inside }: SearchQuery
 ): string {
   if (isCutOffGap(gap)) return t`run p2pnode doctor`
+  if (inside !== undefined && (gap.reason === 'more' || gap.reason === 'horizon'))
+    return t`search for ${escapeForTerminal(documents?.query ?? '')}`
 
   const isFlood = strategy === 'flood'
   const remedies: Record<GapReason, string> = {

@@ -18,7 +18,7 @@ export function serveRestrictedListings({
   const responder = new ListingResponder({ library, budget: search.responseBudget, clock })
   streams.serve(
     (...request) => responder.respond(...request),
-    peer => library.listingState({ peer }, true)
+    (...request) => responder.listingFor(...request)
   )
   const notices = new AudienceNotices({
     clock,
@@ -26,6 +26,7 @@ export function serveRestrictedListings({
     events,
     links: streams,
     shares: () => shares.list(),
+    hasText: peer => library.textSummary({ peer }, true) !== undefined,
     connectedPeers: () => host.getPeers().map(String),
     onError
   })

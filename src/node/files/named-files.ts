@@ -3,6 +3,7 @@
  */
 
 import { formatBytes } from '../../base/format-bytes.ts'
+import { withoutTextFilter } from '../../catalog/index.ts'
 import { formatLink } from '../../content/index.ts'
 import { parseQueryOrTarget, parseTarget } from '../../typed/parse-target.ts'
 import { peerName } from '../../typed/peer-name.ts'
@@ -42,6 +43,12 @@ export async function findFilesByName(
   signal: AbortSignal,
   isWanted: (hit: Hit) => boolean = () => true
 ): Promise<FileNameMatches> {
+  if (withoutTextFilter(name) !== name)
+    throw badInputError(
+      'target',
+      'a download cannot be named by text:; run p2pnode search with these words, then: p2pnode get ROW'
+    )
+
   const text = ['words', 'row', 'rows'].includes(parseTarget(name).kind) ? queryFor(name) : ''
   if (text === '') return { files: [], gaps: [] }
   const ending = `/${name.replaceAll('\\', '/').replace(/^\.\/|\/$/g, '')}`

@@ -185,10 +185,12 @@ export class CoverageTracker {
    *
    * @param pending - senders of hits that are not shown yet
    * @param unknown - gap reasons that apply to providers that this node may not know
+   * @param isText - documents are counted, whose number only a provider's response gives
    */
   report(
     pending: Iterable<PeerKey>,
-    unknown: readonly GapReason[]
+    unknown: readonly GapReason[],
+    isText = false
   ): { coverage: CoverageTotals; gaps: Gap[] } {
     const byReason = new Map(unknown.map(reason => [reason, new Map<PeerKey, string>()]))
     const addToGap = (reason: GapReason, peer: PeerKey, nickname: string): void =>
@@ -200,7 +202,9 @@ export class CoverageTracker {
     }
     const isCovered = new Map<PeerKey, boolean>()
     const coverage = { providers: 0, covered: 0, files: 0, filesCovered: 0 }
-    for (const { peer, nickname, files, state, isUnlisted, isRestricted } of this.all()) {
+    for (const source of this.all()) {
+      const { peer, nickname, state, isUnlisted, isRestricted, answers, hops } = source
+      const files = isText && answers === 0 && hops > 0 ? 0 : source.files
       const isAlreadyUnreachable = state === 'timeout' && this.#public.get(peer)?.state === 'unreachable'
       if (state !== 'covered' && !isAlreadyUnreachable) addToGap(reasonOf(state), peer, nickname)
       if (isUnlisted) addToGap('unlisted', peer, nickname)

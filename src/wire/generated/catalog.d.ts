@@ -16,6 +16,7 @@ export interface Head {
     isKept?: boolean;
     keepsSeq?: number;
     hasText?: boolean;
+    unreadFiles?: number;
 }
 export declare namespace Head {
     const codec: () => Codec<Head>;
@@ -79,9 +80,13 @@ export declare namespace Head {
         field: '$.hasText';
         value: boolean;
     }
+    interface HeadUnreadFilesFieldEvent {
+        field: '$.unreadFiles';
+        value: number;
+    }
     function encode(obj: Partial<Head>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Head>): Head;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Head>): Generator<HeadProviderFieldEvent | HeadNicknameFieldEvent | HeadSeqFieldEvent | HeadTtlSFieldEvent | HeadFilesFieldEvent | HeadBytesFieldEvent | HeadPledgeFreeFieldEvent | HeadPageCountFieldEvent | HeadPagesRootFieldEvent | HeadListingFieldEvent | HeadFoldersFieldEvent | HeadHasTagsFieldEvent | HeadIsKeptFieldEvent | HeadKeepsSeqFieldEvent | HeadHasTextFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Head>): Generator<HeadProviderFieldEvent | HeadNicknameFieldEvent | HeadSeqFieldEvent | HeadTtlSFieldEvent | HeadFilesFieldEvent | HeadBytesFieldEvent | HeadPledgeFreeFieldEvent | HeadPageCountFieldEvent | HeadPagesRootFieldEvent | HeadListingFieldEvent | HeadFoldersFieldEvent | HeadHasTagsFieldEvent | HeadIsKeptFieldEvent | HeadKeepsSeqFieldEvent | HeadHasTextFieldEvent | HeadUnreadFilesFieldEvent>;
 }
 export interface Page {
     entries: Entry[];

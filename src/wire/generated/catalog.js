@@ -70,6 +70,10 @@ export var Head;
                     w.uint32(120);
                     w.bool(obj.hasText);
                 }
+                if (obj.unreadFiles != null) {
+                    w.uint32(128);
+                    w.uint64Number(obj.unreadFiles);
+                }
                 if (opts.lengthDelimited !== false) {
                     w.ldelim();
                 }
@@ -148,6 +152,10 @@ export var Head;
                         }
                         case 15: {
                             obj.hasText = reader.bool();
+                            break;
+                        }
+                        case 16: {
+                            obj.unreadFiles = reader.uint64Number();
                             break;
                         }
                         default: {
@@ -264,6 +272,13 @@ export var Head;
                             yield {
                                 field: `${prefix}.hasText`,
                                 value: reader.bool()
+                            };
+                            break;
+                        }
+                        case 16: {
+                            yield {
+                                field: `${prefix}.unreadFiles`,
+                                value: reader.uint64Number()
                             };
                             break;
                         }

@@ -7,6 +7,10 @@ export interface RestrictedMessage {
 }
 export declare namespace RestrictedMessage {
     const codec: () => Codec<RestrictedMessage>;
+    interface RestrictedMessageNoticeHasTextFieldEvent {
+        field: '$.notice.hasText';
+        value: boolean;
+    }
     interface RestrictedMessageListTextFieldEvent {
         field: '$.list.text';
         value: Uint8Array<ArrayBuffer>;
@@ -104,15 +108,20 @@ export declare namespace RestrictedMessage {
     }
     function encode(obj: Partial<RestrictedMessage>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<RestrictedMessage>): RestrictedMessage;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<RestrictedMessage>): Generator<RestrictedMessageListTextFieldEvent | RestrictedMessageListLimitFieldEvent | RestrictedMessageListTagsFieldEvent | RestrictedMessageListedEntriesCidFieldEvent | RestrictedMessageListedEntriesPathFieldEvent | RestrictedMessageListedEntriesSizeFieldEvent | RestrictedMessageListedEntriesMimeFieldEvent | RestrictedMessageListedEntriesModifiedFieldEvent | RestrictedMessageListedLastFieldEvent | RestrictedMessageListedListingFieldEvent | RestrictedMessageListedTagsArtistFieldEvent | RestrictedMessageListedTagsAlbumFieldEvent | RestrictedMessageListedTagsTitleFieldEvent | RestrictedMessageListedSoundsDurationFieldEvent | RestrictedMessageListedSoundsBitrateFieldEvent | RestrictedMessageListedSoundsDiscFieldEvent | RestrictedMessageListedSoundsTrackFieldEvent | RestrictedMessageListedPassagesTextFieldEvent | RestrictedMessageListedPassagesPageFieldEvent | RestrictedMessageListedPassagesCountFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<RestrictedMessage>): Generator<RestrictedMessageNoticeHasTextFieldEvent | RestrictedMessageListTextFieldEvent | RestrictedMessageListLimitFieldEvent | RestrictedMessageListTagsFieldEvent | RestrictedMessageListedEntriesCidFieldEvent | RestrictedMessageListedEntriesPathFieldEvent | RestrictedMessageListedEntriesSizeFieldEvent | RestrictedMessageListedEntriesMimeFieldEvent | RestrictedMessageListedEntriesModifiedFieldEvent | RestrictedMessageListedLastFieldEvent | RestrictedMessageListedListingFieldEvent | RestrictedMessageListedTagsArtistFieldEvent | RestrictedMessageListedTagsAlbumFieldEvent | RestrictedMessageListedTagsTitleFieldEvent | RestrictedMessageListedSoundsDurationFieldEvent | RestrictedMessageListedSoundsBitrateFieldEvent | RestrictedMessageListedSoundsDiscFieldEvent | RestrictedMessageListedSoundsTrackFieldEvent | RestrictedMessageListedPassagesTextFieldEvent | RestrictedMessageListedPassagesPageFieldEvent | RestrictedMessageListedPassagesCountFieldEvent>;
 }
 export interface Notice {
+    hasText?: boolean;
 }
 export declare namespace Notice {
     const codec: () => Codec<Notice>;
+    interface NoticeHasTextFieldEvent {
+        field: '$.hasText';
+        value: boolean;
+    }
     function encode(obj: Partial<Notice>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Notice>): Notice;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Notice>): Generator<{}>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Notice>): Generator<NoticeHasTextFieldEvent>;
 }
 export interface List {
     text: Uint8Array<ArrayBuffer>;

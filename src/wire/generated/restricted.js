@@ -1,4 +1,3 @@
-/* eslint-disable require-yield */
 import { decodeMessage, encodeMessage, MaxLengthError, message, streamMessage } from 'protons-runtime';
 import { alloc as uint8ArrayAlloc } from 'uint8arrays/alloc';
 export var RestrictedMessage;
@@ -136,6 +135,10 @@ export var Notice;
                 if (opts.lengthDelimited !== false) {
                     w.fork();
                 }
+                if (obj.hasText != null) {
+                    w.uint32(8);
+                    w.bool(obj.hasText);
+                }
                 if (opts.lengthDelimited !== false) {
                     w.ldelim();
                 }
@@ -145,6 +148,10 @@ export var Notice;
                 while (reader.pos < end) {
                     const tag = reader.uint32();
                     switch (tag >>> 3) {
+                        case 1: {
+                            obj.hasText = reader.bool();
+                            break;
+                        }
                         default: {
                             reader.skipType(tag & 7);
                             break;
@@ -157,6 +164,13 @@ export var Notice;
                 while (reader.pos < end) {
                     const tag = reader.uint32();
                     switch (tag >>> 3) {
+                        case 1: {
+                            yield {
+                                field: `${prefix}.hasText`,
+                                value: reader.bool()
+                            };
+                            break;
+                        }
                         default: {
                             reader.skipType(tag & 7);
                             break;

@@ -42,11 +42,12 @@ interface RestrictedStreamsOptions {
 }
 
 export class RestrictedStreams extends HostService<RestrictedStreamsOptions> implements ListingClient {
-  readonly #providers = new Set<PeerKey>()
-  /** The time at which each absent provider disconnected. */
-  readonly #absent = new Map<PeerKey, number>()
+  /** Whether each connected provider's shares have text. */
+  readonly #providers = new Map<PeerKey, boolean>()
+  /** The time at which each absent provider disconnected, and whether it had text. */
+  readonly #absent = new Map<PeerKey, { since: number; hasText: boolean }>()
   #handler: ListHandler | undefined
-  #listingFor: ((peer: PeerKey) => ListingState) | undefined
+  #listingFor: ((peer: PeerKey, request: ListRequest) => ListingState) | undefined
 
   async start(): Promise<void> {
     this.listen(this.options.host, 'peer:disconnect', ({ detail }) => this.#onDisconnect(String(detail)))
@@ -57,7 +58,7 @@ export class RestrictedStreams extends HostService<RestrictedStreamsOptions> imp
   }
 
   /** Sets the handler of list requests. Until this is called, every listing is empty. */
-  serve(handler: ListHandler, listingFor?: (peer: PeerKey) => ListingState): void {
+  serve(handler: ListHandler, listingFor?: (peer: PeerKey, request: ListRequest) => ListingState): void {
     this.#handler = handler
     this.#listingFor = listingFor
   }
@@ -73,17 +74,23 @@ export class RestrictedStreams extends HostService<RestrictedStreamsOptions> imp
   }
 
   providers(): PeerKey[] {
-    return [...this.#providers]
+    return [...this.#providers.keys()]
   }
 
   disconnectedProviders(): PeerKey[] {
-    return [...this.#absent].flatMap(([peer, since]) => (performance.now() - since < ABSENT_MS ? peer : []))
+    return [...this.#absent].flatMap(([peer, { since }]) =>
+      performance.now() - since < ABSENT_MS ? peer : []
+    )
   }
 
-  async notify(peer: PeerKey, signal: AbortSignal): Promise<void> {
+  hasText(peer: PeerKey): boolean {
+    return this.#providers.get(peer) ?? this.#absent.get(peer)?.hasText ?? false
+  }
+
+  async notify(peer: PeerKey, hasText: boolean, signal: AbortSignal): Promise<void> {
     const frames = await this.#open(peer, signal)
     try {
-      await write(frames, { type: 'notice' }, signal)
+      await write(frames, { type: 'notice', ...(hasText && { hasText }) }, signal)
       await frames.close({ signal })
       await frames.read({ signal, timeoutMs: IDLE_TIMEOUT_MS })
     } finally {
@@ -114,7 +121,8 @@ export class RestrictedStreams extends HostService<RestrictedStreamsOptions> imp
   }
 
   #onDisconnect(peer: PeerKey): void {
-    if (this.#providers.delete(peer)) setMostRecent(this.#absent, peer, performance.now(), MAX_ABSENT)
+    const absence = { since: performance.now(), hasText: this.hasText(peer) }
+    if (this.#providers.delete(peer)) setMostRecent(this.#absent, peer, absence, MAX_ABSENT)
   }
 
   /** Opens a stream, preferring the newest connection: after a peer has restarted, an older one can look open for a while. */
@@ -132,11 +140,11 @@ export class RestrictedStreams extends HostService<RestrictedStreamsOptions> imp
       await writePages(
         frames,
         this.#handler?.(peer, message, closed.signal) ?? [],
-        this.#listingFor?.(peer) ?? 'whole',
+        this.#listingFor?.(peer, message) ?? 'whole',
         signal
       )
     else if (connection.status === 'open') {
-      this.#providers.add(peer)
+      this.#providers.set(peer, message.hasText === true)
       this.options.onRestrictedNotice(peer)
     }
     await frames.close({ signal })

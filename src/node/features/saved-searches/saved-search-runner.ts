@@ -2,8 +2,10 @@
  * Runs the saved searches that may use the network: once network-wide, and then at each new or changed provider whose catalog is
  * not cached.
  */
+
 import type { Clock, PeerKey } from '../../../base/ports.ts'
 import type { KnownProvider } from '../../../catalog/index.ts'
+import { withoutTextFilter } from '../../../catalog/index.ts'
 import type { GapReason } from '../../../search/index.ts'
 import type { Hit, SearchQuery } from '../../api/api.ts'
 import type { SavedSearchRecord } from '../../network/search/ports.ts'
@@ -111,7 +113,7 @@ export class SavedSearchRunner {
       for (const { peer, seq } of providers) asked.set(peer, { seq, at: clock.steadyNow(), gap: gapOf(peer) })
     }
     record(() => 'busy')
-    const request = { ...query, text: want.text, network: true, limit: MAX_MATCHES }
+    const request = { ...query, text: withoutTextFilter(want.text), network: true, limit: MAX_MATCHES }
     for await (const event of searches.search(request, {
       signal: this.#stopping.signal,
       publicOnly: true,

@@ -12,11 +12,12 @@ import {
   type ProviderEntry,
   parseQuery,
   QueryError,
-  requiredWord
+  requiredWord,
+  withoutTextFilter
 } from '../../../catalog/index.ts'
 import type { ListedEntry } from '../../../wire/entry.ts'
 import type { Gap, NodeEvent, Want, WantMatch, WantOptions } from '../../api/api.ts'
-import { NodeError } from '../../api/errors.ts'
+import { badInputError, NodeError } from '../../api/errors.ts'
 import { FOLDER_MIME } from '../../network/library/folder-pages.ts'
 import type { SavedSearchRecord, SavedSearchStore } from '../../network/search/ports.ts'
 import { checkQueryText, withoutSecrets } from '../../secrets.ts'
@@ -88,7 +89,7 @@ export class SavedSearches {
   async start(): Promise<void> {
     for (const saved of await this.#ports.store.load()) {
       try {
-        this.#add(saved, parseQuery(saved.text, this.#ports.clock.now()))
+        this.#add(saved, parseQuery(withoutTextFilter(saved.text), this.#ports.clock.now()))
       } catch (error) {
         this.#unparsed.push(saved)
         this.#ports.onError?.(error)
@@ -124,6 +125,9 @@ export class SavedSearches {
   /** @throws NodeError `bad-input` for an invalid query; `conflict` for a duplicate or too many saved searches; `disk` */
   async add(text: string, options: WantOptions = {}, account?: string): Promise<Want> {
     checkQueryText('text', text)
+    if (withoutTextFilter(text) !== text)
+      throw badInputError('text', 'a saved search matches only names, so it cannot use text:')
+
     const query = this.#parse(text)
     const same = [...this.#items.values()].find(
       ({ saved }) => saved.text === text && saved.account === account
@@ -277,7 +281,7 @@ export class SavedSearches {
 
   #parse(text: string): ParsedQuery {
     try {
-      return parseQuery(text, this.#ports.clock.now())
+      return parseQuery(withoutTextFilter(text), this.#ports.clock.now())
     } catch (cause) {
       if (!(cause instanceof QueryError)) throw cause
       throw new NodeError({ code: 'bad-input', field: 'text', message: cause.message }, { cause })

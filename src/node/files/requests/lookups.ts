@@ -45,7 +45,9 @@ export class Lookups {
   ): AsyncGenerator<SearchEvent> {
     const { searches, targets, findCopies, sharedPathOf, onUserWaits, onCidsFound } = this.#ports
     const after =
-      given.after === 'last' ? listed.continuationTokenOf(options.terminal) : (given.after ?? given.similar)
+      given.after === 'last'
+        ? listed.continuationTokenOf(options.terminal)
+        : (given.after ?? given.similar ?? given.inside)
     const from = given.from === undefined ? undefined : targets.resolvePeer(given.from)
     const request = { ...given, after, from }
 

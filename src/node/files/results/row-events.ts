@@ -36,10 +36,13 @@ export interface RowEventsPorts {
   clock: Clock
 }
 
+/** The last row that a search has given to names, and to results inside documents. Their pages may alternate. */
+type LastRows = Record<'names' | 'inside', number>
+
 export class RowEvents {
   readonly #ports: RowEventsPorts
   /** The row numbering of each unfinished search, by continuation token. */
-  readonly #numberings = new Map<string, RowNumbering>()
+  readonly #numberings = new Map<string, RowNumbering & { lastRows: LastRows }>()
 
   constructor(ports: RowEventsPorts) {
     this.#ports = ports
@@ -51,12 +54,24 @@ export class RowEvents {
     page: CollectedPage,
     query: ParsedQuery
   ): AsyncGenerator<SearchEvent> {
-    const earlier = this.#numberings.get(page.request.after ?? '') ?? { last: 0, folders: new Map() }
+    const known = this.#numberings.get(page.request.after ?? '')
+    const lastRows = known?.lastRows ?? { names: 0, inside: 0 }
+    const last = Math.max(known?.last ?? 0, query.inside ? lastRows.names : lastRows.inside)
+    const earlier: RowNumbering = { last, folders: known?.folders ?? new Map() }
+
     const build = (done?: SearchDoneEvent): Promise<NumberedRows> => this.#build(page, query, earlier, done)
+    const finish = async (done: SearchDoneEvent): Promise<ResultRow[]> => {
+      const { rows, numbering } = await build(done)
+      lastRows[query.inside ? 'inside' : 'names'] = numbering.last
+      for (const token of [done.next, done.similar, done.inside])
+        if (token !== undefined)
+          setMostRecent(this.#numberings, token, { ...numbering, lastRows }, MAX_NUMBERINGS)
+      return rows
+    }
     let latest: HitEvent | undefined
 
     for await (const event of withFlushMarks(
-      this.#withFinalRows(events, page, build),
+      this.#withFinalRows(events, page, finish),
       this.#ports.clock,
       PROVISIONAL_MS
     )) {
@@ -80,7 +95,7 @@ export class RowEvents {
   async *#withFinalRows(
     events: AsyncIterable<SearchEvent>,
     page: CollectedPage,
-    build: (done: SearchDoneEvent) => Promise<NumberedRows>
+    finish: (done: SearchDoneEvent) => Promise<ResultRow[]>
   ): AsyncGenerator<SearchEvent> {
     for await (const event of events) {
       if (event.type !== 'done') {
@@ -89,10 +104,7 @@ export class RowEvents {
       } else if (isTooLong(page)) {
         yield { ...event, folders: [] }
       } else {
-        const { rows, numbering } = await build(event)
-        for (const token of [event.next, event.similar])
-          if (token !== undefined) setMostRecent(this.#numberings, token, numbering, MAX_NUMBERINGS)
-        yield { ...event, rows, ...page.cutHolders() }
+        yield { ...event, rows: await finish(event), ...page.cutHolders() }
       }
     }
   }

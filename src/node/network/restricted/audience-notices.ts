@@ -13,8 +13,10 @@ export interface AudienceNoticesPorts {
   events: Pick<EventLog, 'follow'>
   shares(): Share[]
   connectedPeers(): PeerKey[]
+  /** Whether some restricted share that a peer may see has text. */
+  hasText(peer: PeerKey): boolean
   links: {
-    notify(peer: PeerKey, signal: AbortSignal): Promise<void>
+    notify(peer: PeerKey, hasText: boolean, signal: AbortSignal): Promise<void>
     onPeer(listener: (peer: PeerKey) => void, signal: AbortSignal): void
   }
   onError(error: unknown): void
@@ -25,22 +27,20 @@ export class AudienceNotices {
   readonly #updates: PeerTasks
   /** The audience of each restricted share, by share id. */
   readonly #audiences = new Map<string, Audience>()
+  /** The peers whose last notice said that there is text for them. */
+  readonly #toldOfText = new Set<PeerKey>()
 
   constructor(ports: AudienceNoticesPorts) {
     this.#ports = ports
-    this.#updates = new PeerTasks(
-      ports.clock,
-      (peer, signal) => ports.links.notify(peer, signal),
-      ports.onError
-    )
+    this.#updates = new PeerTasks(ports.clock, (peer, signal) => this.#notify(peer, signal), ports.onError)
   }
 
   start(signal: AbortSignal): void {
     const { access, links, shares, connectedPeers, onError } = this.#ports
     // Notify without queueing, because a peer that has just gained access to a restricted share may search it immediately.
     const notifyIfAllowed = (peer: PeerKey): void => {
-      if (this.#audiences.values().some(to => access.allows(to, peer)))
-        links.notify(peer, signal).catch(onError)
+      if (this.#toldOfText.has(peer) || this.#audiences.values().some(to => access.allows(to, peer)))
+        this.#notify(peer, signal).catch(onError)
     }
     for (const share of shares()) this.#onShare(share)
     links.onPeer(notifyIfAllowed, signal)
@@ -52,10 +52,29 @@ export class AudienceNotices {
     await this.#updates.stop()
   }
 
+  async #notify(peer: PeerKey, signal: AbortSignal): Promise<void> {
+    const hasText = this.#ports.hasText(peer)
+    if (hasText) this.#toldOfText.add(peer)
+    else this.#toldOfText.delete(peer)
+
+    await this.#ports.links.notify(peer, hasText, signal)
+  }
+
+  /** Corrects the notices that a change of a share's text or audience has made wrong. */
+  #onTextChanged(): void {
+    const connected = new Set(this.#ports.connectedPeers())
+    for (const peer of this.#toldOfText.difference(connected)) this.#toldOfText.delete(peer)
+    for (const peer of connected)
+      if (this.#ports.hasText(peer) !== this.#toldOfText.has(peer)) this.#updates.schedule(peer)
+  }
+
   async #watchShareEvents(signal: AbortSignal): Promise<void> {
     for await (const { event } of this.#ports.events.follow({ signal })) {
       if (event.type === 'share:removed') this.#audiences.delete(event.id)
       if (event.type === 'share:added' || event.type === 'share:updated') this.#onShare(event.share)
+
+      const hasText = 'share' in event && event.share.text === true
+      if (event.type.startsWith('share:') && (hasText || this.#toldOfText.size > 0)) this.#onTextChanged()
     }
   }
 

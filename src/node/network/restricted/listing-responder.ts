@@ -6,8 +6,10 @@ import { setImmediate as yieldToOthers } from 'node:timers/promises'
 import { PeerTokenBuckets } from '../../../base/peer-token-buckets.ts'
 import type { Clock, PeerKey } from '../../../base/ports.ts'
 import type { BucketRate } from '../../../base/token-bucket.ts'
-import { MATCH_ALL_QUERY, parseQuery } from '../../../catalog/index.ts'
+import { tryOrUndefined } from '../../../base/try-or-undefined.ts'
+import { MATCH_ALL_QUERY, parseQuery, QueryError } from '../../../catalog/index.ts'
 import type { Entry } from '../../../wire/entry.ts'
+import type { ListingState } from '../../../wire/listing.ts'
 import type { ListRequest } from '../../../wire/restricted-message.ts'
 import { realTimeMs } from '../../timing/real-time.ts'
 import { sleep } from '../../timing/timers.ts'
@@ -21,7 +23,7 @@ const MAX_PEERS = 512
 const SLICE_MS = 8
 
 export interface ListingResponderPorts {
-  library: Pick<Library, 'matchingEntries'>
+  library: Pick<Library, 'matchingEntries' | 'listingState' | 'textSummary'>
   budget: ResponseCpuBudget
   clock: Clock
 }
@@ -32,6 +34,14 @@ export class ListingResponder {
 
   constructor(ports: ListingResponderPorts) {
     this.#ports = ports
+  }
+
+  /** Returns whether the shares that a request searches have files, or documents, that it cannot find yet. */
+  listingFor(peer: PeerKey, { text }: ListRequest): ListingState {
+    const { library, clock } = this.#ports
+    const isText = tryOrUndefined(QueryError, () => parseQuery(text, clock.now()))?.inside !== undefined
+    if (!isText) return library.listingState({ peer }, true)
+    return library.textSummary({ peer }, true)?.isScanning ? 'scanning' : 'whole'
   }
 
   /** @throws QueryError */

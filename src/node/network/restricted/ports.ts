@@ -12,6 +12,8 @@ export interface ListingClient {
   providers(): PeerKey[]
   /** Returns the recently disconnected peers that had restricted shares for this node. */
   disconnectedProviders(): PeerKey[]
+  /** Whether, by the peer's last notice, some of those shares have text. */
+  hasText(peer: PeerKey): boolean
   /**
    * Yields the entries of a peer's restricted shares in pages, or nothing if the peer does not support listing them. `onListing`
    * is called if those shares also have files without a catalog entry.

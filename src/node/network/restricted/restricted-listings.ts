@@ -65,6 +65,10 @@ export class RestrictedListings {
     return [...client.providers(), ...client.disconnectedProviders()]
   }
 
+  hasText(provider: PeerKey): boolean {
+    return this.#ports.client.hasText(provider)
+  }
+
   /**
    * Queries one provider for its matches. The protocol has no cursor, so a continuation repeats the request with twice the limit.
    * Never rejects.

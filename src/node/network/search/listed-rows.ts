@@ -5,6 +5,7 @@
 import { folderOf, remoteFolderPath } from '../../../base/hit-folders.ts'
 import type { PeerKey } from '../../../base/ports.ts'
 import { setMostRecent } from '../../../base/set-most-recent.ts'
+import type { SearchDoneEvent } from '../../../search/index.ts'
 import type { ListedEntry } from '../../../wire/entry.ts'
 import { isFolder } from '../../../wire/list-message.ts'
 import type { BrowseOptions, FileResult, ResultRow } from '../../api/api.ts'
@@ -13,7 +14,7 @@ import { MAX_LISTED_ROWS } from '../../api/limits.ts'
 import type { ResultRowStore, SavedResultRow } from '../node-ports.ts'
 import { inDisplayOrder, isAboveListing, subfolderRows } from './folder-rows.ts'
 
-type SearchEnd = { next?: string | undefined; similar?: string | undefined; truncated?: boolean }
+type SearchEnd = Partial<Pick<SearchDoneEvent, 'next' | 'similar' | 'inside' | 'truncated' | 'documents'>>
 
 /** The maximum number of terminals whose result rows are remembered. The terminal with the oldest list is evicted first. */
 const MAX_TERMINALS = 64
@@ -29,7 +30,10 @@ export class ListedRows {
   readonly #onError: (error: unknown) => void
   readonly #byTerminal = new Map<string, SavedResultRow[]>()
   /** The last search of each terminal. The key '' holds the most recent search overall. */
-  readonly #searches = new Map<string, { rows: SavedResultRow[]; end: SearchEnd | undefined }>()
+  readonly #searches = new Map<
+    string,
+    { rows: SavedResultRow[]; end: SearchEnd | undefined; tokens: string[] }
+  >()
   /** The most recent result list. It is loaded from disk on first use. */
   #last: SavedResultRow[] | undefined
   #saving: Promise<void> = Promise.resolve()
@@ -58,7 +62,7 @@ export class ListedRows {
     saveSoon(): void
   } {
     const earlier = this.#searches.get(terminal)
-    const continues = after !== undefined && [earlier?.end?.next, earlier?.end?.similar].includes(after)
+    const continues = after !== undefined && earlier?.tokens.includes(after) === true
     const rows = continues && earlier ? [...earlier.rows] : []
     let isShown = false
     const set = (
@@ -92,9 +96,15 @@ export class ListedRows {
     const recordSearch = (end?: SearchEnd): void => {
       // Do not record the start of a later result page, so that the page can be requested again if it is interrupted.
       if (terminal === HIDDEN_LIST_TERMINAL_ID || (end === undefined && after !== undefined)) return
+
+      // Results inside documents interrupt the names, which `--more` continues first.
+      const pending =
+        continues && end?.documents && earlier?.end?.next !== after ? earlier?.end?.next : undefined
+      const open = continues ? (earlier?.tokens ?? []).filter(token => token !== after) : []
       const search = {
         rows,
-        end: end && { next: end.next, similar: end.similar, truncated: end.truncated === true }
+        end: end && { next: pending ?? end.next, truncated: end.truncated === true },
+        tokens: [...open, ...[end?.next, end?.similar, end?.inside].filter(token => token !== undefined)]
       }
       for (const key of [terminal, '']) setMostRecent(this.#searches, key, search, MAX_TERMINALS)
     }

@@ -28,12 +28,19 @@ export class UnlistedMatches implements Pick<StoreSearch, 'find'> {
   readonly #store: Pick<StoreSearch, 'find'>
   readonly #groups: AsyncIterator<ListedEntry[]>
   readonly #ports: UnlistedPorts
+  readonly #perStep: number
   /** All matches so far. They are retained because a result page may be requested again. */
   readonly #found: ListedEntry[] = []
   #state: 'idle' | 'collecting' | 'ended' | 'failed' = 'idle'
 
   /** @param groups - matches; each group takes little CPU time, and may be empty */
-  constructor(store: Pick<StoreSearch, 'find'>, groups: AsyncIterator<ListedEntry[]>, ports: UnlistedPorts) {
+  constructor(
+    store: Pick<StoreSearch, 'find'>,
+    groups: AsyncIterator<ListedEntry[]>,
+    ports: UnlistedPorts,
+    perStep = MATCHES_PER_STEP
+  ) {
+    this.#perStep = perStep
     this.#store = store
     this.#groups = groups
     this.#ports = ports
@@ -50,7 +57,7 @@ export class UnlistedMatches implements Pick<StoreSearch, 'find'> {
     if (this.#state !== 'idle') return
     this.#state = 'collecting'
     try {
-      this.#state = await this.#collectUpTo(taken + MATCHES_PER_STEP)
+      this.#state = await this.#collectUpTo(taken + this.#perStep)
     } catch (error) {
       this.#state = 'failed'
       this.#ports.onError?.(error)
@@ -60,7 +67,7 @@ export class UnlistedMatches implements Pick<StoreSearch, 'find'> {
   /** Searches the catalog and the unlisted files. A cursor has the form `<unlisted matches returned so far> <catalog cursor>`. */
   readonly find: StoreSearch['find'] = (query, ownOnly, cursor, accepts) => {
     const [, from = 0, inStore] = /^(\d+) (.*)$/.exec(cursor ?? '') ?? []
-    const step = this.#found.slice(Number(from), Number(from) + MATCHES_PER_STEP)
+    const step = this.#found.slice(Number(from), Number(from) + this.#perStep)
     const taken = Number(from) + step.length
     const shown = step.filter(({ cid }) => !this.#ports.isBlocked?.(cid))
     const found = this.#store.find(query, ownOnly, inStore === END ? null : inStore, accepts, shown)

@@ -10,6 +10,8 @@ describe('ListingResponder', () => {
     const budget = new ResponseCpuBudget(0)
     const responder = new ListingResponder({
       library: {
+        listingState: () => 'whole',
+        textSummary: () => undefined,
         *matchingEntries(): Generator<Entry[], undefined> {
           yield [entry('song 1')]
           yield [entry('song 2')]
