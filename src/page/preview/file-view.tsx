@@ -3,12 +3,12 @@
  */
 
 import { mayHaveThumbnail } from '../../base/covers.ts'
+import { type DecodedText, decodeText } from '../../base/decode-text.ts'
 import { extensionOf, typeByName, typeBySignature } from '../../base/file-types.ts'
 import { isAudio } from '../../base/hit-folders.ts'
 import { PREVIEW_BYTES, type PreviewedFile, readPreview, useTicket } from '../files/previewed-file.ts'
 import { isPeerLocation } from '../files/rows.ts'
 import { albumStrings } from '../files/words.ts'
-import { type DecodedText, decodeText } from '../reader/decode-text.ts'
 import { useAsyncValue } from '../ui/async-value.tsx'
 import { previewKindOf } from '../ui/kinds.ts'
 import { lazy } from '../ui/lazy.tsx'

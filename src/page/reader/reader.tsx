@@ -3,10 +3,10 @@
  */
 import type { ComponentChild } from 'preact'
 import { useEffect, useMemo, useState } from 'preact/hooks'
+import { type DecodedText, decodeAs } from '../../base/decode-text.ts'
 import { extensionOf, sourceLanguageOf } from '../../base/file-types.ts'
 import type { PreviewedFile } from '../files/previewed-file.ts'
 import { viewerStrings } from '../files/viewer-words.ts'
-import { type DecodedText, decodeAs } from './decode-text.ts'
 import type { FormatRequest, FormatResponse } from './format-worker.ts'
 import { inParts, type Markup, numberedLines } from './markup.ts'
 import { viewOf } from './markup-view.tsx'

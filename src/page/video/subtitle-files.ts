@@ -3,13 +3,13 @@
  */
 
 import { useState } from 'preact/hooks'
+import { decodeText } from '../../base/decode-text.ts'
 import { extensionOf } from '../../base/file-types.ts'
 import { folderOf } from '../../base/hit-folders.ts'
 import { itemsOf } from '../files/pager.ts'
 import { PREVIEW_BYTES, type PreviewedFile, readPreview } from '../files/previewed-file.ts'
 import { useBlobUrl } from '../files/thumbnails.ts'
 import { viewerStrings } from '../files/viewer-words.ts'
-import { decodeText } from '../reader/decode-text.ts'
 import { useAsyncValue } from '../ui/async-value.tsx'
 import { type ErrorText, TranslatedError } from '../ui/attempt.ts'
 import { language } from '../words/ui-strings.ts'

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
+import { decodeText } from '../../../src/base/decode-text.ts'
 import { typeByName } from '../../../src/base/file-types.ts'
 import { seededRandom } from '../../../src/base/random.ts'
-import { decodeText } from '../../../src/page/reader/decode-text.ts'
 import { typeset } from '../../../src/page/reader/formula.ts'
 import { highlight } from '../../../src/page/reader/highlight.ts'
 import { markdownBlocks } from '../../../src/page/reader/markdown.ts'

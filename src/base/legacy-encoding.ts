@@ -2,7 +2,7 @@
  * Detects the encoding of a text that is not in Unicode. Pure.
  */
 import { analyse } from 'chardet'
-import { tryOrUndefined } from '../../base/try-or-undefined.ts'
+import { tryOrUndefined } from './try-or-undefined.ts'
 
 const WESTERN = 'windows-1252'
 const SAMPLE_BYTES = 32_768
