@@ -22,6 +22,7 @@ interface PendingRequest<Reply> {
 export class RequestThread<Request, Result, Notice = never> {
   readonly #script: URL
   readonly #idleMs: number
+  readonly #maxHeapMb: number | undefined
   readonly #pending = new Map<number, PendingRequest<Result>>()
   readonly #onNotice: ((notice: Notice) => void) | undefined
   #worker: Worker | undefined
@@ -31,7 +32,8 @@ export class RequestThread<Request, Result, Notice = never> {
   #isStopped = false
 
   /** @param script - the worker's script, which calls `serveRequests` */
-  constructor(script: URL, idleMs = IDLE_MS, onNotice?: (notice: Notice) => void) {
+  constructor(script: URL, idleMs = IDLE_MS, onNotice?: (notice: Notice) => void, maxHeapMb?: number) {
+    this.#maxHeapMb = maxHeapMb
     this.#onNotice = onNotice
     this.#script = script
     this.#idleMs = idleMs
@@ -49,7 +51,7 @@ export class RequestThread<Request, Result, Notice = never> {
   /** Starts the thread if it is not running. Call it ahead of expected work, because startup takes about 100 ms. */
   start(): void {
     if (this.#worker !== undefined || this.#isStopped) return
-    const worker = takeSpareWorker(this.#script) ?? startWorker(this.#script)
+    const worker = takeSpareWorker(this.#script) ?? startWorker(this.#script, this.#maxHeapMb)
     this.#worker = worker
     worker.on('message', ([id, body]: [number, Result] | [null, Notice]) =>
       id === null ? this.#onNotice?.(body) : this.#onResponse(id, body)
@@ -97,12 +99,17 @@ export class RequestThread<Request, Result, Notice = never> {
     else await this.#terminate()
   }
 
-  async #terminate(): Promise<void> {
+  /** Ends the thread for good, even if it is busy. The next request starts a new one. */
+  async discard(): Promise<void> {
+    await this.#terminate(false)
+  }
+
+  async #terminate(mayReuse = true): Promise<void> {
     const worker = this.#worker
     if (worker === undefined) return
 
     // A thread without an idle time holds state, such as watches.
-    const isReusable = this.#pending.size === 0 && this.#idleMs < Infinity
+    const isReusable = mayReuse && this.#pending.size === 0 && this.#idleMs < Infinity
     this.#end(worker, STOPPING_ERROR)
     if (isReusable && keepSpareWorker(this.#script, worker)) return
     await trackBackgroundWork(worker.terminate())

@@ -17,11 +17,16 @@ export function workerScript(name: string, from: ImportMeta): URL {
 /**
  * Starts a worker without the host program's flags: `--input-type` would stop it, and `--import` would run foreign code in it.
  * NODE_OPTIONS is removed too, because Node reads it again from the worker's environment.
+ *
+ * @param maxHeapMb - a worker that needs more ends with ERR_WORKER_OUT_OF_MEMORY
  */
-export function startWorker(script: URL): Worker {
+export function startWorker(script: URL, maxHeapMb?: number): Worker {
   return new Worker(script, {
     execArgv: ['--disable-warning=ExperimentalWarning'],
-    resourceLimits: { maxYoungGenerationSizeMb: YOUNG_HEAP_MB },
+    resourceLimits: {
+      maxYoungGenerationSizeMb: YOUNG_HEAP_MB,
+      ...(maxHeapMb && { maxOldGenerationSizeMb: maxHeapMb })
+    },
     env: workerEnvironment()
   })
 }
