@@ -71,6 +71,8 @@ export const STATE_FILES = {
   'catalogue.db': { scope: 'own', durable: false },
   // Only the file rows of shares in the share list are served; other rows are deleted when the node next starts.
   'files.db': { scope: 'own', durable: false },
+  // A share that is served in the new network is read again.
+  text: { scope: 'learned', durable: false },
 
   downloads: { scope: 'edited', durable: true },
   'placed.db': { scope: 'edited', durable: true },

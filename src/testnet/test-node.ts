@@ -54,7 +54,8 @@ export interface TestApi {
   events(options?: { signal?: AbortSignal; sinceId?: number }): AsyncIterable<NumberedEvent>
   peers(): Promise<Peer[]>
   shares(): Promise<Share[]>
-  share(path: string, options?: { to?: Audience; tags?: boolean }): Promise<Share>
+  /** With `text`, resolves when the text of the documents is searchable. */
+  share(path: string, options?: { to?: Audience; tags?: boolean; text?: boolean }): Promise<Share>
   /** Rescans one share or all, and resolves when the changes are hashed. */
   scan(id?: string): Promise<Share[]>
   unshare(target: string): Promise<void>
@@ -152,7 +153,11 @@ export function testApi(node: NodeApi): TestApi {
     events: options => node.events({ signal: never, ...options }),
     peers: async () => node.peers(),
     shares: async () => node.shares(),
-    share: (path, options) => node.share(path, options),
+    async share(path, options) {
+      const share = await node.share(path, options)
+      const [scanned] = options?.text ? await node.scan(share.id, { signal: never }) : []
+      return scanned ?? share
+    },
     scan: id => node.scan(id, { signal: never }),
     unshare: async target => void (await node.unshare(target)),
     link: target => node.link(target),

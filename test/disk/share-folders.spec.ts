@@ -186,7 +186,7 @@ describe('A shared folder', () => {
       { type: 'file', path: 'a', size: 2 },
       { type: 'ignored', path: 'b.tmp', reason: 'temporary' },
       { type: 'ignored', path: 'c.log', reason: 'in .p2pignore' },
-      { type: 'done', files: 1, bytes: 2, ignored: 5, refused: 0 }
+      { type: 'done', files: 1, bytes: 2, ignored: 5, refused: 0, documents: 1 }
     ])
     assert.deepEqual([net.shares.list(), net.announced.size], [[], 0])
     await assert.rejects(

@@ -252,7 +252,7 @@ export class FakeNode implements NodeApi {
     yield { type: 'ignored', path: '.git', reason: 'hidden' }
     yield { type: 'refused', path: 'pipe', message: 'neither a file nor a folder' }
     yield { type: 'remark', message: '.p2pignore, line 1, matches nothing: secrt.txt' }
-    yield { type: 'done', files: 1, bytes: 12, ignored: 1, refused: 1 }
+    yield { type: 'done', files: 1, bytes: 12, ignored: 1, refused: 1, documents: 0 }
   }
 
   pauseHashing() {

@@ -7,3 +7,4 @@ export { SqliteEntryStore, type SqliteEntryStoreOptions } from './entry-store.ts
 export { SqliteFileIndex } from './files/file-index.ts'
 export { SqlitePrivacyLedgerStore } from './privacy-ledger-store.ts'
 export { SqlitePublishedPathStore } from './published-path-store.ts'
+export { SqliteTextStore } from './text/text-store.ts'

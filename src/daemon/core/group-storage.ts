@@ -226,7 +226,7 @@ export class GroupStorage {
   }
 
   async #delete(name: StateName): Promise<void> {
-    for (const path of withSidecarFiles(this.#pathOf(name))) await rm(path, { force: true })
+    for (const path of withSidecarFiles(this.#pathOf(name))) await rm(path, { force: true, recursive: true })
   }
 
   #pathOf(name: StateName): string {

@@ -1,3 +1,4 @@
+import { diskOf } from '../../adapters/files/download/free-space-check.ts'
 import {
   diskPartFiles,
   isOnNetworkDisk,
@@ -7,6 +8,7 @@ import {
   mimeType,
   Scanner,
   TagThread,
+  TextThread,
   Watcher
 } from '../../adapters/files/index.ts'
 import { onDiskRecovered } from '../../adapters/os/disk-gate.ts'
@@ -15,7 +17,8 @@ import { deleteDatabase } from '../../adapters/sqlite/database.ts'
 import {
   SqliteDownloadedFileIndex,
   type SqlitePrivacyLedgerStore,
-  SqlitePublishedPathStore
+  SqlitePublishedPathStore,
+  SqliteTextStore
 } from '../../adapters/sqlite/index.ts'
 import type { Share } from '../../node/api/api.ts'
 import { pickApiMethods } from '../../node/api/methods.ts'
@@ -101,10 +104,21 @@ export function createShares({
     ),
     onError: (err: unknown) => log.warn({ err }, 'tags')
   }
+  const textPorts = {
+    reader: new TextThread({
+      onProblem: (path, problem) =>
+        log.debug({ problem: problem.replaceAll(path, 'the file') }, 'a document was not read')
+    }),
+    store: new SqliteTextStore(dataPath('text'), () => isOnNetworkDisk(dataFolder)),
+    blockedCids: () => access.blocks.list().flatMap(({ kind, target }) => (kind === 'cid' ? target : [])),
+    freeBytes: async () => (await diskOf(dataPath('text'))).freeBytes,
+    onError: (err: unknown) => log.warn({ err }, 'text index')
+  }
   const reshareRules = new ReshareRules(createReshareRuleStore(dataFolder, onCorrupt))
   const ports: SharePorts = {
     resharePolicy: new ResharePolicy(reshareRules, { placed, destinations }),
     tags: tagPorts,
+    text: textPorts,
     scanner,
     hasher: hashPool,
     index,
@@ -184,10 +198,13 @@ export function createShares({
       confirmShares: (replaced, scope, options) => shares.confirm(replaced, scope, options),
       previewShare: (path, options) => shares.preview(path, options)
     },
+    on: { onAccessChanged: block => void (block?.kind === 'cid' && shares.onBlocklistChanged()) },
     services: {
       load: [
         { stop: () => placed.close() },
         tagPorts.reader,
+        textPorts.reader,
+        textPorts.store,
         ledger,
         { start: () => list.load([shares, reshares]), stop: () => shares.stop() }
       ],
@@ -200,7 +217,11 @@ export function createShares({
       ],
       peers: [{ start: endUpgrade }]
     },
-    stats: () => ({ shares: shareTotals(shares.list()), tags: tagPorts.reader.counts.toJSON() }),
+    stats: () => ({
+      shares: shareTotals(shares.list()),
+      tags: tagPorts.reader.counts.toJSON(),
+      text: textPorts.reader.counts.toJSON()
+    }),
     warnings() {
       const all = shares.list()
       return [...ledger.warnings(), ...shares.warnings(), ...problemsOf(all), ...withheldWarnings(all)]

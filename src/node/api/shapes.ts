@@ -229,7 +229,9 @@ export const previewSchema = z.discriminatedUnion('type', [
     files: z.number(),
     bytes: z.number(),
     ignored: z.number(),
-    refused: z.number()
+    refused: z.number(),
+    /** The number of `files` whose text could be searched. */
+    documents: z.number()
   })
 ])
 export type SharePreview = z.infer<typeof previewSchema>

@@ -47,7 +47,7 @@ describe('commands for shares and saved searches', () => {
     }
     assert.equal((await command('share /music --json')).err, '')
     node.previewShare = async function* () {
-      yield { type: 'done', files: 1, bytes: 1, ignored: 0, refused: 0 }
+      yield { type: 'done', files: 1, bytes: 1, ignored: 0, refused: 0, documents: 0 }
     }
     assert.doesNotMatch((await command('share /music')).err, /left out/)
   })

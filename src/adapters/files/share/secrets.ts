@@ -90,6 +90,13 @@ export async function detectSecret(
   return isWallet && (WALLET_BYTES.test(hex) || WALLET_TEXT.test(text)) ? 'a wallet' : undefined
 }
 
+/** Whether a text file contains a private key or a password database, whatever its name. */
+export function hasSecretText(bytes: Buffer): boolean {
+  const encoding = bytes[0] === 0xff && bytes[1] === 0xfe ? 'utf16le' : 'latin1'
+  const text = bytes.toString(encoding, 0, MAX_INSPECTED_BYTES)
+  return BY_TEXT.some(([pattern]) => pattern.test(text))
+}
+
 /** Whether a file is a group backup, under any name, also after an editor has saved it. @throws when it cannot be read */
 export async function isGroupBackup(absolute: string): Promise<boolean> {
   return hasGroupBackupPrefix(await firstBytes(absolute, BACKUP_PREFIX_BYTES))

@@ -3,6 +3,7 @@
  */
 import type { ListingState } from '../../../wire/listing.ts'
 import type { Share } from '../../api/api.ts'
+import type { CollectionText } from '../../network/library/text-ports.ts'
 import type { FetchedFolder } from './entries/fetched-folders.ts'
 import type { ShareEntries } from './entries/share-entries.ts'
 import type { SavedShare } from './share-ports.ts'
@@ -25,6 +26,8 @@ export interface ActiveShare {
   readonly isFullyIndexed: boolean
   /** Whether peers see only the share's top folder. */
   readonly isUnlisted?: boolean
+  /** Undefined unless the share's documents are searchable by their text. */
+  readonly searchableText?: CollectionText | undefined
   view(): Share
   /** Loads the state that earlier runs have stored. */
   load(): Promise<void>

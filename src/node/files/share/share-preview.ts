@@ -7,6 +7,7 @@ import { withReason } from '../../../base/reasons.ts'
 import type { SharePreview } from '../../api/api.ts'
 import { isWithheld, type PrivacyVerdict, WITHHELD_ERRORS } from './privacy/verdicts.ts'
 import type { FoundFile, ScanOptions, ShareScanner } from './share-ports.ts'
+import { documentFormatOf } from './text/formats.ts'
 
 /** @param real - the real path of the file or folder */
 export async function* previewOf(
@@ -15,7 +16,7 @@ export async function* previewOf(
   options: ScanOptions,
   classify: (found: FoundFile) => PrivacyVerdict
 ): AsyncGenerator<SharePreview> {
-  const totals = { files: 0, bytes: 0, ignored: 0, refused: 0 }
+  const totals = { files: 0, bytes: 0, ignored: 0, refused: 0, documents: 0 }
   for await (const seen of scanner.preview(real, options)) {
     const verdict = seen.kind === 'file' ? classify(seen) : 'own'
     const found =
@@ -25,6 +26,7 @@ export async function* previewOf(
     switch (found.kind) {
       case 'file':
         totals.files++
+        if (documentFormatOf(found.path || real) !== undefined) totals.documents++
         totals.bytes += found.file.size
         yield { type: 'file', path: found.path || basename(real), size: found.file.size }
         break

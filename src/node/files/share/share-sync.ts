@@ -13,6 +13,7 @@ import type { ListingState } from '../../../wire/listing.ts'
 import type { Share, WaitingFile } from '../../api/api.ts'
 import { conflictError } from '../../api/errors.ts'
 import type { FileIndex } from '../../network/library/ports.ts'
+import type { CollectionText } from '../../network/library/text-ports.ts'
 import { pathInside } from '../../paths.ts'
 import type { Destinations } from '../placement/destinations.ts'
 import type { ActiveShare, FinishedDownload } from './active-share.ts'
@@ -33,6 +34,8 @@ import type { FileMetadata, PublishedPathStore, RootMetadata, SavedShare } from 
 import type { ShareUpdates } from './share-updates.ts'
 import type { TagPorts } from './tags/ports.ts'
 import { ShareTags } from './tags/share-tags.ts'
+import type { TextPorts } from './text/ports.ts'
+import { ShareText } from './text/share-text.ts'
 
 /** The maximum number of waiting files that are listed by name. The rest are only counted. */
 const MAX_WAITING = 100
@@ -41,6 +44,7 @@ const MAX_RESCANNED_PATHS = 200
 
 export interface ShareSyncPorts extends ScanPorts, HashingPorts, EntriesPorts {
   tags: TagPorts
+  text: TextPorts
   clock: Clock
   index: FileIndex
   scanner: ScanPorts['scanner']
@@ -59,6 +63,7 @@ export class ShareSync implements ActiveShare {
   readonly entries: ShareEntries
   readonly published: PublishedPaths
   readonly tags: ShareTags
+  readonly text: ShareText
   readonly #ports: ShareSyncPorts
   readonly #abort = new AbortController()
   readonly #files: ShareFiles
@@ -87,10 +92,15 @@ export class ShareSync implements ActiveShare {
       // Followers wait for the `share:updated` event, so it is sent immediately.
       onAnnounced: () => ports.updates.flush(),
       classify: (path: string, file: FileMetadata, cid: string) => this.classify(path, file, cid),
-      privacyRevision: () => this.#privacyTerms()
+      privacyRevision: () => this.#privacyTerms(),
+      isShown: () => this.entries.oldRows.isShown,
+      onRowChanged: (path: string, isServed: boolean) => this.text.onRowChanged(path, isServed),
+      onFileFound: (path: string) => this.text.onFileFound(path),
+      onChangeReported: (paths: readonly string[]) => this.text.indexer?.doubt(paths)
     }
     this.entries = new ShareEntries(share, ports)
     this.tags = new ShareTags(share, ports)
+    this.text = new ShareText(share, ports)
     this.#hashing = new ShareHashing(share, ports, this.entries, (...hashed) => this.#onHashed(...hashed))
     this.#servedRows = {
       count: () => ports.index.section(saved.id)?.files ?? 0,
@@ -115,6 +125,10 @@ export class ShareSync implements ActiveShare {
     return kind === undefined
       ? this.saved.born !== undefined || this.published.hasPublished
       : kind === 'folder'
+  }
+
+  get searchableText(): CollectionText | undefined {
+    return this.text.indexer
   }
 
   get isMissing(): boolean {
@@ -144,7 +158,10 @@ export class ShareSync implements ActiveShare {
     this.entries.onIndexLost()
     this.published.onRowsLost()
     this.onFilesChanged()
-    queueMicrotask(() => this.tags.restart())
+    queueMicrotask(() => {
+      this.tags.restart()
+      this.text.indexer?.reload()
+    })
   }
 
   onDigestMismatch(inside: string): void {
@@ -257,7 +274,7 @@ export class ShareSync implements ActiveShare {
       view.remarks = [...view.remarks, RECEIVED_PRIVATELY_MESSAGE]
     const done = { files: view.hashed, bytes: this.#files.hashedBytes }
     if (view.pending > 0) view.progress = this.#hashing.progress(view, done)
-    return this.entries.withRootCidFields(this.tags.withTagStatus(view))
+    return this.entries.withRootCidFields(this.text.withTextStatus(this.tags.withTagStatus(view)))
   }
 
   /**
@@ -329,7 +346,10 @@ export class ShareSync implements ActiveShare {
 
   /** Reports a change at these paths inside the share, or anywhere in it if `inside` is omitted. */
   onFilesChanged(inside?: readonly string[]): void {
-    if (this.#ports.isStarted()) this.#scan.onFilesChanged(inside)
+    if (!this.#ports.isStarted()) return
+
+    this.#scan.onFilesChanged(inside)
+    if (this.saved.text) void this.text.applyOption()
   }
 
   /** Runs the periodic check of the root, and rescans the whole share if the last full scan is older than `rescanMs`. */
@@ -340,7 +360,16 @@ export class ShareSync implements ActiveShare {
   /** Called when hashing is paused or resumed. */
   onPauseChanged(): void {
     this.tags.resume()
+    this.onTextAccessChanged()
     if (this.#files.pendingCount > 0) this.#onChange()
+  }
+
+  /** Called when other documents may be read or searched than before, although no file has changed. */
+  onTextAccessChanged(): void {
+    if (this.text.indexer === undefined) return
+
+    this.text.indexer.resume()
+    this.#onProgress()
   }
 
   /** Resolves when all known changes are scanned and hashed, or when the share is closed. */
@@ -410,7 +439,7 @@ export class ShareSync implements ActiveShare {
   async close(): Promise<void> {
     this.#abort.abort(new Error('the share is closed'))
     this.#wakeIdle()
-    await this.#scan.close()
+    await Promise.all([this.#scan.close(), this.text.close()])
     await Promise.all([this.tags.close(), this.#comparing])
     await this.entries.close()
     this.published.save()
@@ -421,6 +450,7 @@ export class ShareSync implements ActiveShare {
     const { ledger } = this.#ports
     ledger.includedIn = ledger.includedIn.filter(id => id !== this.saved.id)
     this.published.forget()
+    this.text.onRemoved()
   }
 
   get isFullyIndexed(): boolean {
@@ -533,6 +563,8 @@ export class ShareSync implements ActiveShare {
     this.#onProgress()
     if (!this.entries.rows.isBusy) this.tags.resume()
     else if (unhashedCount === deferredFiles.size && !this.#scan.isRunning) this.entries.rows.flush()
+    if (!this.#scan.isRunning) this.text.indexer?.onScanned()
+    this.text.indexer?.resume()
     if (pendingCount === 0) this.#hashing.resetMeter()
     if (pendingCount > deferredFiles.size) this.entries.folder.cancelScheduledBuild()
     else if (this.#isSettled()) this.#settle()

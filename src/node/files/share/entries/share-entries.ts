@@ -51,6 +51,8 @@ export interface EntriesOwner
   privacyRevision(): string | undefined
   /** Called when the share's folder cids have been computed. */
   onAnnounced?(): void
+  /** Called when the row at a path has been written or removed, and as soon as it is known to be stale. */
+  onRowChanged?(path: string, isServed: boolean): void
   /**
    * Selects the folders to announce under their author's cid. `root` replaces the cid computed from the local files. Defaults to
    * `fetched`.
@@ -382,6 +384,7 @@ export class ShareEntries implements ListedContent {
     if (row.file !== undefined) this.#removedFiles.push(row.file.absolute)
     if (row.withheld !== undefined) return
     files.markRowStale(row)
+    this.#share.onRowChanged?.(row.path, false)
     published?.onRemoved(row.path, row.cid)
   }
 
@@ -402,6 +405,8 @@ export class ShareEntries implements ListedContent {
     const added = changes.values().flatMap(({ row }) => (row === undefined ? [] : [row.file.absolute]))
     this.#single = undefined
     files.onRowsWritten(changes.keys())
+    for (const [path, { row }] of changes)
+      this.#share.onRowChanged?.(path, row !== undefined && !row.withheld)
     // An error on the whole share prevents a folder version from being signed while index rows may be wrong.
     if (error !== undefined) files.addError({ path: '', ...problemOf(error) })
     this.#ports.holdings.onRowsChanged([...removed, ...added], removed.length > 0)

@@ -55,7 +55,12 @@ export interface ScanPorts extends RootPorts {
   maxFiles?: number
 }
 
-type Owner = ShareState & { classify(path: string, file: FileMetadata, cid: string): PrivacyVerdict }
+interface Owner extends ShareState {
+  classify(path: string, file: FileMetadata, cid: string): PrivacyVerdict
+  onFileFound(path: string): void
+  /** Called with the paths that the watcher reports, before they are scanned. */
+  onChangeReported(paths: readonly string[]): void
+}
 
 export class ShareScan {
   readonly #share: Owner
@@ -92,7 +97,10 @@ export class ShareScan {
     this.root = new ShareRoot(share.saved, ports)
     this.disks = new NestedMounts(share.saved, ports)
     this.missingPaths = new MissingPaths(share.saved, ports.onSavedShareChanged)
-    this.#watching = new ShareChangeDetector(ports.watcher, inside => this.onFilesChanged(inside))
+    this.#watching = new ShareChangeDetector(ports.watcher, inside => {
+      share.onChangeReported(inside ?? [])
+      this.onFilesChanged(inside)
+    })
   }
 
   get isRunning(): boolean {
@@ -380,6 +388,7 @@ export class ShareScan {
     }
     const { path, file } = found
     this.missingPaths.onFileFound(path)
+    this.#share.onFileFound(path)
     const isDistrusted = this.#distrusted.delete(path)
     const known = files.get(path)
     const row = known === undefined ? this.#entries.rowInScan(path) : undefined

@@ -1,0 +1,135 @@
+/**
+ * Reads documents one at a time, and extracts their text in a worker thread, which is replaced if it fails or takes too long.
+ */
+import { basename, sep } from 'node:path'
+import { abortable } from '../../../base/abort.ts'
+import { Counters } from '../../../base/counters.ts'
+import type { FileMetadata } from '../../../node/files/share/share-ports.ts'
+import { type DocumentFormat, isOfficeFormat } from '../../../node/files/share/text/formats.ts'
+import type { DocumentText, TextReader } from '../../../node/files/share/text/ports.ts'
+import { setRealTimeout } from '../../os/background-work.ts'
+import { RequestThread } from '../../os/request-thread.ts'
+import { open } from '../../os/user-fs.ts'
+import { workerScript } from '../../os/workers.ts'
+import { READ_FLAGS } from '../common/read-flags.ts'
+import { isUnchanged } from '../share/file-metadata.ts'
+import { detectSecret, hasSecretText, isCredentialPath } from '../share/secrets.ts'
+import { MAX_DOCUMENT_BYTES, MAX_DOCUMENT_MS, MAX_HEAP_MB } from './extraction.ts'
+import type { TextRequest, TextResponse } from './text-worker.ts'
+
+/** A longer read could be mistaken for a hung network disk. */
+const READ_BYTES = 2 ** 20
+/** Errors of a worker that has not started, which say nothing about the document. */
+const START_ERRORS = /^ERR_WORKER_INIT_FAILED$|MODULE_NOT_FOUND$|^E[A-Z]+$/
+
+export interface TextThreadOptions {
+  /** Receives what went wrong with a file. It never contains text of the document. */
+  onProblem(path: string, problem: string): void
+  maxDocumentMs?: number
+}
+
+export class TextThread implements TextReader {
+  readonly counts = new Counters<'read' | 'unread' | 'deferred'>()
+  readonly #options: TextThreadOptions
+  readonly #thread = new RequestThread<TextRequest, TextResponse>(
+    workerScript('text-worker', import.meta),
+    undefined,
+    undefined,
+    MAX_HEAP_MB
+  )
+  #lastTurn: Promise<unknown> = Promise.resolve()
+
+  constructor(options: TextThreadOptions) {
+    this.#options = options
+  }
+
+  /** Each share asks for one document at a time, so shares take turns. */
+  async read(
+    file: FileMetadata,
+    format: DocumentFormat,
+    signal: AbortSignal
+  ): Promise<DocumentText | undefined> {
+    const turn = this.#lastTurn.then(() => this.#read(file, format, signal))
+    this.#lastTurn = Promise.allSettled([turn]).then(() => undefined)
+
+    const text = await abortable(turn, signal).catch(error => {
+      if (!signal.aborted) this.#options.onProblem(file.absolute, String(error))
+      return undefined
+    })
+    if (text === undefined) this.counts.add('deferred')
+    else this.counts.add(text.problem === undefined ? 'read' : 'unread')
+    return text
+  }
+
+  isCredentialPath(absolute: string): boolean {
+    return isCredentialPath(absolute.replaceAll(sep, '/'), false)
+  }
+
+  async stop(): Promise<void> {
+    await this.#thread.stop()
+  }
+
+  async #read(
+    file: FileMetadata,
+    format: DocumentFormat,
+    signal: AbortSignal
+  ): Promise<DocumentText | undefined> {
+    signal.throwIfAborted()
+    if (file.size > MAX_DOCUMENT_BYTES) return { format, problem: 'too-large', parts: [] }
+
+    const isSecret = (await detectSecret(file.absolute, [basename(file.absolute)], false)) !== undefined
+    const bytes = await readIfUnchanged(file, signal)
+    if (bytes === undefined) return undefined
+    if (isSecret || (!isOfficeFormat(format) && hasSecretText(bytes)))
+      return { format, problem: 'secret', parts: [] }
+
+    return await this.#extract(file, { format, bytes }, signal)
+  }
+
+  async #extract(
+    file: FileMetadata,
+    request: TextRequest,
+    signal: AbortSignal
+  ): Promise<DocumentText | undefined> {
+    const { onProblem, maxDocumentMs = MAX_DOCUMENT_MS } = this.#options
+    const { format, bytes } = request
+
+    // The limit is in real time, because virtual time stands still while a thread works.
+    const timeout = new AbortController()
+    const timer = setRealTimeout(() => timeout.abort(), maxDocumentMs)
+    try {
+      const response = this.#thread.request(request, [bytes.buffer as ArrayBuffer])
+      const { text, isSpent, failure } = await abortable(response, AbortSignal.any([signal, timeout.signal]))
+      if (failure !== undefined) onProblem(file.absolute, failure)
+      if (isSpent) await this.#thread.discard()
+      return text
+    } catch (error) {
+      await this.#thread.discard()
+      const { code = '', name } = error as NodeJS.ErrnoException
+      if (signal.aborted || START_ERRORS.test(code)) throw error
+
+      onProblem(file.absolute, `the worker was replaced: ${code || name}`)
+      if (timeout.signal.aborted) return { format, problem: 'too-slow', parts: [] }
+      return { format, problem: code === 'ERR_WORKER_OUT_OF_MEMORY' ? 'too-large' : 'damaged', parts: [] }
+    } finally {
+      clearTimeout(timer)
+    }
+  }
+}
+
+/** Returns undefined unless the bytes are those that were hashed. */
+async function readIfUnchanged(file: FileMetadata, signal: AbortSignal): Promise<Buffer | undefined> {
+  await using handle = await open(file.absolute, READ_FLAGS)
+  const bytes = Buffer.allocUnsafeSlow(file.size)
+
+  for (let at = 0; at < bytes.length; ) {
+    signal.throwIfAborted()
+    const { bytesRead } = await handle.read(bytes, at, Math.min(READ_BYTES, bytes.length - at), at)
+    if (bytesRead === 0) return undefined
+    at += bytesRead
+  }
+
+  const stats = await handle.stat({ bigint: true })
+  signal.throwIfAborted()
+  return isUnchanged(file, stats) ? bytes : undefined
+}

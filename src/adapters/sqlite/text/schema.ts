@@ -1,0 +1,38 @@
+/**
+ * The file that holds the text of one share's documents.
+ *
+ * A document's id is derived from its cid, so the order of matches does not depend on when documents were added, or on which
+ * others exist. A part's id is `document id × MAX_PARTS + its number`, which is also its row in `words`.
+ */
+import { hash } from 'node:crypto'
+import type { DatabaseSync } from 'node:sqlite'
+import { connect } from '../connection.ts'
+
+/** Increase it when the tables or the terms change. A file with another version is rebuilt. */
+export const SCHEMA_VERSION = 1
+export const SCHEMA = `
+  create table document (
+    id integer primary key, cid text not null unique, format text not null, problem text, extractor integer not null
+  ) strict;
+  create table part (id integer primary key, page integer, is_list integer not null, text blob not null) strict;
+  create virtual table words using fts5 (terms, content = '', contentless_delete = 1, tokenize = ascii);
+  pragma user_version = ${SCHEMA_VERSION}`
+
+/** The `problem` of a document whose parts are deleted, but whose words may remain in the file. */
+export const PURGING = 'purging'
+
+const BUSY_MS = 2_000
+/** With the 12 bits of the part's number, an id is a safe integer. */
+const ID_BYTES = 5
+
+export function connectToText(path: string): DatabaseSync {
+  using opening = new DisposableStack()
+  const database = opening.use(connect(path, { timeout: BUSY_MS }))
+  database.exec('pragma synchronous = normal; pragma journal_size_limit = 8388608')
+  opening.move()
+  return database
+}
+
+export function preferredIdOf(cid: string): number {
+  return hash('sha256', cid, 'buffer').readUIntBE(0, ID_BYTES)
+}

@@ -1,0 +1,89 @@
+/**
+ * Worker thread: writes to text indexes, because indexing the words of a book takes most of a second.
+ */
+import type { DatabaseSync } from 'node:sqlite'
+import { type DocumentText, EXTRACTOR_VERSION, MAX_PARTS } from '../../../node/files/share/text/ports.ts'
+import { serveRequests } from '../../os/request-thread.ts'
+import { inTransaction } from '../database.ts'
+import { connectToText, PURGING, preferredIdOf } from './schema.ts'
+
+/** The pages that one `compact` task rewrites, which bounds the write-ahead log and the wait of other tasks. */
+const MERGED_PAGES = 1_000
+
+export type TextTask =
+  | { kind: 'add'; cid: string; text: DocumentText }
+  | { kind: 'remove'; cid: string }
+  | { kind: 'compact' }
+
+export interface TextTaskResult {
+  /** Whether the task must be repeated. */
+  hasMore?: boolean
+  error?: { message: string; errcode: unknown }
+}
+
+// No connection outlives its task, so that the main thread can delete a file at any time between two tasks.
+serveRequests(([path, task]: [string, TextTask]): TextTaskResult => {
+  try {
+    using database = connectToText(path)
+    if (task.kind === 'compact') return { hasMore: compact(database) }
+
+    inTransaction(database, () => {
+      if (task.kind === 'add') add(database, task.cid, task.text)
+      else remove(database, task.cid)
+    })
+    return {}
+  } catch (error) {
+    return { error: { message: String(error), errcode: (error as { errcode?: unknown }).errcode } }
+  }
+})
+
+function add(database: DatabaseSync, cid: string, { format, problem, parts }: DocumentText): void {
+  const id = remove(database, cid) ?? freeIdFor(database, cid)
+  database
+    .prepare('replace into document values (?, ?, ?, ?, ?)')
+    .run(id, cid, format, problem ?? null, EXTRACTOR_VERSION)
+
+  // A search examines the first matching parts, so tables of contents and indexes are numbered last.
+  const ordered = parts.toSorted((a, b) => Number(a.isContentsOrIndex) - Number(b.isContentsOrIndex))
+  const addPart = database.prepare('insert into part values (?, ?, ?, ?)')
+  const addWords = database.prepare('insert into words (rowid, terms) values (?, ?)')
+  for (const [i, { page, isContentsOrIndex, packed }] of ordered.entries())
+    addPart.run(id * MAX_PARTS + i, page ?? null, Number(isContentsOrIndex), packed)
+  for (const [i, { terms }] of ordered.entries()) addWords.run(BigInt(id * MAX_PARTS + i), terms)
+}
+
+function freeIdFor(database: DatabaseSync, cid: string): number {
+  const taken = database.prepare('select 1 from document where id = ?')
+  let id = preferredIdOf(cid)
+  while (taken.get(id) !== undefined) id++
+  return id
+}
+
+/** Deletes a document's parts. Returns its id, if the index has it. */
+function remove(database: DatabaseSync, cid: string): number | undefined {
+  const marked = database
+    .prepare('update document set problem = ? where cid = ? returning id')
+    .get(PURGING, cid)
+  if (marked === undefined) return undefined
+
+  const id = marked.id as number
+  const range = [BigInt(id * MAX_PARTS), BigInt((id + 1) * MAX_PARTS - 1)]
+  database.exec('pragma secure_delete = on')
+  database
+    .prepare('delete from words where rowid in (select id from part where id between ? and ?)')
+    .run(...range)
+  database.prepare('delete from part where id between ? and ?').run(...range)
+  return id
+}
+
+/** Rewrites some of the word index, which otherwise only marks deleted rows. Returns whether work remains. */
+function compact(database: DatabaseSync): boolean {
+  const changes = (): number => database.prepare('select total_changes() n').get()?.n as number
+  database.exec('pragma secure_delete = on')
+  database.exec(`insert into words (words, rank) values ('merge', -${MERGED_PAGES})`)
+  if (changes() >= 2) return true
+
+  database.prepare('delete from document where problem = ?').run(PURGING)
+  database.exec('pragma incremental_vacuum; pragma wal_checkpoint(truncate)')
+  return false
+}

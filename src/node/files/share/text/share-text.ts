@@ -1,0 +1,104 @@
+/**
+ * The `text` option of one share: it creates and deletes the share's text index. Without the option, it only notes whether the
+ * share has documents.
+ */
+import type { Share } from '../../../api/api.ts'
+import { documentFormatOf, isOfficeFormat } from './formats.ts'
+import { TextIndexer, type TextIndexerPorts, type TextOwner } from './text-indexer.ts'
+
+/** The number of paths of each kind that are remembered, so that deleting one document does not hide the others. */
+const MAX_EXAMPLES = 8
+
+export class ShareText {
+  readonly #share: TextOwner
+  readonly #ports: TextIndexerPorts
+  readonly #examples = { office: new Set<string>(), other: new Set<string>() }
+  #indexer: TextIndexer | undefined
+  #deleting: Promise<void> = Promise.resolve()
+  #isClosed = false
+
+  constructor(share: TextOwner, ports: TextIndexerPorts) {
+    this.#share = share
+    this.#ports = ports
+  }
+
+  /** Undefined without the option, and until the share has started. */
+  get indexer(): TextIndexer | undefined {
+    return this.#indexer
+  }
+
+  /** Starts indexing or deletes the index, as the option requires. Resolves when an unwanted index is deleted. */
+  async applyOption(): Promise<void> {
+    if (!this.#share.saved.text) this.#deleteIndex()
+    else if (!this.#isClosed && this.#ports.isStarted())
+      this.#indexer ??= new TextIndexer(this.#share, this.#ports, this.#deleting, () => this.rebuild())
+    await this.#deleting
+  }
+
+  /** Replaces the index with an empty one. */
+  rebuild(): void {
+    this.#deleteIndex()
+    void this.applyOption()
+  }
+
+  /** Tries failed documents again. Resolves when all have been read, or reading cannot continue now. */
+  async readAll(): Promise<void> {
+    // An index that turns out to be damaged is replaced meanwhile.
+    for (let indexer: TextIndexer | undefined; indexer !== this.#indexer; await indexer?.whenIdle()) {
+      indexer = this.#indexer
+      indexer?.retry()
+    }
+  }
+
+  withTextStatus(share: Share): Share {
+    const { office, other } = this.#examples
+    const view: Share = office.size + other.size > 0 ? { ...share, hasDocuments: true } : share
+
+    if (this.#indexer !== undefined) return this.#indexer.withTextStatus(view)
+    if (this.#share.saved.text) return { ...view, text: true }
+    return this.#share.saved.text === undefined && office.size > 0 ? { ...view, suggestsText: true } : view
+  }
+
+  /** Called for each file that a scan finds. */
+  onFileFound(path: string): void {
+    const format = documentFormatOf(path || this.#share.saved.path)
+    if (format === undefined) return
+
+    const examples = this.#examples[isOfficeFormat(format) ? 'office' : 'other']
+    if (examples.size < MAX_EXAMPLES) examples.add(path)
+  }
+
+  /** Called when the index row at a path has been written, or has become stale. */
+  onRowChanged(path: string, isServed: boolean): void {
+    if (isServed) this.onFileFound(path)
+    else for (const examples of Object.values(this.#examples)) examples.delete(path)
+
+    this.#indexer?.onRowChanged(path)
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true
+    await this.#indexer?.close()
+    await this.#deleting
+  }
+
+  /** Deletes the index of a closed share. */
+  onRemoved(): void {
+    this.#deleteFile()
+  }
+
+  #deleteIndex(): void {
+    const closing = this.#indexer?.close() ?? this.#deleting
+    this.#indexer = undefined
+
+    this.#deleting = closing.catch(this.#ports.text.onError).then(() => this.#deleteFile())
+  }
+
+  #deleteFile(): void {
+    try {
+      this.#ports.text.store.delete(this.#share.saved.id)
+    } catch (error) {
+      this.#ports.text.onError(error)
+    }
+  }
+}
