@@ -23,6 +23,7 @@ interface AudienceChange {
     withPrivate?: boolean
     includeReceived?: boolean
     tags?: boolean
+    text?: boolean
   }
 }
 
@@ -49,9 +50,11 @@ export async function changeAudience(
 
   // Share options such as `withPrivate` are disabled before the audience changes and enabled afterwards, so that neither the old
   // nor the new audience sees more than intended.
-  const { withPrivate, includeReceived, tags } = flags
+  const { withPrivate, includeReceived, tags, text } = flags
   const apply = async (value: boolean): Promise<Share | undefined> => {
-    const options = Object.entries({ withPrivate, includeReceived, tags }).filter(([, is]) => is === value)
+    const options = Object.entries({ withPrivate, includeReceived, tags, text }).filter(
+      ([, is]) => is === value
+    )
     if (options.length === 0) return undefined
     return await node.request('POST /shares', { body: { path, yes: true, ...Object.fromEntries(options) } })
   }

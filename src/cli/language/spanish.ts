@@ -153,6 +153,22 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'it includes the files that you receive': 'incluye los archivos que recibes',
   'its music is searchable by artist, album and title':
     'su música se puede buscar por artista, álbum y título',
+  'note: this share has documents; to let peers find them by the words in them: p2pnode share --text "{}"':
+    'nota: esta carpeta contiene documentos; para que otros los encuentren por las palabras que contienen: p2pnode share --text "{}"',
+  'its documents are searchable by their text ({} so far)':
+    'se puede buscar en el texto de sus documentos ({} por ahora)',
+  'its documents are searchable by their text ({})': 'se puede buscar en el texto de sus documentos ({})',
+  'text not searchable: {}: {}': 'texto no disponible para búsquedas: {}: {}',
+  'text not searchable: {}': 'texto no disponible para búsquedas: {}',
+  'text searchable only in part: {}: it is too long or partly damaged':
+    'texto disponible solo en parte: {}: es demasiado largo o está dañado en parte',
+  'it has no text, and may be a scan': 'no tiene texto; puede ser un documento escaneado',
+  'it is encrypted': 'está cifrado',
+  'it is damaged': 'está dañado',
+  'it is too large': 'es demasiado grande',
+  'reading it takes too long': 'leerlo tarda demasiado',
+  'documents to read: {}': 'documentos por leer: {}',
+  '{}, {} to read': '{}, {} por leer',
   'note: this share is mostly music; to let peers find it by artist, album and title: p2pnode share --tags "{}"':
     'nota: esta carpeta contiene sobre todo música; para que otros la encuentren por artista, álbum y título: p2pnode share --tags "{}"',
   'it is withheld': 'está retenido',
