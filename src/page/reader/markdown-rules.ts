@@ -11,9 +11,16 @@ const BRACKETED_FORMULA = /\\\((.+?)\\\)|\\\[(.+?)\\\]|\$`([^`]+)`\$/sy
 /** A command or operator that prose lacks. */
 const TEX = /\\[a-z]|(?<!\\)[\^_={]/i
 const PROSE = /\p{L}{2} \p{L}{2}|^ ?\d.* \p{L}{2,}(?: |$)/su
+/** A word, an abbreviation or a year, which are usual in escaped parentheses. */
+const WORD = /\p{L}{3}|\p{L}\.\p{L}\.|^\d{4}\b/u
+const ARITHMETIC = /[\w)](?:[*+]|\s[*+-]\s)[\w(]/
+/** A code span, or a formula that may continue on further lines. */
+const CODE_OR_FORMULA = /(`+).*?\1|\\\\|\\\((.+?)\\\)|\\\[(.+?)\\\]|\$\$(.+?)\$\$/gs
+const MAX_FORMULA_LINES = 100
 /** Stands for a vertical bar in a formula, which would otherwise divide a table's cells. */
 const BAR = '\ufdd0'
 
+const CLOSINGS: Readonly<Record<string, string>> = { '<!--': '-->', '\\[': '\\]' }
 const COMMENT = /<!--[\s\S]*?-->/y
 const TAG = /<(\/?)([a-z][a-z\d]*)((?:\s+(?:open|[\w:-]+\s*=\s*(?:"[^"]*"|'[^']*'|[^\s"'<>]+)))*)\s*\/?>/y
 /** These tags change what their text means, so they are shown as formatting. */
@@ -35,6 +42,7 @@ export function addRules(parser: MarkdownIt, text: string): void {
 
   parser.block.ruler.before('table', 'verbatim', verbatimBlock, options)
   parser.block.ruler.before('reference', 'footnote', footnote)
+  parser.block.ruler.before('lheading', 'formula_paragraph', formulaParagraph)
   parser.inline.ruler.before('escape', 'formula', formula)
   parser.inline.ruler.before('escape', 'layout', (state, isSilent) => layoutTag(state, isSilent, closed))
 }
@@ -42,23 +50,62 @@ export function addRules(parser: MarkdownIt, text: string): void {
 /** Takes a formula or comment that fills whole lines, which could otherwise read as lists, headings or paragraphs. */
 function verbatimBlock(state: StateBlock, first: number, end: number, isSilent: boolean): boolean {
   const lineAt = (line: number): string => state.getLines(line, line + 1, state.blkIndent, false).trim()
-  const [opening, environment] = /^(?:\$\$|<!--|\\begin(\{[a-zA-Z*]+\}))/.exec(lineAt(first)) ?? []
+  const [opening, environment] = /^(?:\$\$|\\\[|<!--|\\begin(\{[a-zA-Z*]+\}))/.exec(lineAt(first)) ?? []
   if (opening === undefined || (state.sCount[first] ?? 0) - state.blkIndent >= 4) return false
 
   const isComment = opening === '<!--'
-  const closing = isComment ? '-->' : environment ? `\\end${environment}` : '$$'
+  const closing = environment ? `\\end${environment}` : (CLOSINGS[opening] ?? opening)
   for (let line = first; line < end && (isComment || !state.isEmpty(line)); line++) {
     const rest = lineAt(line).slice(line === first ? opening.length : 0)
     if (!rest.includes(closing)) continue
     if (rest.indexOf(closing) !== rest.length - closing.length) return false
-    if (isSilent) return true
 
     const source = state.getLines(first, line + 1, state.blkIndent, false).trim()
+    if (opening === '\\[' && !isFormula(source, source.slice(2, -2))) return false
+    if (isSilent) return true
+
     if (!isComment) pushFormula(state, source, environment ? source : source.slice(2, -2), true)
     state.line = line + 1
     return true
   }
   return false
+}
+
+/** Takes a paragraph in which a formula starts within a line, and continues on lines that could read as lists or headings. */
+function formulaParagraph(state: StateBlock, first: number, end: number): boolean {
+  const terminators = state.md.block.ruler.getRules('paragraph')
+  const endsBefore = (line: number): boolean =>
+    line >= end || state.isEmpty(line) || terminators.some(rule => rule(state, line, end, true))
+  let hasFormula = false
+  let line = first
+
+  do {
+    const last = lastLineOfFormulas(state, line, end)
+    hasFormula ||= last > line
+    line = last + 1
+  } while (!endsBefore(line) && !/^\s*=+\s*$/.test(state.getLines(line, line + 1, 0, false)))
+
+  if (hasFormula) pushParagraph(state, first, line)
+  return hasFormula
+}
+
+/** Returns the line on which the formulas that start on `first` end, including any that start where another ends. */
+function lastLineOfFormulas(state: StateBlock, first: number, end: number): number {
+  if (!/\\[[(]|\$\$/.test(state.getLines(first, first + 1, 0, false))) return first
+
+  let limit = first + 1
+  while (limit < Math.min(end, first + MAX_FORMULA_LINES) && !state.isEmpty(limit)) limit++
+  const text = state.getLines(first, limit, state.blkIndent, false)
+  const lineOf = (index: number): number => first + text.slice(0, index).split('\n').length - 1
+
+  let last = first
+  for (const match of text.matchAll(CODE_OR_FORMULA)) {
+    if (lineOf(match.index) > last) break
+
+    const [source, tex] = [match[0], match.slice(2).join('')]
+    if (tex !== '' && isFormula(source, tex)) last = lineOf(match.index + source.length)
+  }
+  return last
 }
 
 function formula(state: StateInline, isSilent: boolean): boolean {
@@ -69,6 +116,9 @@ function formula(state: StateInline, isSilent: boolean): boolean {
   const [source, tex] = [match?.[0], match?.slice(1).join('') ?? '']
   if (source === undefined || !isFormula(source, tex)) return false
 
+  const isWordEnding = /[a-z]/i.test(state.src[state.pos - 1] ?? '') && /^\\\([a-z]+\\\)$/.test(source)
+  if (isWordEnding) return false
+
   if (!isSilent) pushFormula(state, source, tex, /^(?:\$\$|\\\[)/.test(source))
   state.pos += source.length
   return true
@@ -77,15 +127,29 @@ function formula(state: StateInline, isSilent: boolean): boolean {
 /** Tells a formula from prices, shell variables and escaped brackets. */
 function isFormula(source: string, tex: string): boolean {
   if (TEX.test(tex)) return true
-  if (source.startsWith('\\') || PROSE.test(tex)) return false
+  if (source.startsWith('\\')) return isBracketedFormula(source, tex)
+  if (PROSE.test(tex)) return false
   return source.startsWith('$$') || tex === tex.trim() || /^ .*[a-z*].* $/i.test(tex)
+}
+
+/** Escaped square brackets are common around numbers and letters, as in `[2]` and `[x]`, but are not padded. */
+function isBracketedFormula(source: string, tex: string): boolean {
+  if (tex.trim() === '') return false
+  if (/^ *\n.*\n *$/s.test(tex)) return true
+  if (PROSE.test(tex)) return false
+
+  const isPadded = /^\s.*\s$/s.test(tex)
+  return ARITHMETIC.test(tex) || ((isPadded || source.startsWith('\\(')) && !WORD.test(tex))
 }
 
 /** Hides the bars of the formulas in table rows from the parser. */
 export function hideBars(text: string): string {
   const hide = (source: string, tex: string): string =>
-    isFormula(source, tex) && !/^[\d.,]* \|/.test(tex) ? source.replaceAll('|', BAR) : source
-  return text.replace(/^ *\|.*/gm, row => row.replace(/(?<![\d\\])\$([^\s$](?:[^$]*[^\s$])?)\$(?!\d)/g, hide))
+    isFormula(source, tex) && !/^\$[\d.,]* \|/.test(source) ? source.replaceAll('|', BAR) : source
+
+  return text
+    .replace(/^[ >]*\|.*/gm, row => row.replace(/(?<![\d\\])\$([^\s$](?:[^$]*[^\s$])?)\$(?!\d)/g, hide))
+    .replace(/\\\([^`\n]{1,500}?\\\)|\\\[[^`\n]{1,500}?\\\]/g, source => hide(source, source.slice(2, -2)))
 }
 
 export function restoreBars(text: string): string {
@@ -98,11 +162,16 @@ function footnote(state: StateBlock, line: number, _end: number, isSilent: boole
   if (!/^\[\^[^\]]+\]:/.test(content)) return false
   if (isSilent) return true
 
+  pushParagraph(state, line, line + 1)
+  return true
+}
+
+function pushParagraph(state: StateBlock, first: number, end: number): void {
+  const content = state.getLines(first, end, state.blkIndent, false).trim()
   state.push('paragraph_open', 'p', 1)
   Object.assign(state.push('inline', '', 0), { content, children: [] })
   state.push('paragraph_close', 'p', -1)
-  state.line = line + 1
-  return true
+  state.line = end
 }
 
 function pushFormula(

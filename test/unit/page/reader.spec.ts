@@ -52,6 +52,65 @@ describe('Formulas in Markdown', () => {
     }
   })
 
+  it('keep their signs in LaTeX brackets, wherever they are', () => {
+    const lines = ['y', '=', 'a', '- c', '+ d']
+    const places = [
+      (text: string) => text,
+      (text: string) => `So:\n${text}\nholds.`,
+      (text: string) => `So ${text}, as before.`,
+      (text: string) => `1. So:\n${text.replace(/^/gm, '   ')}\n2. Next`,
+      (text: string) => `- So ${text.replaceAll('\n', '\n  ')}.\n- Next`,
+      (text: string) => text.replace(/^/gm, '> ')
+    ]
+    const formulas = [
+      ['\\[', ...lines, '\\]'].join('\n'),
+      ['$$', ...lines, '$$'].join('\n'),
+      `\\(${lines.join('\n')}\\)`,
+      '\\[\nnet profit\n- tax\n\\]',
+      '\\[a*b*c\\]',
+      '\\[ x \\]',
+      '\\(2*3*4\\)',
+      '\\(n\\)',
+      '\\( f(x) \\)'
+    ]
+
+    for (const formula of formulas)
+      for (const text of places.map(place => place(formula))) {
+        const notebook = JSON.stringify({ cells: [{ cell_type: 'markdown', source: text }] })
+        assert.ok(textOf(markdownBlocks(text)).includes(formula), text)
+        assert.equal(withTag(notebookBlocks(notebook, { typeset }), 'math').length, 1, text)
+      }
+  })
+
+  it('keep their bars in LaTeX brackets in a table', () => {
+    for (const start of ['|', '> |', '']) {
+      const table = ['a|b', '-|-', '\\(P(A|B)\\) | \\[ |x| \\]'].map(row => start + row).join('\n')
+      assert.deepEqual(
+        withTag(markdownBlocks(table), 'td').map(({ children }) => textOf(children)),
+        ['\\(P(A|B)\\)', '\\[ |x| \\]']
+      )
+    }
+  })
+
+  it('are not seen in escaped brackets or in code', () => {
+    for (const text of [
+      '\\[2\\]',
+      '\\[ \\] to do, \\[x\\] done',
+      '\\[to be\nwritten\\]',
+      'Smith \\(2019\\) \\(see above\\) \\(optional\\) \\(e.g. A\\)',
+      'the file\\(s\\)'
+    ])
+      assert.deepEqual(markdownBlocks(text, { typeset })[0], {
+        tag: 'p',
+        attributes: {},
+        children: text.replaceAll('\\', '').split(/(\n)/)
+      })
+
+    for (const text of ['`\\(a|b\\)`', '~~~\n\\[\na\n\\]\n~~~', '    \\[ a \\]'])
+      assert.match(textOf(markdownBlocks(text, { typeset })), /^\\[[(]\s?a(\|b)?\s?\\[\])]/)
+    assert.equal(withTag(markdownBlocks('Open with `\\[`\n- x = 1\n- close with `\\]`'), 'li').length, 2)
+  })
+
   it('are shown as written if they are invalid, untrusted or too large', () => {
     const bomb = `\\def\\a{${'x'.repeat(99)}}\\def\\b{${'\\a'.repeat(99)}}\\b`
     for (const tex of [
