@@ -27,9 +27,14 @@ export function typeset(tex: string, isDisplayed: boolean): Markup | undefined {
   // In one line, `%` is rather a percent sign than a comment.
   if (tex.length > MAX_LENGTH || (!tex.trim().includes('\n') && /(?<!\\)%/.test(tex))) return undefined
 
+  // The library lacks `eqnarray`, which is an array of three columns in display style.
+  const supported = tex
+    .replace(/\\begin\{eqnarray\*?\}/g, '\\begin{darray}{rcl}')
+    .replace(/\\end\{eqnarray\*?\}/g, '\\end{darray}')
+
   try {
     return markupOf(
-      temml.renderToString(tex, { displayMode: isDisplayed, throwOnError: true, maxSize: MAX_SIZE })
+      temml.renderToString(supported, { displayMode: isDisplayed, throwOnError: true, maxSize: MAX_SIZE })
     )
   } catch (error) {
     console.debug('the formula could not be typeset', error)

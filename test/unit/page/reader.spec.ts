@@ -41,7 +41,9 @@ describe('Formulas in Markdown', () => {
     '\\[ \\int x\\,dx \\]',
     '$`\\sqrt2`$',
     '$$\na\n- b\n=\nc\n$$',
-    '\\begin{align}\na &= b \\\\\nc &= d\n\\end{align}'
+    '\\begin{align}\na &= b \\\\\nc &= d\n\\end{align}',
+    '\\begin{eqnarray}\na &=& b \\nonumber \\\\\nc &=& d\n\\end{eqnarray}',
+    '$$\n\\begin{eqnarray*}\na &=& b\n\\end{eqnarray*}\n$$'
   ]
 
   it('are typeset, and otherwise keep every character', () => {
