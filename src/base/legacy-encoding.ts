@@ -10,13 +10,17 @@ const SAMPLE_BYTES = 32_768
 const GUESS_CONFIDENCE = 10
 /** Characters that are outside Spanish, or that never follow each other in it. A few words are too short for the library. */
 const NOT_SPANISH = /[^\p{ASCII}áéíóúüñÁÉÍÓÚÜÑ¿¡€ºª°«»“”‘’–—…·\xa0]|[áéíóúüñÁÉÍÓÚÜÑ]{3}|\p{L}[¿¡]\p{L}/u
+/** A byte that an encoding leaves unused decodes as a control character. */
+const UNASSIGNED = /[\x80-\x9f]/
 
 export function legacyEncodingOf(bytes: Uint8Array): string {
   const sample = linesOutsideAscii(bytes)
-  if (!NOT_SPANISH.test(new TextDecoder(WESTERN).decode(sample))) return WESTERN
+  const western = new TextDecoder(WESTERN).decode(sample)
+  if (!NOT_SPANISH.test(western)) return WESTERN
 
+  const mayBeWestern = !UNASSIGNED.test(western)
   for (const { name, confidence, lang } of analyse(sample)) {
-    if (confidence <= GUESS_CONFIDENCE) break
+    if (confidence <= GUESS_CONFIDENCE && mayBeWestern) break
     // The library recognises Windows-1250 only by certain bytes. In Polish, 0xb9 is its `ą` rather than the `š` of ISO 8859-2.
     if (lang === 'pl' && sample.includes(0xb9)) return 'windows-1250'
 
@@ -24,7 +28,10 @@ export function legacyEncodingOf(bytes: Uint8Array): string {
     const decoder = name.startsWith('UTF')
       ? undefined
       : tryOrUndefined(RangeError, () => new TextDecoder(name))
-    if (decoder !== undefined) return decoder.encoding
+    if (decoder === undefined || UNASSIGNED.test(decoder.decode(sample))) continue
+
+    // Of the weak guesses, only Central European is likely: it assigns letters to bytes that Western leaves unused.
+    if (confidence > GUESS_CONFIDENCE || decoder.encoding === 'windows-1250') return decoder.encoding
   }
   return WESTERN
 }

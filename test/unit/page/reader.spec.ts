@@ -218,6 +218,7 @@ describe('The reader', () => {
         'windows-1253',
         'Αύριο είναι η εξέταση της ιστορίας και πρέπει να διαβάσουμε όλα τα θέματα του έτους.'
       ],
+      ['windows-1250', 'Příliš žluťoučký kůň úpěl ďábelské ódy.'],
       ['windows-1254', 'Yarın tarih sınavı var ve bu yılın bütün konularını bir daha çalışmamız gerekiyor.'],
       ['shift_jis', '明日は歴史の試験があるので、今年のすべての内容を復習しなければなりません。'],
       ['gb18030', '明天有历史考试，所以我们必须复习今年的所有内容，这是一个很大的工作。'],
