@@ -20,6 +20,7 @@ const FILES = {
   'Text/sheet.md': `## año\n\n${ATTACK}\n\n- ![plot](http://127.0.0.1:9/a.png)\n- [bad](javascript:1) [good](https://example.org)\n\n|a|b|\n|-|-|\n|1|2|\n\n~~~py\nimport os\n~~~\n`,
   'Notes/first.md':
     '# Sums\n\n$2*3*4$\n\n$$\\overline{x} = \\frac{1}{n}\\sum_{i=1}^n x_i$$\n\n![chart](../Text/photo.HEIC) ![secret](../../Other/a.png) [next](lab.ipynb)\n',
+  'Notes/brackets.md': 'For \\(n\\) samples:\n\\[\ny\n= a\n- b\n\\]\n',
   'Notes/lab.ipynb': JSON.stringify({
     cells: [
       {
@@ -115,6 +116,12 @@ describe(`The reader and the video player${chromium === undefined ? ' [skipped: 
     await dialog.getByRole('link', { name: 'next' }).click()
     await dialog.getByText('Output omitted: text/html').waitFor()
     await dialog.locator('section img[src^=blob]').waitFor()
+  })
+
+  it('typesets formulas in LaTeX brackets in a text without a dollar sign', async () => {
+    await using dialog = await open('Notes/brackets.md')
+    await dialog.locator('.reader[aria-busy=false] section').waitFor()
+    assert.deepEqual(await dialog.locator('math').allTextContents(), ['n', 'y=a−b'])
   })
 
   it('names the encoding of a text, and lets the user choose another', async () => {

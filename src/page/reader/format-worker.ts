@@ -30,7 +30,7 @@ async function partsOf({ text, layout, language, isCut }: FormatRequest): Promis
   if (layout === 'table') return tableParts(parseRows(text, isCut))
   if (layout === 'code') return inParts(numberedLines(highlight(text, language)))
 
-  const mayHaveFormulas = /\$|\\begin\{|[`~]math/.test(text)
+  const mayHaveFormulas = /\$|\\[[(]|\\begin\{|[`~]math/.test(text)
   const context = { typeset: mayHaveFormulas ? (await import('./formula.ts')).typeset : undefined }
   return inParts(layout === 'notebook' ? notebookBlocks(text, context) : markdownBlocks(text, context))
 }
