@@ -10,7 +10,10 @@ import type { FileListRow } from './rows.ts'
 /** One block, which is the least that the node fetches. */
 export const PREVIEW_BYTES = 1024 * 1024
 
-export type PreviewedFile = Pick<FileListRow, 'name' | 'size' | 'mime' | 'place' | 'path' | 'version'> & {
+export type PreviewedFile = Pick<
+  FileListRow,
+  'name' | 'size' | 'mime' | 'place' | 'path' | 'version' | 'passage'
+> & {
   target: string
 }
 
@@ -26,6 +29,11 @@ export async function readPreview(
   return new Uint8Array(
     await fetchContent({ params: { cid: target }, query: { preview: true }, headers: { range }, signal })
   )
+}
+
+/** Returns the URL that opens a PDF in the browser's viewer, at the page of its passage. */
+export function pdfUrl(ticketUrl: string, { passage }: Pick<FileListRow, 'passage'>): string {
+  return `${ticketUrl}&pdf=true${passage?.page ? `#page=${passage.page}` : ''}`
 }
 
 /** Returns a URL with an access ticket that is valid for this file only. */

@@ -3,6 +3,7 @@
  */
 import { typeByName } from '../../base/file-types.ts'
 import { folderOf, isAudio, remoteFolderPath } from '../../base/hit-folders.ts'
+import type { FileResult } from '../../node/api/api.ts'
 import type { Listing, ListingItem } from '../../node/api/listing-shapes.ts'
 import type { DatePrecision } from '../words/format.ts'
 
@@ -40,6 +41,8 @@ export interface FileListRow extends ListingItem {
   isCopy?: boolean | undefined
   /** Whether only another form of the query's words matches. */
   isSimilar?: boolean | undefined
+  /** Where the document's text matches the query. It comes from a peer, and is shown only as text. */
+  passage?: FileResult['passage']
   /** The parent folders to show beside the name, outermost first. */
   parentNames?: readonly string[] | undefined
   datePrecision?: DatePrecision | undefined

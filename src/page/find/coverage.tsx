@@ -9,6 +9,7 @@ import { withoutOfflineMembers } from '../search/gaps.ts'
 import * as search from '../search/search.ts'
 import { memberCatalogStatusText } from '../ui/presence.ts'
 import { uiStrings } from '../words/ui-strings.ts'
+import { SearchLink } from './search-field.tsx'
 
 const NAMED_PEERS = 3
 
@@ -21,14 +22,11 @@ export function SearchCoverage() {
   const done = search.rows.value.some(({ isSimilar }) => !isSimilar) ? exact : last
   const leftOut = done === last ? undefined : peersLeftOut(last.gaps, exact.gaps)
   const { coverage, gaps, next, offlineMembers: offline = [] } = done
-  const namesOf = ({ peers, count }: Omit<Gap, 'reason'>): string => {
-    const names = peers.slice(0, NAMED_PEERS).map(peerDisplayName)
-    return w.coverage.nodes(names, count - names.length)
+  const textOf = (gap: Gap): string => {
+    if (gap.reason === 'unreachable' && gap.count === 0) return w.coverage.cutOff
+    if (gap.reason === 'unlisted' && done.documents) return w.inside.stillReading(namesOf(gap))
+    return w.coverage.gaps[gap.reason](namesOf(gap))
   }
-  const textOf = (gap: Gap): string =>
-    gap.reason === 'unreachable' && gap.count === 0
-      ? w.coverage.cutOff
-      : w.coverage.gaps[gap.reason](namesOf(gap))
   const holders = new Set(search.hits.value.flatMap(({ providers }) => providers.map(({ peerId }) => peerId)))
   const described = offline.filter(({ list, peerId }) => list && (list !== 'whole' || holders.has(peerId)))
   const others = offline.filter(member => !described.includes(member))
@@ -44,7 +42,7 @@ export function SearchCoverage() {
   )
   return (
     <p>
-      {gaps.length === 0 && w.coverage.all(coverage.providers)}
+      {done.documents ? `${documentCounts(done)} ` : gaps.length === 0 && w.coverage.all(coverage.providers)}
       {withoutOfflineMembers(gaps, offline).map(gap => (
         <bdi key={gap.reason}>{textOf(gap)} </bdi>
       ))}
@@ -64,4 +62,49 @@ export function SearchCoverage() {
           searchAgainButton(has('horizon') ? w.coverage.wider : w.retry, { wide: true, network: true })}
     </p>
   )
+}
+
+/** Shows what the search inside documents covered, if one followed the search of names. */
+export function InsideCoverage() {
+  const w = uiStrings.value
+  const [exact, done] = [search.exactEvent.value, search.insideEvent.value]
+  if (exact === undefined || search.searchPhase.value !== 'over') return null
+  if (search.isInsideRefused.value) return <p>{w.inside.refused}</p>
+  if (done?.documents === undefined) return null
+
+  const reading = done.gaps.find(({ reason }) => reason === 'unlisted')
+  const withoutUnlisted = (gaps: readonly Gap[]): Gap[] => gaps.filter(({ reason }) => reason !== 'unlisted')
+  const reported = exact.gaps.filter(({ reason }) => reason !== 'more')
+  const leftOut = peersLeftOut(withoutUnlisted(done.gaps), withoutUnlisted(reported))
+
+  return (
+    <p>
+      {documentCounts(done)}
+      {reading && <bdi> {w.inside.stillReading(namesOf(reading))}</bdi>}
+      {leftOut && (
+        <>
+          <bdi> {w.inside.leftOut(namesOf(leftOut))}</bdi>{' '}
+          <SearchLink text={done.documents.query}>{w.inside.searchAll}</SearchLink>
+        </>
+      )}
+    </p>
+  )
+}
+
+function documentCounts({ coverage, documents }: search.SearchDone): string {
+  const { inside } = uiStrings.value
+  const { providersWithoutText = 0, unread = 0 } = documents ?? {}
+
+  return [
+    inside.searched(coverage.filesCovered, coverage.covered),
+    providersWithoutText > 0 && inside.withoutText(providersWithoutText),
+    unread > 0 && inside.unread(unread)
+  ]
+    .filter(Boolean)
+    .join(' ')
+}
+
+function namesOf({ peers, count }: Omit<Gap, 'reason'>): string {
+  const names = peers.slice(0, NAMED_PEERS).map(peerDisplayName)
+  return uiStrings.value.coverage.nodes(names, count - names.length)
 }

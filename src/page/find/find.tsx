@@ -14,7 +14,7 @@ import { lazy } from '../ui/lazy.tsx'
 import { ActivityIndicator } from '../ui/parts.tsx'
 import { pathTo, routeParameters } from '../ui/routes.ts'
 import { uiStrings } from '../words/ui-strings.ts'
-import { SearchCoverage } from './coverage.tsx'
+import { InsideCoverage, SearchCoverage } from './coverage.tsx'
 import { Filters } from './filters.tsx'
 import { SaveSearchPrompt } from './save-search-prompt.tsx'
 import { StartPage } from './start-page.tsx'
@@ -36,6 +36,8 @@ const hasRepeatedFiles = computed(() => {
   return new Set(files.map(({ cid }) => cid)).size < files.length
 })
 
+const hasResults = computed(() => search.hits.value.length > 0 || search.insideRows.value.length > 0)
+
 export function FindView() {
   const urlQuery = isViewer.value ? '' : (routeParameters.value.q ?? '')
   useLayoutEffect(() => {
@@ -49,7 +51,7 @@ export function FindView() {
   return (
     <div class="found">
       <h1 class="unseen">{uiStrings.value.results}</h1>
-      {(search.hits.value.length > 0 || isFilterActive(search.filter.value)) && (
+      {(hasResults.value || isFilterActive(search.filter.value)) && (
         <Filters>
           <SortMenu kind="results" rows={search.hits.value} order={order.value} onOrder={setOrder} />
         </Filters>
@@ -69,7 +71,13 @@ function SearchStatus() {
   const isSearching = search.searchPhase.value === 'asking'
   const isUnfiltered = !isFilterActive(search.filter.value)
   const isEmpty =
-    isUnfiltered && !isSearching && count === 0 && search.searchError.value === '' && !search.isStopped.value
+    isUnfiltered &&
+    !isSearching &&
+    !hasResults.value &&
+    search.searchError.value === '' &&
+    !search.isStopped.value
+  const isTextQuery = search.exactEvent.value?.documents !== undefined
+
   return (
     <div class={isEmpty ? 'life nothing' : 'life'} role="status">
       {isSearching && <ActivityIndicator />}
@@ -89,8 +97,9 @@ function SearchStatus() {
             </button>{' '}
           </>
         )}
-        {search.isStopped.value && count === 0 && w.searchStopped}
+        {search.isStopped.value && !hasResults.value && w.searchStopped}
         {isSearching && (count === 0 ? w.asking : <b>{w.soFar(counted)}</b>)}
+        {!isSearching && count === 0 && hasResults.value && <b>{w.inside.only}</b>}
         {!isSearching && count > 0 && <b>{w.over(counted)}</b>}{' '}
         {!isSearching && hasRepeatedFiles.value && w.coverage.countedOnce}
         {isSearching && (
@@ -110,7 +119,8 @@ function SearchStatus() {
         </p>
       )}
       <SearchCoverage />
-      {isEmpty && <SaveSearchPrompt text={search.queryText.value} />}
+      <InsideCoverage />
+      {isEmpty && !isTextQuery && <SaveSearchPrompt text={search.queryText.value} />}
     </div>
   )
 }

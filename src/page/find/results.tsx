@@ -1,5 +1,6 @@
 import { useMemo, useRef } from 'preact/hooks'
 import { itemComparator } from '../../base/item-comparator.ts'
+import type { ResultRow } from '../../node/api/api.ts'
 import { groupFolders } from '../api/folders.ts'
 import type { FileListRow } from '../files/rows.ts'
 import { FollowButton } from '../follow/follow-button.tsx'
@@ -23,22 +24,44 @@ export function Results({ order, onOrder }: { order: SortOrder; onOrder(next: So
    * the wrong row.
    */
   const frozenOrder = useRef<{ rows: readonly FileListRow[]; order: SortOrder }>(undefined)
-  const rows = useMemo(() => {
-    const found = shownRows(search.rows.value, search.filter.value, search.startedAt.value)
+  const arrange = (results: readonly ResultRow[]): FileListRow[] => {
+    const found = shownRows(results, search.filter.value, search.startedAt.value)
     return sorted(
       withLabels(withGroupFolderRows(found)),
       order,
       frozenOrder.current?.order === order ? frozenOrder.current.rows : []
     )
-  }, [search.rows.value, groupFolders.value, order])
-  const freezeOrder = (): void => {
-    frozenOrder.current = { rows, order }
   }
+  const rows = useMemo(() => arrange(search.rows.value), [search.rows.value, groupFolders.value, order])
+  const insideRows = useMemo(() => arrange(search.insideRows.value), [search.insideRows.value, order])
+  const freezeOrder = (): void => {
+    frozenOrder.current = { rows: [...rows, ...insideRows], order }
+  }
+
   const [only, another] = selection.selected.values()
   const isOver = search.searchPhase.value === 'over'
   const hasMore = search.doneEvent.value?.next !== undefined
-  if (rows.length === 0 && !hasMore)
+  const hasMoreInside = search.insideEvent.value?.next !== undefined
+  const hasInside = insideRows.length > 0 || hasMoreInside
+  if (rows.length === 0 && !hasMore && !hasInside)
     return isOver && isFilterActive(search.filter.value) ? <p class="empty">{w.noMatch}</p> : null
+
+  const list = (label: string, listed: FileListRow[]) => (
+    <FileList
+      label={label}
+      kind="results"
+      rows={listed}
+      selection={selection}
+      order={order}
+      onSortChange={onOrder}
+      marked={search.queryText.value}
+    />
+  )
+  const moreButton = (label: string, load: () => Promise<void>) => (
+    <button type="button" class="more" aria-disabled={!isOver} onClick={() => void load()}>
+      {label}
+    </button>
+  )
   return (
     <section class="results" aria-label={w.results} onPointerMove={freezeOrder} onFocusIn={freezeOrder}>
       {search.rows.value[0]?.isSimilar && (
@@ -46,20 +69,15 @@ export function Results({ order, onOrder }: { order: SortOrder; onOrder(next: So
           <bdi>{w.similar(search.queryText.value)}</bdi>
         </p>
       )}
-      {hasMore && order.sort !== undefined && <p class="similar">{w.list.sortsLoaded}</p>}
-      <FileList
-        label={w.browse.items}
-        kind="results"
-        rows={rows}
-        selection={selection}
-        order={order}
-        onSortChange={onOrder}
-        marked={search.queryText.value}
-      />
-      {hasMore && (
-        <button type="button" class="more" aria-disabled={!isOver} onClick={() => void search.loadMore()}>
-          {w.findMore}
-        </button>
+      {(hasMore || hasMoreInside) && order.sort !== undefined && <p class="similar">{w.list.sortsLoaded}</p>}
+      {(rows.length > 0 || hasMore) && list(w.browse.items, rows)}
+      {hasMore && moreButton(w.findMore, search.loadMore)}
+      {hasInside && (
+        <div class="inside">
+          <h2>{w.inside.title}</h2>
+          {list(w.inside.title, insideRows)}
+          {hasMoreInside && moreButton(w.inside.more, search.loadMoreInside)}
+        </div>
       )}
       <SelectionBar selection={selection}>
         {only?.isFolder && only.target !== null && !another && (

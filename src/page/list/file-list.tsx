@@ -76,6 +76,7 @@ export function FileList(props: Props) {
         <Headings {...props} lines={lines} />
         <VirtualList
           total={lines.length}
+          hasPassages={rows.some(row => row?.passage)}
           label={label}
           onRendered={onLinesRendered}
           onKeyDown={event => onKey(event, lines, selection, toggle) && event.preventDefault()}

@@ -43,7 +43,7 @@ export function FileRowView({
   onOpen
 }: Props) {
   const w = uiStrings.value
-  const { name, isFolder, tags, matches = [] } = row
+  const { name, isFolder, tags, passage, matches = [] } = row
   const isStacked = kind === 'results' && !isWideViewport.value
   const count = isFolder && !row.isUncounted ? w.files(row.files) : ''
   // The tags add nothing if the name contains the title, and a folder view's heading or the path shows the rest.
@@ -112,6 +112,12 @@ export function FileRowView({
       <span class="col-get">
         <DownloadButton row={row} />
       </span>
+      {passage && (
+        <p class="passage">
+          {passage.page !== undefined && <span>{w.inside.page(passage.page)}</span>}
+          <Marked text={passage.text} words={marked} isProse />
+        </p>
+      )}
     </div>
   )
 }
@@ -225,10 +231,10 @@ export function formatOf({ name, bitrate, isFolder, format = '' }: FileListRow):
   return `${isFolder ? format : extensionLabelOf(name)}${bitrate ? ` ${Math.round(bitrate / 1_000)}` : ''}`
 }
 
-function Marked({ text, words: wanted }: { text: string; words: string }) {
+function Marked({ text, words: wanted, isProse }: { text: string; words: string; isProse?: boolean }) {
   return (
     <bdi>
-      {markedParts(text, wanted).map(({ part, isMatch }, i) =>
+      {markedParts(text, wanted, isProse).map(({ part, isMatch }, i) =>
         isMatch ? <mark key={i}>{part}</mark> : part
       )}
     </bdi>

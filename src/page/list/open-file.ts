@@ -2,6 +2,7 @@
  * Opens the files that the viewer cannot show: a track starts in the player, and a PDF opens in a new tab.
  */
 import { checkTicket, requestPreviewUrl } from '../api/client.ts'
+import { pdfUrl } from '../files/previewed-file.ts'
 import { type FileListRow, isReadable, isTrack } from '../files/rows.ts'
 import { play } from '../player/playback.ts'
 import { showErrorToast } from '../ui/toast.tsx'
@@ -21,15 +22,15 @@ export function openOutsideViewer(row: FileListRow): boolean {
   if (tab === null) return false
 
   tab.opener = null
-  showPdf(target, tab).catch(error => {
+  showPdf(target, row, tab).catch(error => {
     tab.close()
     showErrorToast(error)
   })
   return true
 }
 
-async function showPdf(target: string, tab: Window): Promise<void> {
+async function showPdf(target: string, row: FileListRow, tab: Window): Promise<void> {
   const url = await requestPreviewUrl(target)
   await checkTicket(url)
-  tab.location.replace(`${url}&pdf=true`)
+  tab.location.replace(pdfUrl(url, row))
 }

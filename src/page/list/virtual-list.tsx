@@ -9,6 +9,7 @@ import { renderedRange } from './rendered-range.ts'
 
 /** The row heights, in px. */
 const ROW_HEIGHT = { wide: 38, narrow: 60 }
+const PASSAGE_ROW_HEIGHT = { wide: 60, narrow: 98 }
 const TILE_WIDTH = 168
 const MIN_COLUMNS = 3
 /** The delay before `onRendered` is called, in ms, so that listing pages which are scrolled past quickly are not fetched. */
@@ -17,6 +18,8 @@ const SETTLE_MS = 60
 interface Props {
   total: number
   isGrid?: boolean
+  /** Whether rows need room for a passage. */
+  hasPassages?: boolean
   label: string
   /** Called with the range of rendered items, `from` up to `to`, and again whenever the range changes. */
   onRendered(from: number, to: number): void
@@ -25,7 +28,16 @@ interface Props {
   children(index: number): ComponentChildren
 }
 
-export function VirtualList({ total, isGrid = false, label, onRendered, onKeyDown, keyOf, children }: Props) {
+export function VirtualList({
+  total,
+  isGrid = false,
+  hasPassages,
+  label,
+  onRendered,
+  onKeyDown,
+  keyOf,
+  children
+}: Props) {
   const list = useRef<HTMLUListElement>(null)
   const [{ scrolled, width, height }, setView] = useState({ scrolled: 0, width: 0, height: 0 })
   useLayoutEffect(() => {
@@ -47,8 +59,8 @@ export function VirtualList({ total, isGrid = false, label, onRendered, onKeyDow
   const isMeasured = width > 0
   useScrollRestoration(isMeasured)
   const columns = isGrid ? Math.max(MIN_COLUMNS, Math.floor(width / TILE_WIDTH)) : 1
-  const rowHeight =
-    isGrid && isMeasured ? Math.floor(width / columns) : ROW_HEIGHT[isWideViewport.value ? 'wide' : 'narrow']
+  const lineHeight = (hasPassages ? PASSAGE_ROW_HEIGHT : ROW_HEIGHT)[isWideViewport.value ? 'wide' : 'narrow']
+  const rowHeight = isGrid && isMeasured ? Math.floor(width / columns) : lineHeight
   const [from, to] = renderedRange({ total, columns, rowHeight, scrolled, height, spare: isGrid ? 1 : 8 })
   useEffect(() => {
     const timer = setTimeout(() => onRendered(from, to), SETTLE_MS)

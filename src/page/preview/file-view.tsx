@@ -6,7 +6,7 @@ import { mayHaveThumbnail } from '../../base/covers.ts'
 import { type DecodedText, decodeText } from '../../base/decode-text.ts'
 import { extensionOf, typeByName, typeBySignature } from '../../base/file-types.ts'
 import { isAudio } from '../../base/hit-folders.ts'
-import { PREVIEW_BYTES, type PreviewedFile, readPreview, useTicket } from '../files/previewed-file.ts'
+import { PREVIEW_BYTES, type PreviewedFile, pdfUrl, readPreview, useTicket } from '../files/previewed-file.ts'
 import { isPeerLocation } from '../files/rows.ts'
 import { albumStrings } from '../files/words.ts'
 import { useAsyncValue } from '../ui/async-value.tsx'
@@ -112,7 +112,7 @@ function PdfLink({ file }: { file: PreviewedFile }) {
   if (problem !== '') return <p class="trouble">{problem}</p>
   return (
     <p class="stage">
-      <a class="button" href={url && `${url}&pdf=true`} target="_blank" rel="noopener noreferrer">
+      <a class="button" href={url && pdfUrl(url, file)} target="_blank" rel="noopener noreferrer">
         {albumStrings.value.openPdf}
       </a>
     </p>

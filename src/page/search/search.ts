@@ -16,10 +16,12 @@ import { MAX_TTL, recordFlood, wasMapOpened } from './floods.ts'
 
 /** The number of results in each page after the first. */
 const PAGE_SIZE = 200
+/** The number of results from inside documents in the first page, and in later pages. */
+const INSIDE_PAGE_SIZE = { first: 10, later: 50 }
 /** Hits that arrive within this interval are rendered together, in ms. */
 const RENDER_BATCH_MS = 100
 
-type SearchDone = Extract<SearchEvent, { type: 'done' }>
+export type SearchDone = Extract<SearchEvent, { type: 'done' }>
 
 export type SearchPhase = 'none' | 'asking' | 'over' | 'fetching'
 
@@ -43,6 +45,16 @@ export const isStopped = signal(false)
 export const doneEvent = signal<SearchDone | undefined>(undefined)
 /** Whether any result page omitted folders with matching files. */
 export const areHoldersCut = signal(false)
+/** Whether the node refused to search for the words inside documents. */
+export const isInsideRefused = signal(false)
+/** The `done` event of the last page of results from inside documents, which follow a search of names. */
+export const insideEvent = signal<SearchDone | undefined>(undefined)
+const insidePages = signal<ReadonlyArray<readonly ResultRow[]>>([])
+/** The results from inside documents, except files that a later page of names has listed. */
+export const insideRows = computed(() => {
+  const listed = new Set<string | undefined>(hits.value.map(({ cid }) => cid))
+  return insidePages.value.flat().filter(({ cid }) => !listed.has(cid))
+})
 
 /** The pasted share links by download id, so that a linked folder can be followed later. */
 export const pastedLinks = new Map<string, string>()
@@ -51,6 +63,7 @@ let running: AbortController | undefined
 /** The highest row number in the completed result pages. */
 let lastRow = 0
 let completedRows: readonly ResultRow[] = []
+let completedInsidePages: typeof insidePages.value = []
 let lastOptions: Parameters<typeof search>[1]
 
 export function stop(): void {
@@ -76,6 +89,10 @@ function reset(words: string): void {
   hits.value = []
   rows.value = []
   completedRows = []
+  isInsideRefused.value = false
+  insideEvent.value = undefined
+  insidePages.value = []
+  completedInsidePages = []
   searchError.value = ''
   searchPhase.value = 'none'
 }
@@ -90,7 +107,12 @@ export async function search(
   filter.value = narrowed
   lastOptions = options
   startedAt.value = Date.now()
-  await finish(signal, () => collectWithSimilar(options, signal))
+
+  await finish(signal, async () => {
+    const { inside, insideRefusal } = await collectWithSimilar(options, signal)
+    isInsideRefused.value = insideRefusal !== undefined
+    if (inside !== undefined) await collectInside({ inside, limit: INSIDE_PAGE_SIZE.first }, signal)
+  })
 }
 
 /** Searches again with another filter. */
@@ -101,14 +123,26 @@ export function applyFilter(next: ResultFilter): void {
 /** Adds the next result page to the hits. */
 export async function loadMore(): Promise<void> {
   const after = doneEvent.value?.next
-  if (after === undefined || searchPhase.value !== 'over') return
+  if (after !== undefined) await resume(signal => collectWithSimilar({ after, limit: PAGE_SIZE }, signal))
+}
+
+/** Adds the next page of results from inside documents. */
+export async function loadMoreInside(): Promise<void> {
+  const after = insideEvent.value?.next
+  if (after !== undefined)
+    await resume(signal => collectInside({ after, limit: INSIDE_PAGE_SIZE.later }, signal))
+}
+
+async function resume(work: (signal: AbortSignal) => Promise<unknown>): Promise<void> {
+  if (searchPhase.value !== 'over') return
+
   const { signal } = begin('asking')
   searchError.value = ''
   isStopped.value = false
-  await finish(signal, () => collectWithSimilar({ after, limit: PAGE_SIZE }, signal))
+  await finish(signal, () => work(signal))
 }
 
-async function finish(signal: AbortSignal, work: () => Promise<void>): Promise<void> {
+async function finish(signal: AbortSignal, work: () => Promise<unknown>): Promise<void> {
   try {
     await work()
   } catch (error) {
@@ -117,15 +151,28 @@ async function finish(signal: AbortSignal, work: () => Promise<void>): Promise<v
   if (!signal.aborted) searchPhase.value = 'over'
 }
 
-/** Shows one result page and, after the last exact result, the first page for similar words. */
-async function collectWithSimilar(options: SearchQuery, signal: AbortSignal): Promise<void> {
-  await collect(options, signal)
-  const similar = doneEvent.value?.similar
-  if (similar !== undefined) await collect({ similar }, signal)
+/** Shows one result page and, after the last exact result, the first page for similar words. Returns the former's event. */
+async function collectWithSimilar(options: SearchQuery, signal: AbortSignal): Promise<SearchDone> {
+  const done = await collect(options, signal)
+  if (done.similar !== undefined) await collect({ similar: done.similar }, signal)
+  return done
+}
+
+/** Shows one page of results from inside documents as they arrive. @throws when the search fails or ends early */
+async function collectInside(options: SearchQuery, signal: AbortSignal): Promise<void> {
+  for await (const { data } of streamEvents('GET /search', { query: { rows: true, ...options }, signal })) {
+    if (data.rows !== undefined) insidePages.value = [...completedInsidePages, data.rows]
+    if (data.type !== 'done') continue
+
+    completedInsidePages = insidePages.value
+    insideEvent.value = data
+    return
+  }
+  throw new ApiError('offline', '')
 }
 
 /** Shows the hits of one result page as they arrive. @throws when the search fails or ends early */
-async function collect(options: SearchQuery, signal: AbortSignal): Promise<void> {
+async function collect(options: SearchQuery, signal: AbortSignal): Promise<SearchDone> {
   const words = queryText.value
   const isFirst = options.after === undefined && options.similar === undefined
   // A result page that was stopped is requested again, and may number its hits differently.
@@ -158,7 +205,7 @@ async function collect(options: SearchQuery, signal: AbortSignal): Promise<void>
         })
         lastRow = [...byRow.keys()].reduce((last, row) => Math.max(last, row), 0)
         if (isFirst) recordFlood({ text: words, ttl: MAX_TTL }, byRow.values(), data)
-        return
+        return data
       }
       byRow.set(data.row, data)
       timer ??= setTimeout(publishHits, RENDER_BATCH_MS)

@@ -72,7 +72,7 @@ function countUnlisted({ files = 0 }: ResultRow, rows: readonly FileListRow[]): 
 }
 
 function fileRow(file: FileResult, listedAt: number): FileListRow {
-  const { name, path, target, size = 0, mime = '', tags, duration, bitrate, holders } = file
+  const { name, path, target, size = 0, mime = '', tags, passage, duration, bitrate, holders } = file
   const item = {
     name,
     path,
@@ -87,7 +87,7 @@ function fileRow(file: FileResult, listedAt: number): FileListRow {
     files: 1
   }
   const row = rowOf(item, placeOf(holders[0]), listedAt)
-  return { ...row, ...common(file), key: `${row.key} ${target}` }
+  return { ...row, ...common(file), passage, key: `${row.key} ${target}` }
 }
 
 /** Converts a match of a folder. Other folders may have the same file, which is selected and saved separately there. */

@@ -3,11 +3,13 @@
  */
 import { useEffect, useState } from 'preact/hooks'
 import type { Audience } from '../../node/api/api.ts'
-import { isAdmin } from '../api/client.ts'
+import { isAdmin, streamEvents } from '../api/client.ts'
 import { devices, invitedNameOf, peerNameOf, peers, status } from '../api/live.ts'
+import { useAsyncValue } from '../ui/async-value.tsx'
 import { useErrorCapture } from '../ui/attempt.ts'
 import { Dialog } from '../ui/parts.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
+import { textStrings } from './text-words.ts'
 
 /** The maximum number of peers listed as possible audiences. */
 const MAX_PEERS = 50
@@ -39,6 +41,12 @@ export function audienceLabel(to: Audience): string {
   return typeof to === 'string' ? w.audience[to] : w.onlyFor(w.f.list(to.map(peerNameOf)))
 }
 
+async function containsDocuments(path: string, signal: AbortSignal): Promise<boolean> {
+  for await (const { data } of streamEvents('POST /shares/preview', { body: { path }, signal }))
+    if (data.type === 'done') return Boolean(data.documents)
+  return false
+}
+
 interface AudienceDialogProps {
   /** The name of the item to be shared. */
   name: string
@@ -46,7 +54,10 @@ interface AudienceDialogProps {
   /** The audience of an existing share. */
   current?: Audience
   note?: string | undefined
-  onShare(to: Audience): Promise<void>
+  /** The folder's path on the node's machine. If it has documents, the dialog offers search inside them. */
+  path?: string
+  /** @param text - whether to allow search inside documents; undefined if that was not offered */
+  onShare(to: Audience, text?: boolean): Promise<void>
   /** Sends the item to one recipient with a transfer code, instead of sharing it. */
   onSend?: (() => void) | undefined
   onClose(): void
@@ -58,6 +69,7 @@ export function AudienceDialog({
   holdsHome = false,
   current,
   note,
+  path,
   onShare,
   onSend,
   onClose
@@ -72,6 +84,14 @@ export function AudienceDialog({
   useEffect(() => {
     if (network !== initialNetwork) onClose()
   }, [network])
+
+  const { value: hasDocuments } = useAsyncValue(
+    async signal => path !== undefined && (await containsDocuments(path, signal)),
+    [path]
+  )
+  const [textChoice, setTextChoice] = useState<boolean>()
+  const isRestricted = chosen !== undefined && chosen !== 'all'
+  const text = hasDocuments ? (textChoice ?? (network !== undefined || isRestricted)) : undefined
 
   const named = Array.isArray(chosen) ? chosen : []
   const people = isAdmin.value
@@ -111,6 +131,15 @@ export function AudienceDialog({
           </label>
         ))}
       </fieldset>
+      {text !== undefined && (
+        <label class="choice">
+          <input type="checkbox" checked={text} onChange={() => setTextChoice(!text)} />
+          <span>
+            {textStrings.value.start}
+            <small>{textStrings.value.help}</small>
+          </span>
+        </label>
+      )}
       {holdsHome && (
         <label class="choice trouble">
           <input type="checkbox" checked={isConfirmed} onChange={() => setConfirmed(!isConfirmed)} />
@@ -127,7 +156,7 @@ export function AudienceDialog({
           type="button"
           class="main"
           disabled={chosen === undefined || !isConfirmed}
-          onClick={() => chosen !== undefined && attempt(onShare(chosen))}
+          onClick={() => chosen !== undefined && attempt(onShare(chosen, text))}
         >
           {w.ask.share}
         </button>

@@ -41,11 +41,19 @@ export function FolderPicker() {
   if (chosen === 'text') return <TextDialog device={pickedDevice.value} onClose={close} />
   if (chosen === 'phone') return <ReceiveDialog onClose={close} />
   if (chosen !== undefined) {
-    const share = async (to: Audience): Promise<void> => {
-      await callApi('POST /shares', { body: { path: chosen.path, to, yes: chosen.holdsHome } })
+    const share = async (to: Audience, text?: boolean): Promise<void> => {
+      await callApi('POST /shares', { body: { path: chosen.path, to, text, yes: chosen.holdsHome } })
       finish()
     }
-    return <AudienceDialog name={chosen.name} holdsHome={chosen.holdsHome} onShare={share} onClose={close} />
+    return (
+      <AudienceDialog
+        name={chosen.name}
+        path={chosen.path}
+        holdsHome={chosen.holdsHome}
+        onShare={share}
+        onClose={close}
+      />
+    )
   }
 
   const other = (next: 'text' | 'phone', label: string) => (

@@ -25,6 +25,8 @@ import { OtherServedContent } from './other-served-content.tsx'
 import { ReplicaLists } from './replica-lists.tsx'
 import { replicas, requestReplicas } from './replicas.ts'
 import { SendPanel } from './send-panel.tsx'
+import { ShareDocuments } from './share-documents.tsx'
+import { textStrings } from './text-words.ts'
 import { UnpublishedFiles } from './unpublished-files.tsx'
 
 /** The maximum number of files listed as not shared. */
@@ -188,6 +190,8 @@ function ShareRow({ share }: { share: Share }) {
         {share.includeReceived && <p>{w.received.included}</p>}
         {share.tags && <p>{w.tags.shared}</p>}
         {isAdmin.value && share.suggestsTags && <p>{w.tags.suggested}</p>}
+        {share.documents && <ShareDocuments documents={share.documents} />}
+        {isAdmin.value && share.suggestsText && <p>{textStrings.value.suggested}</p>}
         {warning !== null && <p>{explainWarning({ message: warning, reason: share.reason })}</p>}
         {remarks.map(remark => (
           <p key={remark}>{explainWarning(remark, w.remarkOf(remark))}</p>
@@ -240,6 +244,15 @@ function ShareRow({ share }: { share: Share }) {
               onClick={() => attempt(callApi('POST /shares', { body: { path, tags: !share.tags } }))}
             >
               {share.tags ? w.tags.stop : w.tags.start}
+            </button>
+          )}
+          {isAdmin.value && (share.hasDocuments || share.text) && (
+            <button
+              type="button"
+              class="link"
+              onClick={() => attempt(callApi('POST /shares', { body: { path, text: !share.text } }))}
+            >
+              {share.text ? textStrings.value.stop : textStrings.value.start}
             </button>
           )}
           {isAdmin.value && state !== 'ready' && progress !== null && (

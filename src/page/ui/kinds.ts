@@ -49,17 +49,29 @@ export function extensionLabelOf(name: string): string {
   return (/\.([a-z\d]{1,4})$/i.exec(name)?.[1] ?? '').toUpperCase()
 }
 
-/** Splits a name into parts, and marks the parts that match the search words. */
-export function splitByMatches(name: string, text: string): { part: string; isMatch: boolean }[] {
+/**
+ * Splits a name or a passage into parts, and marks the parts that match the search words.
+ *
+ * @param isProse - whether to mark only whole words, in scripts that have letter case
+ */
+export function splitByMatches(
+  name: string,
+  text: string,
+  isProse = false
+): { part: string; isMatch: boolean }[] {
   const words = text
+    .replace(/(^|\s)text:/gi, '$1')
     .split(/\s+/)
     .filter(word => !/^-|:/.test(word))
-    .map(word => word.replace(/["*]/g, ''))
-    .filter(word => word !== '')
-    .map(word => word.replace(/[.*+?^${}()|[\]\\]/g, '\\$&'))
+    .flatMap(word => {
+      const literal = word.replace(/["*]/g, '').replace(/[.+?^${}()|[\]\\]/g, '\\$&')
+      if (literal === '') return []
+      return isProse ? `(?<!\\p{LC})${literal}${word.endsWith('*') ? '\\p{LC}*' : '(?!\\p{LC})'}` : literal
+    })
   if (words.length === 0) return [{ part: name, isMatch: false }]
+
   return name
-    .split(new RegExp(`(${words.join('|')})`, 'i'))
+    .split(new RegExp(`(${words.join('|')})`, 'iu'))
     .map((part, i) => ({ part, isMatch: i % 2 === 1 }))
     .filter(({ part }) => part !== '')
 }

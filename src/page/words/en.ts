@@ -13,6 +13,7 @@ const folders = (n: number): string => (n === 1 ? '1 folder' : `${f.number(n)} f
 const filesAndFolders = (n: number, m: number): string =>
   m === 0 ? files(n) : n === 0 ? folders(m) : `${files(n)} and ${folders(m)}`
 const computers = (n: number): string => (n === 1 ? '1 computer' : `${f.number(n)} computers`)
+const documents = (n: number): string => (n === 1 ? '1 document' : `${f.number(n)} documents`)
 const others = (n: number): string => (n === 1 ? '1 other' : `${f.number(n)} others`)
 const dht = (nodes: readonly string[]): string =>
   nodes.length === 0 ? 'a public DHT' : `the DHT at ${f.list(nodes)}`
@@ -598,6 +599,20 @@ export const en = {
   folderLoading: 'Loading the file list…',
   refusedHelp: 'You do not have permission to open this page. Ask the administrator for access.',
   similar: (text: string) => `No exact match for “${text}”. These results match similar words.`,
+  inside: {
+    title: 'Inside documents',
+    only: 'No file name matches, but the words appear inside documents.',
+    more: 'Find more inside documents',
+    page: (n: number) => `Page ${n}`,
+    refused: 'These words were not searched inside documents.',
+    searched: (n: number, providers: number) =>
+      n === 0 ? 'No documents were searched.' : `Searched ${documents(n)} on ${computers(providers)}.`,
+    withoutText: (n: number) => `${computers(n)} ${n === 1 ? 'shares' : 'share'} no searchable text.`,
+    unread: (n: number) => `${documents(n)} could not be read.`,
+    stillReading: (who: string) => `Documents on ${who} are still being read.`,
+    leftOut: (who: string) => `Documents on ${who} were not searched.`,
+    searchAll: 'Search them too'
+  },
   tags: {
     start: 'Share music tags',
     stop: 'Stop sharing music tags',

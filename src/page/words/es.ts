@@ -7,6 +7,7 @@ import { formatterFor } from './format.ts'
 
 const f = formatterFor('es')
 const files = (n: number): string => (n === 1 ? '1 archivo' : `${f.number(n)} archivos`)
+const documents = (n: number): string => (n === 1 ? '1 documento' : `${f.number(n)} documentos`)
 const folders = (n: number): string => (n === 1 ? '1 carpeta' : `${f.number(n)} carpetas`)
 const filesAndFolders = (n: number, m: number): string =>
   m === 0 ? files(n) : n === 0 ? folders(m) : `${files(n)} y ${folders(m)}`
@@ -596,6 +597,23 @@ export const es: UiStrings = {
   folderLoading: 'Leyendo la lista de archivos…',
   refusedHelp: 'Tu cuenta no puede abrir esto. Quien administra este nodo puede darte más permisos.',
   similar: text => `Nada coincide exactamente con «${text}». Estos resultados contienen palabras parecidas.`,
+  inside: {
+    title: 'Dentro de los documentos',
+    only: 'Ningún nombre de archivo coincide, pero las palabras aparecen dentro de documentos.',
+    more: 'Buscar más dentro de los documentos',
+    page: n => `Pág. ${n}`,
+    refused: 'Estas palabras no se buscaron dentro de los documentos.',
+    searched: (n, providers) =>
+      n === 0
+        ? 'No se buscó en ningún documento.'
+        : `Se buscó en ${documents(n)} de ${providers === 1 ? '1 equipo' : `${f.number(providers)} equipos`}.`,
+    withoutText: n =>
+      `${n === 1 ? '1 equipo no permite' : `${f.number(n)} equipos no permiten`} buscar en sus documentos.`,
+    unread: n => `No se ${n === 1 ? 'pudo' : 'pudieron'} leer ${documents(n)}.`,
+    stillReading: who => `Aún se están leyendo los documentos de ${who}.`,
+    leftOut: who => `No se buscó en los documentos de ${who}.`,
+    searchAll: 'Buscar también en ellos'
+  },
   tags: {
     start: 'Compartir etiquetas musicales',
     stop: 'Dejar de compartir etiquetas musicales',

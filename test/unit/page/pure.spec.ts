@@ -40,6 +40,18 @@ describe('file display in the web interface', () => {
     )
     assert.equal(parts.map(({ part }) => part).join(''), 'Road (map) of Iceland.pdf')
   })
+
+  it('highlights whole words in a passage, including the first word after text:', () => {
+    const parts = splitByMatches(
+      'A finger table is a stable lookup. 指表です',
+      'text:finger table looku* 指表',
+      true
+    )
+    assert.deepEqual(
+      parts.filter(({ isMatch }) => isMatch).map(({ part }) => part),
+      ['finger', 'table', 'lookup', '指表']
+    )
+  })
 })
 
 describe('SVG paths in the web interface', () => {
