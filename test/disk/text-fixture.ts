@@ -42,13 +42,13 @@ export function* textSteps(index: CollectionText, text: string): Generator<TextH
   const query = textQuery(text)
 
   for (const round of ['phrase', 'rest'] as const)
-    for (let after: string | undefined, isLast = false; !isLast; ) {
+    for (let after: number | undefined, isLast = false; !isLast; ) {
       const step = index.search(query, { round, after })
       yield step.matches.map(({ entries, passage }) => ({
         names: entries.map(({ name }) => name),
         ...passage()
       }))
-      after = step.matches.at(-1)?.cid
+      after = step.matches.at(-1)?.position
       isLast = step.isLast
     }
 }

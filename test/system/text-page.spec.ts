@@ -135,7 +135,7 @@ describe(`Search inside documents on the page${chromium === undefined ? ' [skipp
   })
 
   it('says when words cannot be searched inside documents', async () => {
-    await searchFor(page, 'fi*')
+    await searchFor(page, 'fin*')
     await status().getByText('These words were not searched inside documents.').waitFor()
   })
 

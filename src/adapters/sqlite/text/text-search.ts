@@ -34,13 +34,12 @@ export function searchText(
   const expression = expressions[round]
   if (expression === undefined) return { matches: [], isLast: true }
 
-  const cursor = after !== undefined && isVisible(after) ? after : ''
-  const lastId = database.prepare('select id from document where cid = ?').get(cursor)?.id ?? -1
-  const { documents, isLast } = nextDocuments(database, expression, Number(lastId) + 1, isVisible)
+  const { documents, isLast } = nextDocuments(database, expression, (after ?? -1) + 1, isVisible)
 
   let withPhrase: Set<number> | undefined
   const matches = documents.map(({ id, cid, parts }) => ({
     cid,
+    position: id,
     passage(): Passage | undefined {
       if (round === 'rest') withPhrase ??= matchingAmong(database, expressions.phrase as string, documents)
       if (withPhrase?.has(id)) return undefined

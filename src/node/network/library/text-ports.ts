@@ -11,12 +11,14 @@ export interface TextRange {
    * one phrase has no `rest`.
    */
   round: 'phrase' | 'rest'
-  /** The cid of the previous step's last match. A cid that is not searchable counts as none. */
-  after?: string | undefined
+  /** The position of the previous step's last match. */
+  after?: number | undefined
 }
 
 export interface TextMatch {
   cid: string
+  /** The document's place in the order of matches, which depends only on its cid. */
+  position: number
   /** The share's files with this cid; at least one. */
   entries: Entry[]
   /** Cuts the passage from the best page. Undefined in the round `rest` for a document of the round `phrase`. */

@@ -1,11 +1,14 @@
 /**
  * Searches the text of several shares, one bounded step at a time. Every share's phrase matches come before any other match.
  *
- * A cursor has the form `ROUND:SHARE:CID`, and names only a share and a document that its requester may see.
+ * A cursor has the form `ROUND:SHARE:POSITION`, and names only a share and a document that its requester may see.
  */
 import { matches, type ParsedQuery } from '../../../catalog/index.ts'
 import type { TaggedEntry } from '../../../wire/tags.ts'
 import type { CollectionText, TextRange, TextSummary } from './text-ports.ts'
+
+/** A cursor is remote input. */
+const POSITION = /^\d{1,13}$/
 
 export interface TextShare {
   id: string
@@ -38,7 +41,7 @@ export function searchText<Share extends TextShare>(
 
   const { round, share, key } = stage
   let after = found < 0 ? '' : cursor.slice(key.length)
-  const step = share.text.search(inside, { round, after: after || undefined })
+  const step = share.text.search(inside, { round, after: POSITION.test(after) ? Number(after) : undefined })
 
   const entries: TaggedEntry[] = []
   for (const match of step.matches) {
@@ -47,7 +50,7 @@ export function searchText<Share extends TextShare>(
     const entry = match.entries.find(each => matches(byName, each))
     const passage = entry && match.passage()
     if (entry && passage) entries.push({ ...entry, passage })
-    after = match.cid
+    after = String(match.position)
   }
 
   if (!step.isLast) return { share, entries, cursor: key + after }

@@ -73,8 +73,9 @@ export class TextIndexer implements CollectionText {
     const { matches, isLast } = this.#watchingForDamage(() => index.search(query, range, isVisible))
 
     return {
-      matches: matches.map(({ cid, passage }) => ({
+      matches: matches.map(({ cid, position, passage }) => ({
         cid,
+        position,
         entries: this.#documents.pathsOf(cid).flatMap(path => this.#rowAt(path)?.entry ?? []),
         passage: () => this.#watchingForDamage(passage)
       })),
