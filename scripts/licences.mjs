@@ -4,7 +4,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 
-export const LICENCE_FILE = /^(licen[cs]e|(third-party-)?notice|copying)/i
+export const LICENCE_FILE = /^(licen[cs]e|(third[-_]party[-_])?notice|copying)/i
 
 /** Returns the name, version and verbatim licence texts of each package that contains one of `files`. */
 export function licences(files) {

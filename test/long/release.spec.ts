@@ -12,6 +12,7 @@ import { packageVersion } from '../../src/adapters/system/version.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { internetHomes, whyNoHomes } from '../network/internet-homes.ts'
 import { aDesktop } from '../support/desktop.ts'
+import { pdf } from '../support/documents.ts'
 import { parsedPlist } from '../support/plist.ts'
 
 const ROOT = resolve(import.meta.dirname, '../..')
@@ -105,6 +106,8 @@ describe(`the release archive${missing.length > 0 ? ` (skipped: needs ${missing}
       for (const needed of [
         'vips.wasm',
         'wasm-vips/THIRD-PARTY-NOTICES.md',
+        'pdfium.wasm',
+        'pdfium/THIRD_PARTY_NOTICES.md',
         'licences/node.txt',
         'licences/addons.txt',
         'licences/libvips.txt',
@@ -115,6 +118,7 @@ describe(`the release archive${missing.length > 0 ? ` (skipped: needs ${missing}
           files.some(file => file.endsWith(needed)),
           needed
         )
+      assert.ok(!files.some(file => file.includes('pdfium.wasm.base64')))
       if (!target.startsWith('darwin')) return
       const info = parsedPlist(this, join(top, 'p2pnode.app/Contents/Info.plist'))
       fs.accessSync(join(top, 'p2pnode.app/Contents/MacOS', info.CFBundleExecutable), fs.constants.X_OK)
@@ -189,6 +193,9 @@ describe(`the release archive${missing.length > 0 ? ` (skipped: needs ${missing}
     await ana.p2pnode('share', 'recipe.txt')
     await finds(ben, 'recipe')
     await receives(ben, '1', 'for the family')
+    fs.writeFileSync(join(ana.home, 'cake.pdf'), pdf(['add saffron']))
+    await ana.p2pnode('share', '--text', '--wait', 'cake.pdf')
+    await finds(ben, 'text:saffron')
     for (const user of [ana, ben]) await user.p2pnode('stop')
   })
 })

@@ -9,6 +9,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { eventually } from '../../src/testnet/index.ts'
+import { docx, html, pdf } from './documents.ts'
 import { picture } from './page-samples.ts'
 
 const run = promisify(execFile)
@@ -31,7 +32,7 @@ export class InstalledPackage implements AsyncDisposable {
     return new InstalledPackage(folder)
   }
 
-  /** Starts two nodes from the package, and asserts that one finds and downloads a file that the other shares. */
+  /** Starts two nodes from the package, and asserts that one finds, downloads and previews files that the other shares. */
   async assertWorks(): Promise<void> {
     await mkdir(join(this.folder, 'shared'))
     await writeFile(join(this.folder, 'shared/poem.txt'), 'roses are red')
@@ -56,6 +57,26 @@ export class InstalledPackage implements AsyncDisposable {
         assert.equal(cover.headers.get('content-type'), 'image/jpeg')
       },
       { within: 60_000, what: 'a thumbnail' }
+    )
+    await this.#assertFindsText()
+  }
+
+  /** Each of these formats loads other libraries. */
+  async #assertFindsText(): Promise<void> {
+    for (const format of [docx, html, pdf])
+      await writeFile(join(this.folder, `shared/notes.${format.name}`), format(['violets are blue']))
+    await this.#cli('ana', 'share', '--text', '--wait', join(this.folder, 'shared'))
+
+    await eventually(
+      async () => {
+        const hits = await this.#cli('bob', 'search', 'text:violets')
+        assert.deepEqual(hits.flatMap(hit => hit.name ?? []).sort(), [
+          'notes.docx',
+          'notes.html',
+          'notes.pdf'
+        ])
+      },
+      { within: 60_000, what: 'the documents are found by their text' }
     )
   }
 
