@@ -129,7 +129,12 @@ describe('the text of documents', () => {
 describe('the thread that reads documents', () => {
   async function readBoth(first: Uint8Array, maxDocumentMs?: number) {
     await using folder = await temporaryFolder()
-    const thread = new TextThread({ onProblem: () => {}, ...(maxDocumentMs && { maxDocumentMs }) })
+    // The short limit applies only to the first document.
+    const options: ConstructorParameters<typeof TextThread>[0] = {
+      onProblem: () => delete options.maxDocumentMs,
+      ...(maxDocumentMs && { maxDocumentMs })
+    }
+    const thread = new TextThread(options)
     const files = [await folder.write('a.pdf', first), await folder.write('b.pdf', pdf(['next']))]
     const metadata = await Promise.all(files.map(currentMetadata))
 
@@ -138,8 +143,8 @@ describe('the thread that reads documents', () => {
     return texts.map(text => text?.problem ?? text?.parts[0]?.terms)
   }
 
-  it('gives up at the time limit', async () => {
-    assert.deepEqual(await readBoth(documents.heavyPdf(100_000), 1), ['too-slow', 'too-slow'])
+  it('gives up at the time limit, and reads the next document', async () => {
+    assert.deepEqual(await readBoth(documents.heavyPdf(100_000), 1), ['too-slow', 'next'])
   })
 
   it('is replaced at the memory limit @long', async () => {

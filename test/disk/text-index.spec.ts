@@ -1,0 +1,269 @@
+/**
+ * The life of a share's text index: what it holds after any history, what it never reads, and when it is rebuilt or deleted.
+ */
+import assert from 'node:assert/strict'
+import { readdirSync, readFileSync } from 'node:fs'
+import { rename, rm, truncate, writeFile } from 'node:fs/promises'
+import { basename, join } from 'node:path'
+import fc from 'fast-check'
+import { TextThread } from '../../src/adapters/files/index.ts'
+import type { Share } from '../../src/node/api/api.ts'
+import type { TextReader } from '../../src/node/files/share/text/ports.ts'
+import { completeClock, systemClock } from '../../src/node/timing/system-clock.ts'
+import { eventually } from '../../src/testnet/index.ts'
+import { ManualClock } from '../support/manual-clock.ts'
+import { perTest } from '../support/per-test.ts'
+import { cidOf, onlyShare, ShareFixture } from './share-fixture.ts'
+import { found, shareDocuments, textOf, textSteps } from './text-fixture.ts'
+
+const HOUR_MS = 3_600_000
+const NOTES = { 'a.txt': 'finger table', 'b.txt': 'routing table' }
+
+type Options = NonNullable<Parameters<typeof ShareFixture.start>[0]>
+
+/** A fixture that can be restarted, and that records which documents it reads. */
+class Indexing implements AsyncDisposable {
+  readonly read: string[] = []
+  readonly #thread = new TextThread({ onProblem: () => {} })
+  #options: Options = {}
+  fixture!: ShareFixture
+  beforeRead: (signal: AbortSignal) => unknown = () => {}
+
+  static async start(options: Options = {}): Promise<Indexing> {
+    const indexing = new Indexing()
+    const reader: TextReader = {
+      isCredentialPath: path => indexing.#thread.isCredentialPath(path),
+      async read(file, format, signal) {
+        indexing.read.push(basename(file.absolute))
+        await indexing.beforeRead(signal)
+        return await indexing.#thread.read(file, format, signal)
+      }
+    }
+
+    indexing.#options = { ...options, text: { reader, ...options.text } }
+    indexing.fixture = await ShareFixture.start(indexing.#options)
+    return indexing
+  }
+
+  async restart(meanwhile?: () => Promise<unknown>, options: Options = {}): Promise<void> {
+    await this.fixture.stop()
+    await meanwhile?.()
+    this.fixture = await ShareFixture.start({ ...this.#options, ...options, folder: this.fixture.folder })
+    await this.fixture.scan()
+  }
+
+  path(name: string): string {
+    return this.fixture.folder.join(`docs/${name}`)
+  }
+
+  found(query: string): string[] {
+    return found(textOf(this.fixture, onlyShare(this.fixture)), query)
+  }
+
+  indexFiles(): string[] {
+    const folder = this.fixture.folder.join('data/text')
+    return readdirSync(folder).map(name => join(folder, name))
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.fixture[Symbol.asyncDispose]()
+    await this.#thread.stop()
+  }
+}
+
+describe('the text index of a share', () => {
+  const test = perTest()
+
+  async function sharing(files: Record<string, string>, options?: Options): Promise<Indexing> {
+    const node = test.use(await Indexing.start(options))
+    await shareDocuments(node.fixture, files)
+    return node
+  }
+
+  it('answers after any history as a share that only ever held the visible files', async () => {
+    // More documents match than one step returns. The last two have no text.
+    const TEXTS = Array.from({ length: 30 }, (_, i) =>
+      i >= 28 ? '.'.repeat(i) : `${['finger table', 'table of fingers', 'table finger'][i % 3]} number${i}`
+    )
+    const INITIAL = TEXTS.slice(10).map((text, i) => [`${i}.txt`, text] as const)
+    const name = fc.nat(23).map(i => `${i}.txt`)
+    const kind = fc.constantFrom('write', 'rename', 'delete', 'block', 'withhold', 'restart')
+    const history = fc.array(fc.record({ kind, name, other: name, text: fc.constantFrom(...TEXTS) }), {
+      minLength: 12,
+      maxLength: 16
+    })
+
+    function answersOf(fixture: ShareFixture, share: Pick<Share, 'id'>) {
+      const text = textOf(fixture, share)
+      const queries = ['table', 'finger table', 'finge*', 'table -fingers']
+      return {
+        steps: queries.map(query => [...textSteps(text, query)]),
+        summary: text.summary(),
+        documents: fixture.shares.list().find(({ id }) => id === share.id)?.documents
+      }
+    }
+
+    await using reference = await ShareFixture.start()
+    let references = 0
+
+    const property = fc.asyncProperty(history, async changes => {
+      const blocked = new Set<string>()
+      await using node = await Indexing.start({ text: { blockedCids: () => [...blocked] } })
+      const files = new Map<string, string>(INITIAL)
+      const withheld = new Set<string>()
+      const share = await shareDocuments(node.fixture, Object.fromEntries(files))
+
+      for (const [i, { kind, name, other, text }] of changes.entries()) {
+        const old = files.get(name)
+        if (withheld.has(name) || withheld.has(other)) continue
+
+        if (kind === 'write') {
+          await writeFile(node.path(name), text)
+          files.set(name, text)
+        } else if (kind === 'restart') await node.restart()
+        else if (old === undefined) continue
+        else if (kind === 'block') {
+          if (!blocked.delete(cidOf(old))) blocked.add(cidOf(old))
+          node.fixture.shares.onBlocklistChanged()
+        } else if (kind === 'withhold') {
+          const received = `finger table received${i}`
+          const arrived = await node.fixture.folder.write('upload.part', received)
+          await node.fixture.ledger.markPrivate(arrived, cidOf(received))
+          await rename(arrived, node.path(name))
+          files.delete(name)
+          withheld.add(name)
+        } else {
+          await (kind === 'rename' ? rename(node.path(name), node.path(other)) : rm(node.path(name)))
+          files.delete(name)
+          if (kind === 'rename') files.set(other, old)
+        }
+        await node.fixture.scan()
+      }
+
+      const visible = Object.fromEntries([...files].filter(([, text]) => !blocked.has(cidOf(text))))
+      const fresh = await shareDocuments(reference, visible, `fresh${references++}`)
+      assert.deepEqual(answersOf(node.fixture, share), answersOf(reference, fresh))
+    })
+    await fc.assert(property, { seed: 1, numRuns: 4, endOnFailure: true })
+  })
+
+  it('reads no document again after a restart or a rename', async () => {
+    const node = await sharing({ ...NOTES, 'broken.docx': 'no archive' })
+
+    await node.restart(() => rename(node.path('a.txt'), node.path('c.txt')))
+
+    assert.deepEqual(node.found('table'), ['b.txt', 'c.txt'])
+    assert.deepEqual(node.read.sort(), ['a.txt', 'b.txt', 'broken.docx'])
+  })
+
+  for (const [state, harm] of Object.entries({
+    overwritten: (path: string) => writeFile(path, 'not a database'.repeat(1_000)),
+    truncated: (path: string) => truncate(path, 10_000),
+    deleted: (path: string) => rm(path)
+  }))
+    it(`is rebuilt if its file was ${state}`, async () => {
+      const node = await sharing(NOTES)
+
+      await node.restart(() => harm(node.indexFiles()[0]!))
+
+      assert.deepEqual([node.found('table'), node.read.length], [['a.txt', 'b.txt'], 4])
+    })
+
+  it('is rebuilt if its file is deleted while the node runs', async () => {
+    const node = await sharing(NOTES)
+
+    await rm(node.fixture.folder.join('data/text'), { recursive: true })
+    await writeFile(node.path('c.txt'), 'new table')
+    await node.fixture.scan()
+
+    assert.deepEqual(node.found('table'), ['a.txt', 'b.txt', 'c.txt'])
+  })
+
+  for (const [when, end] of Object.entries<(node: Indexing) => Promise<unknown>>({
+    'the option is turned off': node => node.fixture.shares.share(node.path(''), { text: false }),
+    'the folder is unshared': node => node.fixture.shares.unshare(node.path('')),
+    'the node starts without the share': node =>
+      node.restart(() => rm(node.fixture.folder.join('data/shares.json'))),
+    'the node starts in another network': node => node.restart(undefined, { group: 'family' })
+  }))
+    it(`is deleted when ${when}`, async () => {
+      const node = await sharing(NOTES)
+      assert.notDeepEqual(node.indexFiles(), [])
+
+      await end(node)
+
+      assert.deepEqual(node.indexFiles(), [])
+    })
+
+  it('erases the words of a removed document from its file within a day', async () => {
+    // Only long delays are virtual, because scans need their short timers.
+    const manual = new ManualClock()
+    const after: typeof manual.timers.after = (ms, ...rest) =>
+      (ms >= 60_000 ? manual : systemClock).timers.after(ms, ...rest)
+    const clock = completeClock({ now: Date.now, timers: { ...systemClock.timers, after } })
+    const node = await sharing({ ...NOTES, 'gone.txt': 'xylophonist' }, { ports: { clock } })
+    const isStored = () => node.indexFiles().some(path => readFileSync(path).includes('ylophonist'))
+
+    await rm(node.path('gone.txt'))
+    await node.fixture.scan()
+    assert.deepEqual([node.found('xylophonist'), isStored()], [[], true])
+
+    for (let hour = 0; hour < 24; hour++) {
+      await manual.advance(HOUR_MS)
+      await node.fixture.scan()
+    }
+    assert.deepEqual([node.found('table'), isStored()], [['a.txt', 'b.txt'], false])
+  })
+
+  it('never reads withheld files, blocked files or credentials', async () => {
+    const node = test.use(await Indexing.start())
+    const { folder, ledger, blocked, shares } = node.fixture
+    await ledger.markPrivate(await folder.write('docs/received.txt', 'private table'), cidOf('private table'))
+    blocked.add(cidOf('blocked table'))
+
+    await shareDocuments(node.fixture, { 'a.txt': 'public table', 'blocked.txt': 'blocked table' })
+    await shareDocuments(node.fixture, { 'notes.txt': 'secret table' }, '.ssh')
+
+    assert.ok(node.fixture.paths.includes('.ssh/notes.txt'))
+    assert.deepEqual(node.read, ['a.txt'])
+    assert.deepEqual(
+      shares.list().flatMap(share => found(textOf(node.fixture, share), 'table')),
+      ['a.txt']
+    )
+  })
+
+  it('stops reading while hashing is paused', async () => {
+    const node = test.use(await Indexing.start())
+    const { shares } = node.fixture
+    node.beforeRead = () => node.read.length === 1 && shares.pauseHashing()
+
+    const { state, documents } = await shareDocuments(node.fixture, NOTES)
+    assert.deepEqual([state, documents?.waiting, node.read.length], ['paused', 2, 1])
+
+    shares.resumeHashing()
+    await eventually(() => assert.deepEqual(node.found('table'), ['a.txt', 'b.txt']))
+  })
+
+  it('stops reading while the disk is nearly full', async () => {
+    let freeBytes = 2 ** 20
+    const node = await sharing(NOTES, { text: { freeBytes: async () => freeBytes } })
+    assert.deepEqual(node.read, [])
+    assert.match(onlyShare(node.fixture).warning!, /256 MiB/)
+
+    freeBytes = Infinity
+    await node.fixture.scan()
+
+    assert.deepEqual([node.found('table'), onlyShare(node.fixture).warning], [['a.txt', 'b.txt'], null])
+  })
+
+  it('does not store the text of a changed file under its old cid', async () => {
+    const node = test.use(await Indexing.start())
+    node.beforeRead = () => node.read.length === 1 && writeFile(node.path('a.txt'), 'edited')
+    await shareDocuments(node.fixture, { 'a.txt': 'before' })
+
+    await writeFile(node.path('copy.txt'), 'before')
+    await node.fixture.scan()
+
+    assert.deepEqual([node.found('before'), node.found('edited')], [['copy.txt'], ['a.txt']])
+  })
+})
