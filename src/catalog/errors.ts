@@ -17,7 +17,8 @@ const TEXT_PROBLEMS = {
     'a search inside documents takes at most 8 words, or 32 pairs of Chinese, Japanese or Korean characters',
   'single-character':
     'a search inside documents needs at least two adjacent Chinese, Japanese or Korean characters',
-  prefix: 'a search inside documents takes one prefix of at least five letters, such as: text:replic*'
+  prefix:
+    'a search inside documents takes only one prefix, which needs at least five letters, such as: text:replic*'
 }
 
 /** An invalid query. Match on `fault.code`, not on the message. */

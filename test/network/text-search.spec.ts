@@ -180,7 +180,7 @@ describe('A search inside documents', () => {
     assert.equal(await offer({ text: (await ana.link(net.path('Course'))).cid }), undefined)
     assert.match((await offer({ text: 'fin*' })) ?? '', /five letters/)
     await assert.rejects(ben.addWant('text:finger'), /only names/)
-    await assert.rejects(ben.get({ target: 'text:finger' }), /cannot be named by text:/)
+    await assert.rejects(ben.get({ target: 'text:finger' }), /text: filter cannot select a download/)
   })
 })
 

@@ -136,7 +136,7 @@ describe(`Search inside documents on the page${chromium === undefined ? ' [skipp
 
   it('says when words cannot be searched inside documents', async () => {
     await searchFor(page, 'fin*')
-    await status().getByText('These words were not searched inside documents.').waitFor()
+    await status().getByText('Documents were not searched for these words.').waitFor()
   })
 
   it('opens a PDF at its page, from a public, a restricted and an own share', async () => {

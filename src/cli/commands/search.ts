@@ -216,7 +216,7 @@ async function explainEnd(
   // A node of an earlier release does not report the search's coverage.
   if ('coverage' in done) out.wrappedNote(searchCoverageLine(last, request))
   if (done.insideRefusal !== undefined)
-    out.wrappedNote(t`not searched inside documents: ${escapeForTerminal(done.insideRefusal)}`)
+    out.wrappedNote(t`could not search inside documents: ${escapeForTerminal(done.insideRefusal)}`)
   if (inside !== undefined)
     out.wrappedNote(
       t`inside documents: ${searchCoverageLine({ ...inside, offlineMembers: [] }, { ...request, inside: done.inside })}`

@@ -153,15 +153,15 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'it includes the files that you receive': 'incluye los archivos que recibes',
   'its music is searchable by artist, album and title':
     'su música se puede buscar por artista, álbum y título',
-  'note: this share has documents; to let peers find them by the words in them: p2pnode share --text "{}"':
-    'nota: esta carpeta contiene documentos; para que otros los encuentren por las palabras que contienen: p2pnode share --text "{}"',
+  'note: this share has documents; to let peers find them by their text: p2pnode share --text "{}"':
+    'nota: esta carpeta contiene documentos; para que otros los encuentren por su texto: p2pnode share --text "{}"',
   'its documents are searchable by their text ({} so far)':
     'se puede buscar en el texto de sus documentos ({} por ahora)',
   'its documents are searchable by their text ({})': 'se puede buscar en el texto de sus documentos ({})',
   'text not searchable: {}: {}': 'texto no disponible para búsquedas: {}: {}',
   'text not searchable: {}': 'texto no disponible para búsquedas: {}',
   'text searchable only in part: {}: it is too long or partly damaged':
-    'texto disponible solo en parte: {}: es demasiado largo o está dañado en parte',
+    'texto disponible solo en parte: {}: es demasiado largo o está parcialmente dañado',
   'it has no text, and may be a scan': 'no tiene texto; puede ser un documento escaneado',
   'it is encrypted': 'está cifrado',
   'it is damaged': 'está dañado',
@@ -485,9 +485,9 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'update anyway?': '¿actualizar de todos modos?',
   'nothing was changed': 'no se ha cambiado nada',
   '{} of {} folders were not updated': '{} de {} carpetas no se han actualizado',
-  'Inside documents:': 'Dentro de documentos:',
-  'inside documents: {}': 'dentro de documentos: {}',
-  'not searched inside documents: {}': 'no se buscó dentro de documentos: {}',
+  'Inside documents:': 'Dentro de los documentos:',
+  'inside documents: {}': 'dentro de los documentos: {}',
+  'could not search inside documents: {}': 'no se pudo buscar dentro de los documentos: {}',
   'no name matches; download a document with: p2pnode get ROW':
     'ningún nombre coincide; descarga un documento con: p2pnode get FILA',
   'page {}: {}': 'página {}: {}',
@@ -495,9 +495,9 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'no text is shared by {}': 'sin texto compartido: {}',
   '{} could not be read': 'no se pudo leer: {}',
   'searched all documents that are shared with you': 'se buscó en todos los documentos compartidos contigo',
-  'there is no document to search; an owner adds them with: p2pnode share --text PATH':
-    'no hay documentos en los que buscar; su propietario los añade con: p2pnode share --text RUTA',
-  'some documents of {} are not read yet': 'algunos documentos de {} aún no se han leído',
+  'there are no documents to search; the owner of a share can make them searchable with: p2pnode share --text PATH':
+    'no hay documentos en los que buscar; quien comparte una carpeta puede activar la búsqueda en su texto con: p2pnode share --text RUTA',
+  'some documents on {} have not been read yet': 'algunos documentos de {} aún no se han leído',
   'search for {}': 'busca {}',
   'already up to date': 'ya está al día',
   '{} added, {} replaced, {} removed': '{} añadidos, {} reemplazados, {} eliminados',

@@ -73,7 +73,7 @@ function searchedText(done: SearchDone, namedGaps: readonly Gap[], request: Sear
     if (done.documents)
       return providers > 0
         ? t`searched all documents that are shared with you`
-        : t`there is no document to search; an owner adds them with: p2pnode share --text PATH`
+        : t`there are no documents to search; the owner of a share can make them searchable with: p2pnode share --text PATH`
     // The file count is 0 if peers have only restricted shares, whose files are searched but not counted.
     if (providers > 0) return t`searched all files that are shared with you`
     return request.from === undefined
@@ -83,7 +83,7 @@ function searchedText(done: SearchDone, namedGaps: readonly Gap[], request: Sear
 
   const causeOf = (gap: Gap): string =>
     done.documents && gap.reason === 'unlisted'
-      ? t`some documents of ${namesOf(gap)} are not read yet`
+      ? t`some documents on ${namesOf(gap)} have not been read yet`
       : coverageGapText(gap)
   const clauses = namedGaps.map(gap => `${causeOf(gap)}: ${remedyOf(gap, done, request)}`)
   // A provider with more matches than it returned counts as not searched, so "searched N of M files" would be misleading.

@@ -13,7 +13,7 @@ export function textNotes(share: Share, shown: (path: string) => string, isTermi
   const root = escapeForTerminal(share.path)
   if (share.suggestsText && isTerminal)
     return [
-      `${t`note: this share has documents; to let peers find them by the words in them: p2pnode share --text "${shellSafeName(root, 'PATH')}"`}\n`
+      `${t`note: this share has documents; to let peers find them by their text: p2pnode share --text "${shellSafeName(root, 'PATH')}"`}\n`
     ]
   if (!share.text) return []
 

@@ -46,7 +46,7 @@ export async function findFilesByName(
   if (withoutTextFilter(name) !== name)
     throw badInputError(
       'target',
-      'a download cannot be named by text:; run p2pnode search with these words, then: p2pnode get ROW'
+      'the text: filter cannot select a download; run p2pnode search with these words, then: p2pnode get ROW'
     )
 
   const text = ['words', 'row', 'rows'].includes(parseTarget(name).kind) ? queryFor(name) : ''

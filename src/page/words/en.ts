@@ -604,7 +604,7 @@ export const en = {
     only: 'No file name matches, but the words appear inside documents.',
     more: 'Find more inside documents',
     page: (n: number) => `Page ${n}`,
-    refused: 'These words were not searched inside documents.',
+    refused: 'Documents were not searched for these words.',
     searched: (n: number, providers: number) =>
       n === 0 ? 'No documents were searched.' : `Searched ${documents(n)} on ${computers(providers)}.`,
     withoutText: (n: number) => `${computers(n)} ${n === 1 ? 'shares' : 'share'} no searchable text.`,

@@ -599,7 +599,7 @@ export const es: UiStrings = {
   similar: text => `Nada coincide exactamente con «${text}». Estos resultados contienen palabras parecidas.`,
   inside: {
     title: 'Dentro de los documentos',
-    only: 'Ningún nombre de archivo coincide, pero las palabras aparecen dentro de documentos.',
+    only: 'Ningún nombre de archivo coincide, pero las palabras aparecen dentro de algunos documentos.',
     more: 'Buscar más dentro de los documentos',
     page: n => `Pág. ${n}`,
     refused: 'Estas palabras no se buscaron dentro de los documentos.',

@@ -19,7 +19,7 @@ const PURGE_CHECK_MS = 60 * 60_000
 /** Reading stops below this much free space, which leaves room for the largest document and for the node's other files. */
 const MIN_FREE_BYTES = 256 * 2 ** 20
 const WARNINGS = {
-  space: 'documents are not being read, because the disk of the data folder has less than 256 MiB free',
+  space: "documents are not being read, because the data folder's disk has less than 256 MiB free",
   failure: 'the text of some documents could not be read or saved; retrying every minute'
 }
 
