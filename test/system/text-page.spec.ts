@@ -180,7 +180,7 @@ describe(`Search inside documents on the page${chromium === undefined ? ' [skipp
     await row.getByText('scan.pdf: It is damaged.').waitFor()
     await inspect(page, 'text-shares')
 
-    await row.getByRole('button', { name: 'Stop search inside documents' }).click()
+    await row.getByRole('button', { name: 'Turn off search inside documents' }).click()
     await row.getByText('can be found by its text').waitFor({ state: 'detached' })
     assert.deepEqual((await ben.search('text:kademlia')).hits, [])
     await row.getByRole('button', { name: 'Allow search inside documents' }).click()

@@ -8,7 +8,7 @@ const number = (n: number): string => uiStrings.value.f.number(n)
 
 const en = {
   start: 'Allow search inside documents',
-  stop: 'Stop search inside documents',
+  stop: 'Turn off search inside documents',
   help: 'Anyone who can see this folder can find its documents by their text, including any private details in them.',
   suggested:
     'This share contains documents. Allow search inside them so that others can find them by their text.',
