@@ -120,6 +120,10 @@ describe('A search inside documents', () => {
     'a move into a restricted share': async () => {
       await rename(net.path('Exams/answers.txt'), net.path('Private/answers.txt'))
       await ana.scan()
+    },
+    'a move of its whole share': async () => {
+      await rename(net.path('Exams'), net.path('Private/Exams'))
+      await ana.scan()
     }
   }
   for (const [name, withdraw] of Object.entries(withdrawals))

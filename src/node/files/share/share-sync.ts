@@ -93,7 +93,7 @@ export class ShareSync implements ActiveShare {
       onAnnounced: () => ports.updates.flush(),
       classify: (path: string, file: FileMetadata, cid: string) => this.classify(path, file, cid),
       privacyRevision: () => this.#privacyTerms(),
-      isShown: () => this.entries.oldRows.isShown,
+      isShown: () => this.entries.oldRows.isShown && !this.isMissing,
       onRowChanged: (path: string, isServed: boolean) => this.text.onRowChanged(path, isServed),
       onFileFound: (path: string) => this.text.onFileFound(path),
       onChangeReported: (paths: readonly string[]) => this.text.indexer?.doubt(paths)

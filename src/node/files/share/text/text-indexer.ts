@@ -32,7 +32,7 @@ export interface TextIndexerPorts {
 }
 
 export interface TextOwner extends Pick<ShareState, 'saved' | 'files' | 'onProgress'> {
-  /** Whether the share serves its index rows. */
+  /** Whether the share serves its index rows, and its folder is still there. */
   isShown(): boolean
 }
 
