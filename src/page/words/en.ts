@@ -604,7 +604,8 @@ export const en = {
     only: 'No file name matches, but the words appear inside documents.',
     more: 'Find more inside documents',
     page: (n: number) => `Page ${n}`,
-    refused: 'Documents were not searched for these words.',
+    refused:
+      'Documents were not searched for these words. Use up to eight words, at least five letters before *, and at least two Chinese, Japanese or Korean characters.',
     searched: (n: number, providers: number) =>
       n === 0 ? 'No documents were searched.' : `Searched ${documents(n)} on ${computers(providers)}.`,
     withoutText: (n: number) => `${computers(n)} ${n === 1 ? 'shares' : 'share'} no searchable text.`,

@@ -602,7 +602,8 @@ export const es: UiStrings = {
     only: 'Ningún nombre de archivo coincide, pero las palabras aparecen dentro de algunos documentos.',
     more: 'Buscar más dentro de los documentos',
     page: n => `Pág. ${n}`,
-    refused: 'Estas palabras no se buscaron dentro de los documentos.',
+    refused:
+      'Estas palabras no se buscaron dentro de los documentos. Usa como máximo ocho palabras, al menos cinco letras antes de * y al menos dos caracteres chinos, japoneses o coreanos.',
     searched: (n, providers) =>
       n === 0
         ? 'No se buscó en ningún documento.'

@@ -45,6 +45,7 @@ describe('A query with text:', () => {
 
   it('is derived from the words of a search by name', () => {
     assert.equal(insideQueryText(parse('ext:pdf finger -pastry table')), 'text:finger -pastry table ext:pdf')
+    assert.equal(insideQueryText(parse('text: zebra')), 'text:zebra')
     assert.equal(insideQueryText(parse('ext:pdf')), undefined)
   })
 
