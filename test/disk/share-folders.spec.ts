@@ -186,7 +186,7 @@ describe('A shared folder', () => {
       { type: 'file', path: 'a', size: 2 },
       { type: 'ignored', path: 'b.tmp', reason: 'temporary' },
       { type: 'ignored', path: 'c.log', reason: 'in .p2pignore' },
-      { type: 'done', files: 1, bytes: 2, ignored: 5, refused: 0, documents: 1 }
+      { type: 'done', files: 1, bytes: 2, ignored: 5, refused: 0, documents: 0 }
     ])
     assert.deepEqual([net.shares.list(), net.announced.size], [[], 0])
     await assert.rejects(
@@ -209,7 +209,8 @@ describe('A shared folder', () => {
       files: 1,
       bytes: 2,
       ignored: 2,
-      refused: 0
+      refused: 0,
+      documents: 0
     })
     await assert.rejects(preview('s/sub'), /is inside .*, which is already shared/)
   })
