@@ -13,6 +13,7 @@ export const REASONS = [
   'code-busy',
   'unknown-code',
   'sender-stopped',
+  'sent-file-changed',
   'sender-not-found',
   'receiver-failed',
   'offer-declined',

@@ -20,6 +20,13 @@ export interface SentItem {
   size: number
 }
 
+/** A file that was modified or deleted after it was selected. */
+export interface ChangedFile {
+  path: string
+  /** The content that is no longer served. Absent if another file of the send still has it. */
+  cid?: string
+}
+
 export type SendRefusal = (typeof REFUSALS)[number]
 
 /** A receiver's report on its download of the sent content. */
@@ -32,8 +39,11 @@ export interface DeliveryReceipt {
 }
 
 export type SendMessage =
-  /** Starts the key exchange. `address` is a cid derived from the public part of the transfer code. */
-  | { type: 'ask'; address: string; sid: Uint8Array; share: Uint8Array }
+  /**
+   * Starts the key exchange. `address` is a cid derived from the public part of the transfer code. With `skipsChanged`, the
+   * requester understands `changed`.
+   */
+  | { type: 'ask'; address: string; sid: Uint8Array; share: Uint8Array; skipsChanged?: true }
   | { type: 'share'; share: Uint8Array }
   | { type: 'tag'; tag: Uint8Array }
   /** Describes the content being sent. If `acknowledges` is set, the sender echoes each delivery receipt that has an outcome. */
@@ -42,6 +52,7 @@ export type SendMessage =
   | { type: 'join' }
   | { type: 'introduce'; peer: string; addresses: string[] }
   | { type: 'withdraw'; peer: string }
+  | ({ type: 'changed' } & ChangedFile)
   /** `changed`: the files whose modification ended the transfer, as many as fit in a frame. */
   | { type: 'refused'; reason: SendRefusal; changed?: { paths: string[]; total: number } }
   | ({ type: 'received' } & DeliveryReceipt)
@@ -56,6 +67,8 @@ const OUTCOMES = ['saved', 'partial', 'failed', 'corrupt'] as const
 /** The space for changed paths in a frame, and the encoding overhead per path, in bytes. */
 const MAX_CHANGED_BYTES = MAX_SEND_FRAME_BYTES - 32
 const PATH_OVERHEAD_BYTES = 3
+/** The space for a path in a frame, beside a cid. */
+const MAX_CHANGED_PATH_BYTES = MAX_SEND_FRAME_BYTES - 64
 /** The space for addresses in a frame, beside a PeerId. */
 const MAX_ADDRESSES_BYTES = MAX_SEND_FRAME_BYTES - 64
 
@@ -68,7 +81,12 @@ const OFFER = form.record<Omit<SentItem, 'name'> & { acknowledges?: true; introd
 })
 
 const MESSAGE = form.oneOf<SendMessage, pb.SendMessage>({
-  ask: form.record({ address: form.cid, sid: form.fixedBytes(CPACE_SESSION_ID_BYTES), share }),
+  ask: form.record({
+    address: form.cid,
+    sid: form.fixedBytes(CPACE_SESSION_ID_BYTES),
+    share,
+    skipsChanged: form.optionalFlag
+  }),
   share: form.record({ share }),
   tag: form.record({ tag: form.fixedBytes(CPACE_TAG_BYTES) }),
   offer: {
@@ -93,6 +111,7 @@ const MESSAGE = form.oneOf<SendMessage, pb.SendMessage>({
       return { reason: decodeEnum(REFUSALS, wire.reason, 'reason'), ...changed }
     }
   },
+  changed: form.record({ path: form.text(MAX_CHANGED_PATH_BYTES), cid: form.optional(form.cid) }),
   join: form.record({}),
   introduce: form.contact(MAX_SOURCE_ADDRESSES),
   withdraw: form.record({ peer: form.peer }),
@@ -106,14 +125,24 @@ export function stopMessage(changed: readonly string[]): SendMessage {
   const [first] = changed
   if (first === undefined) return { type: 'refused', reason: 'over' }
   const fitting = textsThatFit(changed, MAX_CHANGED_BYTES)
-  const paths = fitting.length > 0 ? fitting : [first.slice(first.lastIndexOf('/') + 1)]
+  const paths = fitting.length > 0 ? fitting : [nameOf(first)]
   return { type: 'refused', reason: 'over', changed: { paths, total: changed.length } }
+}
+
+/** Returns the message that reports a changed file, by its name alone if its path does not fit in a frame. */
+export function changeMessage({ path, ...rest }: ChangedFile): SendMessage {
+  const fits = Buffer.byteLength(path) <= MAX_CHANGED_PATH_BYTES
+  return { type: 'changed', path: fits ? path : nameOf(path), ...rest }
 }
 
 /** Returns the message that introduces a peer, with as many addresses as fit in a frame. */
 export function introduction(peer: string, addresses: readonly string[]): SendMessage {
   const valid = addresses.filter(address => Buffer.byteLength(address) <= MAX_ADDRESS_BYTES)
   return { type: 'introduce', peer, addresses: textsThatFit(valid, MAX_ADDRESSES_BYTES) }
+}
+
+function nameOf(path: string): string {
+  return path.slice(path.lastIndexOf('/') + 1)
 }
 
 function textsThatFit(texts: readonly string[], maxBytes: number): string[] {

@@ -15,6 +15,7 @@ import { describeDht } from '../../base/rendezvous-nodes.ts'
 import { CliError } from '../../client/errors.ts'
 import { EXIT_CODES } from '../../client/exit-codes.ts'
 import type { SendEvent, SendProgress } from '../../node/api/api.ts'
+import { FilesChangedError } from '../../node/features/send/errors.ts'
 import { peerName } from '../../typed/peer-name.ts'
 import type { ActionRunner, Context } from '../context.ts'
 import { confirmHomeFolderTransfer } from '../home-confirmation.ts'
@@ -110,6 +111,7 @@ async function send(context: Context, typed: string[], flags: SendFlags) {
           checkBootstrap().catch(error => out.verbose && out.note(`bootstrap check: ${error}`))
         }, BOOTSTRAP_MS)
   let hasSentAll = false
+  let changed: FilesChangedError | undefined
   let hasShownCode = out.json
   try {
     for await (const event of node.client.events('POST /sends', {
@@ -146,6 +148,8 @@ async function send(context: Context, typed: string[], flags: SendFlags) {
         hasShownCode = true
         proc.stdout.write(`p2pnode get ${event.code}\n`)
       }
+      if (event.changed !== undefined)
+        changed = new FilesChangedError(event.changed, { total: event.changedTotal })
       hasSentAll = event.receivers.some(({ hasAll }) => hasAll)
       if (event.type === 'done') return EXIT_CODES.done
       progress.show(describeProgress(event, flags))
@@ -153,6 +157,7 @@ async function send(context: Context, typed: string[], flags: SendFlags) {
   } catch (error) {
     // Ctrl-C is the normal way to end --keep, or the wait after a complete transfer in case a browser repeats the download.
     if (!(keep || hasSentAll) || !signal.aborted) throw error
+    if (changed !== undefined) throw changed
     out.event({ type: 'done' })
     return EXIT_CODES.done
   }
@@ -254,7 +259,11 @@ class SendNotes {
     this.#note = note
   }
 
-  report({ name, errors, receivers, wrongCodes, offer, obstacle }: SendProgress): void {
+  report({ name, errors, receivers, wrongCodes, offer, obstacle, changed = [] }: SendProgress): void {
+    for (const path of changed)
+      this.#printOnce(
+        t`${escapeForTerminal(path)} has changed and must be sent again; the other files are still being sent`
+      )
     if (obstacle !== undefined) this.#printOnce(escapeForTerminal(obstacle.message))
     if (offer?.state === 'needs-code')
       this.#printOnce(

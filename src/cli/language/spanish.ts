@@ -316,6 +316,8 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'the transfer is not encrypted: anyone on this network can intercept it':
     'no va cifrado: otros en esta red podrían leerlo',
   'not sent: {}: {}': 'sin enviar: {}: {}',
+  '{} has changed and must be sent again; the other files are still being sent':
+    '{} ha cambiado y hay que enviarlo de nuevo; los demás archivos se siguen enviando',
   'wrong codes tried: {}; the code expires after 5 wrong attempts':
     'códigos erróneos probados: {}; con el quinto este deja de valer',
   'partial download kept; run the same command to resume':

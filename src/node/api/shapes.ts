@@ -461,6 +461,9 @@ const sendProgressSchema = z.object({
       warning: z.string().optional()
     })
   ),
+  /** The first hundred files that changed or disappeared during the transfer, and must be sent again. */
+  changed: z.array(z.string()).optional(),
+  changedTotal: z.number().optional(),
   /** The number of attempts with a wrong code. The sender ends the transfer after five. */
   wrongCodes: z.number(),
   /** The omitted paths, with reasons: the first hundred in a `progress` event, all of them in `done`. */

@@ -12,6 +12,7 @@ const CAUSES: Readonly<Record<Reason, string>> = {
   'invitation-code': 'Este código contiene una invitación a un grupo',
   'code-busy': 'Otras personas están probando este código: inténtalo de nuevo',
   'unknown-code': 'Nadie está enviando con este código: revisa el número y las primeras palabras',
+  'sent-file-changed': 'Un archivo cambió durante el envío y hay que enviarlo de nuevo',
   'sender-stopped': 'El remitente detuvo el envío',
   'offer-declined': 'El destinatario rechazó el envío',
   'recipient-excluded': 'Ese dispositivo está bloqueado, o uno de los dos ya no está en el grupo',

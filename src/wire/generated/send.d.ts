@@ -10,6 +10,7 @@ export interface SendMessage {
     join?: Join;
     introduce?: Introduce;
     withdraw?: WithdrawPeer;
+    changed?: Changed;
 }
 export declare namespace SendMessage {
     const codec: () => Codec<SendMessage>;
@@ -24,6 +25,10 @@ export declare namespace SendMessage {
     interface SendMessageAskShareFieldEvent {
         field: '$.ask.share';
         value: Uint8Array<ArrayBuffer>;
+    }
+    interface SendMessageAskSkipsChangedFieldEvent {
+        field: '$.ask.skipsChanged';
+        value: boolean;
     }
     interface SendMessageShareShareFieldEvent {
         field: '$.share.share';
@@ -91,14 +96,23 @@ export declare namespace SendMessage {
         field: '$.withdraw.peer';
         value: Uint8Array<ArrayBuffer>;
     }
+    interface SendMessageChangedPathFieldEvent {
+        field: '$.changed.path';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface SendMessageChangedCidFieldEvent {
+        field: '$.changed.cid';
+        value: Uint8Array<ArrayBuffer>;
+    }
     function encode(obj: Partial<SendMessage>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<SendMessage>): SendMessage;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<SendMessage>): Generator<SendMessageAskAddressFieldEvent | SendMessageAskSidFieldEvent | SendMessageAskShareFieldEvent | SendMessageShareShareFieldEvent | SendMessageTagTagFieldEvent | SendMessageOfferCidFieldEvent | SendMessageOfferPathFieldEvent | SendMessageOfferSizeFieldEvent | SendMessageOfferAcknowledgesFieldEvent | SendMessageOfferIntroducesFieldEvent | SendMessageRefusedReasonFieldEvent | SendMessageRefusedChangedFieldEvent | SendMessageRefusedChangedTotalFieldEvent | SendMessageReceivedBytesFieldEvent | SendMessageReceivedAllFieldEvent | SendMessageReceivedOutcomeFieldEvent | SendMessageIntroducePeerFieldEvent | SendMessageIntroduceAddressesFieldEvent | SendMessageWithdrawPeerFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<SendMessage>): Generator<SendMessageAskAddressFieldEvent | SendMessageAskSidFieldEvent | SendMessageAskShareFieldEvent | SendMessageAskSkipsChangedFieldEvent | SendMessageShareShareFieldEvent | SendMessageTagTagFieldEvent | SendMessageOfferCidFieldEvent | SendMessageOfferPathFieldEvent | SendMessageOfferSizeFieldEvent | SendMessageOfferAcknowledgesFieldEvent | SendMessageOfferIntroducesFieldEvent | SendMessageRefusedReasonFieldEvent | SendMessageRefusedChangedFieldEvent | SendMessageRefusedChangedTotalFieldEvent | SendMessageReceivedBytesFieldEvent | SendMessageReceivedAllFieldEvent | SendMessageReceivedOutcomeFieldEvent | SendMessageIntroducePeerFieldEvent | SendMessageIntroduceAddressesFieldEvent | SendMessageWithdrawPeerFieldEvent | SendMessageChangedPathFieldEvent | SendMessageChangedCidFieldEvent>;
 }
 export interface Ask {
     address: Uint8Array<ArrayBuffer>;
     sid: Uint8Array<ArrayBuffer>;
     share: Uint8Array<ArrayBuffer>;
+    skipsChanged?: boolean;
 }
 export declare namespace Ask {
     const codec: () => Codec<Ask>;
@@ -114,9 +128,13 @@ export declare namespace Ask {
         field: '$.share';
         value: Uint8Array<ArrayBuffer>;
     }
+    interface AskSkipsChangedFieldEvent {
+        field: '$.skipsChanged';
+        value: boolean;
+    }
     function encode(obj: Partial<Ask>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Ask>): Ask;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Ask>): Generator<AskAddressFieldEvent | AskSidFieldEvent | AskShareFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Ask>): Generator<AskAddressFieldEvent | AskSidFieldEvent | AskShareFieldEvent | AskSkipsChangedFieldEvent>;
 }
 export interface Share {
     share: Uint8Array<ArrayBuffer>;
@@ -216,6 +234,24 @@ export declare namespace WithdrawPeer {
     function encode(obj: Partial<WithdrawPeer>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<WithdrawPeer>): WithdrawPeer;
     function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<WithdrawPeer>): Generator<WithdrawPeerPeerFieldEvent>;
+}
+export interface Changed {
+    path: Uint8Array<ArrayBuffer>;
+    cid?: Uint8Array<ArrayBuffer>;
+}
+export declare namespace Changed {
+    const codec: () => Codec<Changed>;
+    interface ChangedPathFieldEvent {
+        field: '$.path';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface ChangedCidFieldEvent {
+        field: '$.cid';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    function encode(obj: Partial<Changed>): Uint8Array<ArrayBuffer>;
+    function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Changed>): Changed;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Changed>): Generator<ChangedPathFieldEvent | ChangedCidFieldEvent>;
 }
 export interface Refused {
     reason: number;

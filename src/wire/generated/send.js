@@ -11,7 +11,19 @@ export var SendMessage;
                     w.fork();
                 }
                 obj = { ...obj };
+                if (obj.changed != null) {
+                    obj.withdraw = undefined;
+                    obj.introduce = undefined;
+                    obj.join = undefined;
+                    obj.received = undefined;
+                    obj.refused = undefined;
+                    obj.offer = undefined;
+                    obj.tag = undefined;
+                    obj.share = undefined;
+                    obj.ask = undefined;
+                }
                 if (obj.withdraw != null) {
+                    obj.changed = undefined;
                     obj.introduce = undefined;
                     obj.join = undefined;
                     obj.received = undefined;
@@ -22,6 +34,7 @@ export var SendMessage;
                     obj.ask = undefined;
                 }
                 if (obj.introduce != null) {
+                    obj.changed = undefined;
                     obj.withdraw = undefined;
                     obj.join = undefined;
                     obj.received = undefined;
@@ -32,6 +45,7 @@ export var SendMessage;
                     obj.ask = undefined;
                 }
                 if (obj.join != null) {
+                    obj.changed = undefined;
                     obj.withdraw = undefined;
                     obj.introduce = undefined;
                     obj.received = undefined;
@@ -42,6 +56,7 @@ export var SendMessage;
                     obj.ask = undefined;
                 }
                 if (obj.received != null) {
+                    obj.changed = undefined;
                     obj.withdraw = undefined;
                     obj.introduce = undefined;
                     obj.join = undefined;
@@ -52,6 +67,7 @@ export var SendMessage;
                     obj.ask = undefined;
                 }
                 if (obj.refused != null) {
+                    obj.changed = undefined;
                     obj.withdraw = undefined;
                     obj.introduce = undefined;
                     obj.join = undefined;
@@ -62,6 +78,7 @@ export var SendMessage;
                     obj.ask = undefined;
                 }
                 if (obj.offer != null) {
+                    obj.changed = undefined;
                     obj.withdraw = undefined;
                     obj.introduce = undefined;
                     obj.join = undefined;
@@ -72,6 +89,7 @@ export var SendMessage;
                     obj.ask = undefined;
                 }
                 if (obj.tag != null) {
+                    obj.changed = undefined;
                     obj.withdraw = undefined;
                     obj.introduce = undefined;
                     obj.join = undefined;
@@ -82,6 +100,7 @@ export var SendMessage;
                     obj.ask = undefined;
                 }
                 if (obj.share != null) {
+                    obj.changed = undefined;
                     obj.withdraw = undefined;
                     obj.introduce = undefined;
                     obj.join = undefined;
@@ -92,6 +111,7 @@ export var SendMessage;
                     obj.ask = undefined;
                 }
                 if (obj.ask != null) {
+                    obj.changed = undefined;
                     obj.withdraw = undefined;
                     obj.introduce = undefined;
                     obj.join = undefined;
@@ -136,6 +156,10 @@ export var SendMessage;
                 if (obj.withdraw != null) {
                     w.uint32(74);
                     WithdrawPeer.codec().encode(obj.withdraw, w);
+                }
+                if (obj.changed != null) {
+                    w.uint32(82);
+                    Changed.codec().encode(obj.changed, w);
                 }
                 if (opts.lengthDelimited !== false) {
                     w.ldelim();
@@ -200,13 +224,31 @@ export var SendMessage;
                             });
                             break;
                         }
+                        case 10: {
+                            obj.changed = Changed.codec().decode(reader, reader.uint32(), {
+                                limits: opts.limits?.changed
+                            });
+                            break;
+                        }
                         default: {
                             reader.skipType(tag & 7);
                             break;
                         }
                     }
                 }
+                if (obj.changed != null) {
+                    delete obj.withdraw;
+                    delete obj.introduce;
+                    delete obj.join;
+                    delete obj.received;
+                    delete obj.refused;
+                    delete obj.offer;
+                    delete obj.tag;
+                    delete obj.share;
+                    delete obj.ask;
+                }
                 if (obj.withdraw != null) {
+                    delete obj.changed;
                     delete obj.introduce;
                     delete obj.join;
                     delete obj.received;
@@ -217,6 +259,7 @@ export var SendMessage;
                     delete obj.ask;
                 }
                 if (obj.introduce != null) {
+                    delete obj.changed;
                     delete obj.withdraw;
                     delete obj.join;
                     delete obj.received;
@@ -227,6 +270,7 @@ export var SendMessage;
                     delete obj.ask;
                 }
                 if (obj.join != null) {
+                    delete obj.changed;
                     delete obj.withdraw;
                     delete obj.introduce;
                     delete obj.received;
@@ -237,6 +281,7 @@ export var SendMessage;
                     delete obj.ask;
                 }
                 if (obj.received != null) {
+                    delete obj.changed;
                     delete obj.withdraw;
                     delete obj.introduce;
                     delete obj.join;
@@ -247,6 +292,7 @@ export var SendMessage;
                     delete obj.ask;
                 }
                 if (obj.refused != null) {
+                    delete obj.changed;
                     delete obj.withdraw;
                     delete obj.introduce;
                     delete obj.join;
@@ -257,6 +303,7 @@ export var SendMessage;
                     delete obj.ask;
                 }
                 if (obj.offer != null) {
+                    delete obj.changed;
                     delete obj.withdraw;
                     delete obj.introduce;
                     delete obj.join;
@@ -267,6 +314,7 @@ export var SendMessage;
                     delete obj.ask;
                 }
                 if (obj.tag != null) {
+                    delete obj.changed;
                     delete obj.withdraw;
                     delete obj.introduce;
                     delete obj.join;
@@ -277,6 +325,7 @@ export var SendMessage;
                     delete obj.ask;
                 }
                 if (obj.share != null) {
+                    delete obj.changed;
                     delete obj.withdraw;
                     delete obj.introduce;
                     delete obj.join;
@@ -287,6 +336,7 @@ export var SendMessage;
                     delete obj.ask;
                 }
                 if (obj.ask != null) {
+                    delete obj.changed;
                     delete obj.withdraw;
                     delete obj.introduce;
                     delete obj.join;
@@ -356,6 +406,12 @@ export var SendMessage;
                             });
                             break;
                         }
+                        case 10: {
+                            yield* Changed.codec().stream(reader, reader.uint32(), `${prefix}.changed`, {
+                                limits: opts.limits?.changed
+                            });
+                            break;
+                        }
                         default: {
                             reader.skipType(tag & 7);
                             break;
@@ -400,6 +456,10 @@ export var Ask;
                     w.uint32(26);
                     w.bytes(obj.share);
                 }
+                if (obj.skipsChanged != null) {
+                    w.uint32(32);
+                    w.bool(obj.skipsChanged);
+                }
                 if (opts.lengthDelimited !== false) {
                     w.ldelim();
                 }
@@ -423,6 +483,10 @@ export var Ask;
                         }
                         case 3: {
                             obj.share = reader.bytes();
+                            break;
+                        }
+                        case 4: {
+                            obj.skipsChanged = reader.bool();
                             break;
                         }
                         default: {
@@ -455,6 +519,13 @@ export var Ask;
                             yield {
                                 field: `${prefix}.share`,
                                 value: reader.bytes()
+                            };
+                            break;
+                        }
+                        case 4: {
+                            yield {
+                                field: `${prefix}.skipsChanged`,
+                                value: reader.bool()
                             };
                             break;
                         }
@@ -975,6 +1046,91 @@ export var WithdrawPeer;
     }
     WithdrawPeer.stream = stream;
 })(WithdrawPeer || (WithdrawPeer = {}));
+export var Changed;
+(function (Changed) {
+    let _codec;
+    Changed.codec = () => {
+        if (_codec == null) {
+            _codec = message((obj, w, opts = {}) => {
+                if (opts.lengthDelimited !== false) {
+                    w.fork();
+                }
+                if ((obj.path != null && obj.path.byteLength > 0)) {
+                    w.uint32(10);
+                    w.bytes(obj.path);
+                }
+                if (obj.cid != null) {
+                    w.uint32(18);
+                    w.bytes(obj.cid);
+                }
+                if (opts.lengthDelimited !== false) {
+                    w.ldelim();
+                }
+            }, (reader, length, opts = {}) => {
+                const obj = {
+                    path: uint8ArrayAlloc(0)
+                };
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            obj.path = reader.bytes();
+                            break;
+                        }
+                        case 2: {
+                            obj.cid = reader.bytes();
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+                return obj;
+            }, function* (reader, length, prefix, opts = {}) {
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            yield {
+                                field: `${prefix}.path`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
+                        case 2: {
+                            yield {
+                                field: `${prefix}.cid`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+            });
+        }
+        return _codec;
+    };
+    function encode(obj) {
+        return encodeMessage(obj, Changed.codec());
+    }
+    Changed.encode = encode;
+    function decode(buf, opts) {
+        return decodeMessage(buf, Changed.codec(), opts);
+    }
+    Changed.decode = decode;
+    function stream(buf, opts) {
+        return streamMessage(buf, Changed.codec(), opts);
+    }
+    Changed.stream = stream;
+})(Changed || (Changed = {}));
 export var Refused;
 (function (Refused) {
     let _codec;

@@ -17,6 +17,7 @@ const GOLDEN: Record<SendMessage['type'], string> = {
   offer: `22310a24${CID_HEX}1206c3b12e74787418ac02`,
   refused: '2a020802',
   received: '320508ac021001',
+  changed: `52290a01611224${CID_HEX}`,
   join: '3a00',
   introduce: `422c0a26${PEER_HEX}12022f61`,
   withdraw: `4a280a26${PEER_HEX}`

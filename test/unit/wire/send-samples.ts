@@ -2,7 +2,7 @@
  * One small sample of each send protocol message type, and a generator of arbitrary valid messages.
  */
 import fc from 'fast-check'
-import { introduction, type SendMessage, stopMessage } from '../../../src/wire/send-message.ts'
+import { changeMessage, introduction, type SendMessage, stopMessage } from '../../../src/wire/send-message.ts'
 import { anyEntry } from './arbitraries.ts'
 import { CID_TEXT, PEER } from './samples.ts'
 
@@ -15,6 +15,7 @@ export const SEND: SendMessage[] = [
   { type: 'offer', cid: CID_TEXT, name: 'ñ.txt', size: 300 },
   { type: 'refused', reason: 'wrong' },
   { type: 'received', bytes: 300, all: true },
+  { type: 'changed', path: 'a', cid: CID_TEXT },
   { type: 'join' },
   { type: 'introduce', peer: PEER, addresses: ['/a'] },
   { type: 'withdraw', peer: PEER }
@@ -49,6 +50,7 @@ export const anySendMessage: fc.Arbitrary<SendMessage> = fc.oneof(
       lengths.map(length => `/${'a'.repeat(length)}`)
     )
   ),
+  anyEntry.map(({ path, cid, size }) => changeMessage(size % 2 ? { path } : { path, cid })),
   fc.array(anyEntry, { maxLength: 40 }).map(entries => stopMessage(entries.map(({ path }) => path))),
   fc
     .constantFrom('saved', 'partial', 'failed', 'corrupt')

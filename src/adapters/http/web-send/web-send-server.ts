@@ -47,7 +47,7 @@ function addRoutes(app: FastifyInstance, send: WebSend, path: string, meter: Bro
     url: '/:path/file',
     handler: async (request, reply) => {
       const fullContent = await content()
-      await send.checkUnchanged()
+      await send.checkUnchanged(request.ip)
       // Without a media type the browser saves the file instead of showing it.
       return await sendContent(request, reply, {
         ...withProgress(metered(fullContent, request, reply), request, reply),

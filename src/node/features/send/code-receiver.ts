@@ -14,6 +14,7 @@ import type { ReadRequest } from '../../api/requests.ts'
 import { contentOf } from '../../files/download/content-reader.ts'
 import type { DownloadRecord, DownloadRequest } from '../../files/download/download-record.ts'
 import type { Downloads } from '../../files/download/downloads.ts'
+import { isLostFileError } from '../../files/download/jobs/folder-result.ts'
 import type { DataFolderGuard } from '../../files/placement/guard.ts'
 import { isInside } from '../../paths.ts'
 import { timeLimit } from '../../timing/time-limit.ts'
@@ -36,7 +37,15 @@ type ReceiveRequest = GetRequest & Pick<DownloadRequest, 'offer'> & { item?: Sen
 export interface CodeReceiverPorts extends SenderLinksPorts {
   downloads: Pick<
     Downloads,
-    'get' | 'add' | 'watch' | 'read' | 'cancel' | 'recordsWithSendCode' | 'onSendEnded' | 'list'
+    | 'get'
+    | 'add'
+    | 'watch'
+    | 'read'
+    | 'cancel'
+    | 'recordsWithSendCode'
+    | 'onSendEnded'
+    | 'list'
+    | 'setLostCids'
   >
   /** Private folder that buffers files for readers. */
   spool: string
@@ -133,7 +142,17 @@ export class CodeReceiver {
       signal.throwIfAborted()
       if (reasonOf(error) === 'invitation-code') throw error
       lease.link.reportFailure(error)
-      await waitForAcknowledgement(this.#ports.clock, lease.link, FAILURE_CAUSE_TIMEOUT_MS, signal)
+
+      // The sender's ending names only as many changed files as fit in one message.
+      const isRestSaved = isLostFileError(error)
+      const acknowledged = waitForAcknowledgement(
+        this.#ports.clock,
+        lease.link,
+        FAILURE_CAUSE_TIMEOUT_MS,
+        signal
+      )
+      await (isRestSaved ? acknowledged.catch(this.#ports.onError) : acknowledged)
+      if (isRestSaved) lease.link.throwIfChanged()
       throw error
     } finally {
       finished.abort()
@@ -217,6 +236,7 @@ export class CodeReceiver {
             link.report(receiptOf(event, link))
             await waitForAcknowledgement(this.#ports.clock, link, timeoutMs, signal)
             await this.#receipts.endSendIfNoReceiptDue(event.id, lease)
+            link.throwIfChanged()
             signal.throwIfAborted()
           }
           yield event

@@ -7,8 +7,9 @@ export class FilesChangedError extends NodeError {
   readonly paths: readonly string[]
   readonly total: number
 
-  constructor(paths: readonly string[], total = paths.length) {
-    const message = `${formatPathList(paths, total)} changed or disappeared during the transfer and must be sent again`
+  constructor(paths: readonly string[], { total = paths.length, hasRestArrived = false } = {}) {
+    const rest = hasRestArrived ? '; the other files have arrived' : ''
+    const message = `${formatPathList(paths, total)} changed or disappeared during the transfer and must be sent again${rest}`
     super({ code: 'incomplete', message })
     this.paths = paths
     this.total = total

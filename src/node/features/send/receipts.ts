@@ -10,7 +10,7 @@ import type { SenderLink } from './sender-link.ts'
 import type { LinkLease } from './sender-links.ts'
 
 export interface ReceiptsPorts {
-  downloads: Pick<Downloads, 'watch' | 'cancel' | 'onSendEnded'>
+  downloads: Pick<Downloads, 'watch' | 'cancel' | 'onSendEnded' | 'setLostCids'>
   onError(error: unknown): void
 }
 
@@ -55,12 +55,18 @@ export class Receipts {
     const { downloads } = this.#ports
     using lease = renew()
     const { link } = lease
+    let isFolder = false
+    downloads.setLostCids(id, link.lostCids)
+
     try {
-      for await (const event of downloads.watch(id, link.failureSignal))
+      for await (const event of downloads.watch(id, link.failureSignal)) {
+        isFolder = event.isFolder === true
         link.report(receiptOf(isSpool ? { ...event, state: 'downloading' } : event, link))
+      }
     } catch (error) {
-      // The files have changed, so the requested version of the content no longer exists.
-      if (error instanceof FilesChangedError) await downloads.cancel(id)
+      // A folder keeps its part files for the next code, whereas a single file's version no longer exists.
+      if (error instanceof FilesChangedError && !isFolder) await downloads.cancel(id)
+      else if (error instanceof FilesChangedError) await downloads.onSendEnded(id, lease.code, error)
       else if (link.hasEnded) await downloads.onSendEnded(id, lease.code, senderStoppedError())
       else link.reportFailure(error)
       throw error

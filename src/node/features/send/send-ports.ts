@@ -83,8 +83,8 @@ export interface WebSend {
   name: string
   /** Resolves to the items once all files are hashed. */
   items(): Promise<WebSendItem[]>
-  /** Rejects when a file has changed, which also ends the send. */
-  checkUnchanged(): Promise<void>
+  /** Rejects if a file has changed, which ends the transfer to this browser. */
+  checkUnchanged(address: string): Promise<void>
   /** Called for every HTTP request with the correct path. */
   onRequest(): void
   /** Called when a browser starts a download. Dispose of the result when the response ends. */

@@ -40,8 +40,11 @@ interface Receiver {
   /** The peer's nickname, cached because the peer may disconnect. */
   nickname: string | null
   bytes: number
-  /** Undefined until the receiver's first receipt. For a browser, `arrived` only means that every byte was sent. */
-  verdict: DeliveryVerdict | undefined
+  /**
+   * Undefined until the receiver's first receipt. For a browser, `arrived` only means that every byte was sent. `changed`: the
+   * receiver has finished, but files have changed. `stopped-by-change`: it cannot continue without them.
+   */
+  verdict: DeliveryVerdict | 'changed' | 'stopped-by-change' | undefined
   hasStarted: boolean
   /** Whether the receiver runs an older p2pnode version that ignores private file permissions. */
   isOlder?: boolean
@@ -156,19 +159,30 @@ export class SendSession {
     }
   }
 
-  /** @throws FilesChangedError if the user's files no longer match the content that was sent */
+  /** Ends the transfer to a browser or an older receiver, neither of which can skip a changed file. */
+  onStoppedByChange(peer: PeerKey): void {
+    const receiver = this.#receivers.get(peer)
+    if (receiver !== undefined && receiver.verdict !== 'arrived') receiver.verdict = 'stopped-by-change'
+    this.changes.notify()
+  }
+
   async onReceipt(peer: PeerKey, receipt: DeliveryReceipt): Promise<void> {
     const receiver = this.#receivers.get(peer)
     if (receiver === undefined || receiver.verdict === 'arrived') return
     const { size } = this.files
     const { hasStarted } = receiver
-    const verdict = classifyReceipt(receipt, {
+    const reported = classifyReceipt(receipt, {
       size,
       hasStarted,
       hasEmptyFolders: this.#emptyFolders.length > 0
     })
-    if (verdict !== 'receiving') await this.files.checkUnchanged()
+
+    if (reported !== 'receiving') await this.files.findChanges()
     if (receipt.outcome === 'corrupt') await this.files.rehash()
+    if (receiver.verdict === 'stopped-by-change') return
+
+    const hasFinished = reported !== 'receiving' && reported !== 'failed'
+    const verdict = hasFinished && this.files.changed.length > 0 ? 'changed' : reported
     if (this.#offerState !== 'needs-code') this.#offerState = 'accepted'
     receiver.nickname ??= this.#options.nicknameOf(peer) ?? null
     receiver.isOlder = receipt.all && receipt.outcome === undefined
@@ -181,6 +195,7 @@ export class SendSession {
   view(): SendProgress {
     const now = this.#options.clock.now()
     const { name, leftOut } = this.files.selection
+    const { changed } = this.files
     const receivers = [...this.#receivers].map(([peerId, receiver]) => {
       const problem = this.#problemOf(receiver)
       return {
@@ -207,6 +222,10 @@ export class SendSession {
       ...(this.#options.to && { offer: { ...this.#options.to, state: this.#offerState } }),
       receivers,
       ...(this.#obstacle && { obstacle: this.#obstacle }),
+      ...(changed.length > 0 && {
+        changed: changed.slice(0, MAX_REPEATED_ERRORS).map(({ path }) => path),
+        changedTotal: changed.length
+      }),
       wrongCodes: this.guard.wrongTagCount,
       errors: leftOut.slice(0, MAX_REPEATED_ERRORS)
     }
@@ -241,6 +260,10 @@ export class SendSession {
       this.#options.clock.now() >= this.#activeAt + SEND_IDLE_TIMEOUT_MS
     if (receivers.some(({ verdict, isBrowser }) => verdict === 'arrived' && (isIdle || !isBrowser)))
       return true
+
+    if (receivers.some(({ verdict }) => verdict === 'changed' || verdict === 'stopped-by-change'))
+      throw this.files.changedError()
+
     const incomplete = receivers.find(
       ({ verdict }) =>
         verdict === 'no-empty-folders' || (isIdle && (verdict === 'partial' || verdict === 'unverified'))
@@ -256,6 +279,10 @@ export class SendSession {
         // A device that was sent a transfer offer reports why its download failed in its reply, so it needs no generic message.
         if (this.#options.to !== undefined && this.#offerState !== 'needs-code') return undefined
         return 'the download failed; the receiver can retry with the same code'
+      case 'changed':
+        return `the download has finished, but ${this.files.changedError().message}`
+      case 'stopped-by-change':
+        return 'the download has stopped, because a browser or an older version of p2pnode cannot skip a changed file'
       case 'partial':
         return 'the receiver did not save every file (they used --only, --on-exists skip or --update)'
       case 'unverified':

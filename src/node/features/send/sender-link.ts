@@ -4,8 +4,10 @@
  */
 import { backoffMs } from '../../../base/backoff.ts'
 import type { Clock, PeerKey } from '../../../base/ports.ts'
-import type { DeliveryReceipt, SendMessage } from '../../../wire/send-message.ts'
+import { MAX_DIRECTORY_ENTRIES } from '../../../wire/limits.ts'
+import type { ChangedFile, DeliveryReceipt, SendMessage } from '../../../wire/send-message.ts'
 import { hasErrorCode, NodeError } from '../../api/errors.ts'
+import { isLostFileError } from '../../files/download/jobs/folder-result.ts'
 import { ChangeSignal } from '../../timing/change-signal.ts'
 import { disposableTimer, KEEP_ALIVE, sleep } from '../../timing/timers.ts'
 import { FilesChangedError, senderStoppedError } from './errors.ts'
@@ -16,6 +18,8 @@ import type { HandshakeResult } from './sender-search.ts'
 /** The initial and the maximum backoff between reconnection attempts, in ms. */
 const MIN_BACKOFF_MS = 250
 const MAX_BACKOFF_MS = 5_000
+/** Bounds the memory that a sender can occupy. */
+const MAX_CHANGED_PATHS = 100_000
 
 type Offer = Extract<SendMessage, { type: 'offer' }>
 
@@ -30,6 +34,9 @@ export interface SenderLinkPorts {
 
 export class SenderLink {
   readonly peer: PeerKey
+  /** The content that the sender can no longer deliver. */
+  readonly lostCids = new Set<string>()
+  readonly #changedPaths = new Set<string>()
   readonly #ports: SenderLinkPorts
   readonly #changes = new ChangeSignal()
   readonly #ended = new AbortController()
@@ -70,6 +77,12 @@ export class SenderLink {
   /** Whether the sender needs no further delivery receipt, because it has acknowledged the last one or the transfer has ended. */
   get isAcknowledgedOrEnded(): boolean {
     return this.#isAcknowledged || this.hasEnded
+  }
+
+  /** Call it when all unchanged files are saved. @throws FilesChangedError if files have changed */
+  throwIfChanged(): void {
+    if (this.#changedPaths.size > 0)
+      throw new FilesChangedError([...this.#changedPaths].sort(), { hasRestArrived: true })
   }
 
   /** The number of times that the sender was found unreachable. */
@@ -143,7 +156,8 @@ export class SenderLink {
   /** Reports a failed download, unless this node is stopping, in which case the download resumes later. */
   reportFailure(error: unknown): void {
     if (hasErrorCode(error, 'stopping')) return
-    const outcome = hasErrorCode(error, 'bad-content') ? 'corrupt' : 'failed'
+    const failure = hasErrorCode(error, 'bad-content') ? 'corrupt' : 'failed'
+    const outcome = isLostFileError(error) ? 'partial' : failure
     this.report({ bytes: this.#receipt?.bytes ?? 0, all: false, outcome })
   }
 
@@ -196,12 +210,15 @@ export class SenderLink {
       case 'withdraw':
         this.#room?.withdraw(message.peer)
         return
+      case 'changed':
+        this.#onChanged(message)
+        return
       case 'received':
         this.#isAcknowledged ||= message.outcome === this.#receipt?.outcome
         return
       case 'refused':
         throw message.changed
-          ? new FilesChangedError(message.changed.paths, message.changed.total)
+          ? new FilesChangedError(message.changed.paths, { total: message.changed.total })
           : senderStoppedError()
       default:
         // A sender that does not acknowledge receipts ends a send by closing the stream.
@@ -209,6 +226,11 @@ export class SenderLink {
           ? new Error('the connection to the sender was closed')
           : senderStoppedError()
     }
+  }
+
+  #onChanged({ path, cid }: ChangedFile): void {
+    if (this.#changedPaths.size < MAX_CHANGED_PATHS) this.#changedPaths.add(path)
+    if (cid !== undefined && this.lostCids.size < MAX_DIRECTORY_ENTRIES) this.lostCids.add(cid)
   }
 
   #sendReceipt(): void {

@@ -121,7 +121,7 @@ export class SenderSearch {
     try {
       stream = await links.open(peer, signal)
       const initiator = new ExchangeInitiator(code.secret, { initiator: self, sender: peer }, random)
-      await stream.write({ type: 'ask', address: addressCid(code), ...initiator.request })
+      await stream.write({ type: 'ask', address: addressCid(code), ...initiator.request, skipsChanged: true })
       const response = await stream.read(readOptions)
       if (response?.type === 'refused') return response.reason
       const share = expectMessage('share', response)

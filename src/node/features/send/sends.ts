@@ -5,6 +5,7 @@
 
 import { abortable } from '../../../base/abort.ts'
 import type { Clock, PeerKey, Random } from '../../../base/ports.ts'
+import { reasonOf } from '../../../base/reasons.ts'
 import {
   addressCid,
   CpaceError,
@@ -16,7 +17,12 @@ import {
 } from '../../../send/index.ts'
 import { WireError } from '../../../wire/errors.ts'
 import type { WireHit } from '../../../wire/search-message.ts'
-import { type DeliveryReceipt, type SendMessage, stopMessage } from '../../../wire/send-message.ts'
+import {
+  changeMessage,
+  type DeliveryReceipt,
+  type SendMessage,
+  stopMessage
+} from '../../../wire/send-message.ts'
 import type { SendEvent, SendRequest } from '../../api/api.ts'
 import { badInputError, NodeError, stoppingError } from '../../api/errors.ts'
 import { timeLimit } from '../../timing/time-limit.ts'
@@ -56,6 +62,12 @@ export interface SendsPorts extends SelectionPorts, SentFilesPorts, OutgoingOffe
   isLocalOnly(): boolean
   clock: Clock
   random: Random
+}
+
+interface Requester {
+  peer: PeerKey
+  /** Whether it can continue without a changed file. */
+  skipsChanged: boolean
 }
 
 export class Sends {
@@ -140,7 +152,11 @@ export class Sends {
   }
 
   async #offer(sending: SendSession, to: RecipientDevice, ended: AbortController): Promise<void> {
-    await repeatOffer(sending, to, this.#ports).catch(error => ended.abort(error))
+    const { files } = sending
+    await repeatOffer(sending, to, this.#ports).catch(error => {
+      const isDueToChange = files.changed.length > 0 && reasonOf(error) === 'recipient-failed'
+      ended.abort(isDueToChange ? files.changedError() : error)
+    })
     await withdrawOffer(sending, to, this.#ports)
   }
 
@@ -204,9 +220,21 @@ export class Sends {
       nickname,
       name: files.selection.name,
       items: () => sending.prepareItem().then(() => files.webItems()),
-      checkUnchanged: () => files.checkUnchanged(),
+      checkUnchanged: async address => {
+        await files.findChanges()
+        if (files.changed.length === 0) return
+
+        using _ = sending.onReceiverConnected(address, true)
+        sending.onStoppedByChange(address)
+        throw files.changedError()
+      },
       onRequest: () => sending.onActivity(),
-      onReceiverConnected: address => sending.onReceiverConnected(address, true),
+      onReceiverConnected: address => {
+        const connected = new DisposableStack()
+        connected.use(sending.onReceiverConnected(address, true))
+        connected.defer(() => files.changed.length > 0 && sending.onStoppedByChange(address))
+        return connected
+      },
       onProgress: (address, fraction) =>
         report(address, { bytes: Math.round(fraction * files.size), all: false }),
       onSent: address => report(address, { bytes: files.size, all: true, outcome: 'saved' })
@@ -231,7 +259,7 @@ export class Sends {
     const sending = this.#open.get(addressCid(code))
     if (sending?.code.secret !== code.secret || !sending.isOpenTo(self)) return undefined
     const [ours, theirs] = streamPair()
-    this.#serve(sending, self, ours).catch(onError)
+    this.#serve(sending, { peer: self, skipsChanged: true }, ours).catch(onError)
     return theirs
   }
 
@@ -248,11 +276,12 @@ export class Sends {
     if (ask === undefined) return
     const sending = this.#open.get(ask.address)
     if (!sending?.isOpenTo(peer)) return await stream.write({ type: 'refused', reason: 'unknown' })
-    if (await this.#verifyPeer(sending, peer, ask, stream)) await this.#serve(sending, peer, stream)
+    if (await this.#verifyPeer(sending, peer, ask, stream))
+      await this.#serve(sending, { peer, skipsChanged: ask.skipsChanged === true }, stream)
   }
 
-  async #serve(sending: SendSession, peer: PeerKey, stream: SendStream): Promise<void> {
-    await this.#track(this.#handleReceipts(sending, peer, stream).finally(() => stream.close()))
+  async #serve(sending: SendSession, receiver: Requester, stream: SendStream): Promise<void> {
+    await this.#track(this.#handleReceipts(sending, receiver, stream).finally(() => stream.close()))
   }
 
   async #track(exchange: Promise<void>): Promise<void> {
@@ -261,12 +290,19 @@ export class Sends {
   }
 
   /** Sends a receiver the `offer` message, acknowledges each final delivery receipt, and notifies it when the transfer ends. */
-  async #handleReceipts(sending: SendSession, peer: PeerKey, stream: SendStream): Promise<void> {
-    const { ended } = sending
+  async #handleReceipts(sending: SendSession, receiver: Requester, stream: SendStream): Promise<void> {
+    const { peer } = receiver
+    const stopped = new AbortController()
+    const ended = AbortSignal.any([sending.ended, stopped.signal])
     using connected = new DisposableStack()
     connected.use(sending.onReceiverConnected(peer))
     try {
       const item = await abortable(sending.prepareItem(), ended)
+      await sending.files.findChanges()
+      const reportChanges = this.#changeReporter(sending, receiver, stream, stopped)
+      connected.use(sending.files.watchChanges(() => reportChanges().catch(this.#ports.onError)))
+      await reportChanges()
+
       let introducer = this.#ports.mayIntroduce(peer) ? sending.introducer : undefined
       await stream.write({
         type: 'offer',
@@ -286,11 +322,42 @@ export class Sends {
         const receipt = expectMessage('received', message)
         if (receipt === undefined) return
         await sending.onReceipt(peer, receipt)
+        await reportChanges()
         if (receipt.outcome !== undefined) await stream.write(receipt)
       }
     } catch (error) {
       if (!ended.aborted) throw error
       await stream.write(stopMessage(ended.reason instanceof FilesChangedError ? ended.reason.paths : []))
+    }
+  }
+
+  /**
+   * Returns a function that reports the changed files which a receiver does not know yet. If the receiver cannot skip them, the
+   * function aborts `stopped` and rejects.
+   */
+  #changeReporter(
+    sending: SendSession,
+    { peer, skipsChanged }: Requester,
+    stream: SendStream,
+    stopped: AbortController
+  ): () => Promise<void> {
+    const { changed } = sending.files
+    let reported = 0
+    let reporting = Promise.resolve()
+
+    const report = async (): Promise<void> => {
+      if (changed.length > 0 && !skipsChanged) {
+        sending.onStoppedByChange(peer)
+        stopped.abort(sending.files.changedError())
+      }
+      stopped.signal.throwIfAborted()
+      for (const file of changed.slice(reported))
+        await stream.write(changeMessage(file)).then(() => reported++)
+    }
+
+    return () => {
+      reporting = reporting.then(report)
+      return reporting
     }
   }
 

@@ -1,25 +1,37 @@
-/** Hashes and serves the files of one outgoing transfer, and detects changes made to them after the user selected them. */
+/** Hashes and serves the files of one outgoing transfer, except those that have changed since the user selected them. */
 import { basename } from 'node:path'
-import type { Clock, PeerKey } from '../../../base/ports.ts'
-import { buildManifest, ContentError } from '../../../content/index.ts'
+import type { Clock, PeerKey, Random } from '../../../base/ports.ts'
+import {
+  blockCount,
+  buildManifest,
+  ContentError,
+  encodeInnerNodesIncrementally
+} from '../../../content/index.ts'
+import type { ServedFile } from '../../../swarm/index.ts'
 import type { FileAttributes } from '../../../wire/file-message.ts'
-import type { SentItem } from '../../../wire/send-message.ts'
+import { HASH_BYTES } from '../../../wire/limits.ts'
+import type { ChangedFile, SentItem } from '../../../wire/send-message.ts'
 import type { HashProgress } from '../../api/api.ts'
 import { openLocalContent } from '../../files/download/content-reader.ts'
 import { FolderTree } from '../../files/share/entries/folder-tree.ts'
 import { HashMeter } from '../../files/share/hashing/hash-meter.ts'
-import { isSameFileVersion } from '../../files/share/share-files.ts'
-import type { FileHasher, HashCache, HashedFile, InventoryItem } from '../../files/share/share-ports.ts'
-import type { LocalContentRegistry } from '../../network/local-content/local-content-registry.ts'
+import type {
+  FileHasher,
+  FileMetadata,
+  HashCache,
+  HashedFile,
+  InventoryItem
+} from '../../files/share/share-ports.ts'
+import type { LocalContentRegistry, LocalTree } from '../../network/local-content/local-content-registry.ts'
 import { forEachLimit } from '../../timing/for-each-limit.ts'
 import { runInSlices } from '../../timing/run-in-slices.ts'
+import { ChangeCheck, isUntouched } from './change-check.ts'
 import { FilesChangedError } from './errors.ts'
 import { emptyFolders, type SendSelection } from './selection.ts'
-import type { SendScanner, WebSendItem } from './send-ports.ts'
+import type { SendScanner, WebSendContent, WebSendItem } from './send-ports.ts'
 
 /** The number of files that are submitted to the hasher concurrently, which is enough to fill its batches. */
 const CONCURRENT_HASHES = 256
-const CONCURRENT_STATS = 32
 /** Smaller files are hashed about as quickly as they are looked up, so they bypass the cache. */
 const MIN_CACHED_BYTES = 1024 * 1024
 
@@ -27,6 +39,7 @@ type SelectedFile = Extract<InventoryItem, { kind: 'file' }>
 
 export interface SentFilesPorts {
   clock: Clock
+  random: Random
   self: PeerKey
   scanner: SendScanner
   hasher: FileHasher & { readonly isPaused: boolean }
@@ -41,16 +54,23 @@ export class SentFiles {
   /** The total size of the files, in bytes. */
   readonly size: number
   readonly hasPrivate: boolean
+  /** The files that no longer have the content that was offered, in the order of their discovery. */
+  readonly changed: ChangedFile[] = []
   readonly #ports: SentFilesPorts
   readonly #ended: AbortController
   readonly #files: SelectedFile[]
   readonly #hashed = new Map<SelectedFile, HashedFile>()
+  /** The unchanged files, by cid. */
+  readonly #byCid = new Map<string, Set<SelectedFile>>()
+  readonly #listeners = new Set<() => void>()
   readonly #meter: HashMeter
+  readonly #check: ChangeCheck<SelectedFile>
+  #traits = new Map<string, FileAttributes>()
+  #register: (tree: LocalTree) => void = () => undefined
   #hashedBytes = 0
-  #checking: Promise<void> | undefined
   #rehashing: Promise<void> | undefined
 
-  /** @param ended - the files are served until it aborts; a change aborts it with `FilesChangedError` */
+  /** @param ended - the files are served until it aborts; it is aborted with `FilesChangedError` once all have changed */
   constructor(selection: SendSelection, ports: SentFilesPorts, ended: AbortController) {
     this.selection = selection
     this.#ports = ports
@@ -59,6 +79,12 @@ export class SentFiles {
     this.#files = selection.items.filter(item => item.kind === 'file')
     this.hasPrivate = selection.items.some(isPrivate)
     this.size = this.#files.reduce((sum, { file }) => sum + file.size, 0)
+    this.#check = new ChangeCheck({
+      ...ports,
+      signal: ended.signal,
+      knownVersion: selected => this.#unchanged(selected)?.file,
+      onTouched: (selected, now) => this.#compareBytes(selected, now)
+    })
   }
 
   /** Whether the user has paused all hashing. */
@@ -76,9 +102,15 @@ export class SentFiles {
     const { name, root, items } = this.selection
     const { signal } = this.#ended
     const tree = new FolderTree()
+    const lost: SelectedFile[] = []
+
     await forEachLimit(this.#files, CONCURRENT_HASHES, async selected => {
-      const hashed = this.#cachedHashOf(selected) ?? (await this.#hash(selected))
+      const found = this.#cachedHashOf(selected) ?? (await this.#hashCurrentVersion(selected))
+      if (found === undefined) lost.push(selected)
+
+      const hashed = found ?? this.#placeholderFor(selected)
       this.#hashed.set(selected, hashed)
+      this.#byCid.set(hashed.root, (this.#byCid.get(hashed.root) ?? new Set()).add(selected))
       this.#hashedBytes += selected.file.size
       tree.set(selected.path, { cid: hashed.root, size: selected.file.size })
     })
@@ -90,41 +122,39 @@ export class SentFiles {
       (item.kind === 'file' ? this.#hashed.get(item)?.root : tree.cidAt(item.path)) as string
     const cid = root === '' ? (tree.cid as string) : cidOf(items[0] as InventoryItem)
     const traits = traitsByCid(items, cidOf)
-    const files = [...this.#hashed.values()].map(({ root, ...hashed }) => ({
-      ...hashed,
-      cid: root,
-      traits: traits.get(root)
-    }))
     const folders = [...new Set([cid, ...traits.keys()])]
       .flatMap(each => tree.find(each) ?? [])
       .map(folder => ({ ...folder, private: traits.get(folder.root)?.private }))
-    const onStale = (): void => void this.checkUnchanged().catch(this.#ports.onError)
-    const held = this.#ports.holdings.register({ files, folders }, { audience, onStale, isSend: true })
-    signal.addEventListener('abort', () => held[Symbol.dispose]())
+
+    this.#traits = traits
+    this.#register = this.#registrarFor(audience)
+    this.#register({ files: [...this.#hashed.values()].map(each => this.#localFileOf(each)), folders })
+    for (const selected of lost) this.#onChanged(selected)
+    signal.throwIfAborted()
     return { cid, name, size: this.size }
   }
 
-  /** Compares each file's size, date and inode with their values when the file was selected. @throws FilesChangedError */
-  checkUnchanged(): Promise<void> {
-    this.#checking ??= this.#checkEach(async ({ file }) => {
-      const now = await this.#ports.scanner.metadata(file.absolute)
-      return now !== undefined && isSameFileVersion(now, file)
-    }).finally(() => {
-      this.#checking = undefined
-    })
-    return this.#checking
+  /** Adds the files that have changed to `changed`. Only files whose metadata differs are read again. */
+  findChanges(): Promise<void> {
+    return this.#check.run(this.#files)
   }
 
-  /**
-   * Rehashes the files to detect changes that preserved size and date. Runs only once, because a receiver can trigger it.
-   *
-   * @throws FilesChangedError
-   */
+  /** Finds changes that no metadata reveals. Runs only once, because a receiver can trigger it. */
   rehash(): Promise<void> {
-    this.#rehashing ??= this.#checkEach(
-      async selected => (await this.#hash(selected)).root === this.#hashed.get(selected)?.root
+    this.#rehashing ??= forEachLimit(this.#files, CONCURRENT_HASHES, async selected =>
+      this.#compareBytes(selected, await this.#ports.scanner.metadata(selected.file.absolute))
     )
     return this.#rehashing
+  }
+
+  /** Calls `listener` after each addition to `changed`. */
+  watchChanges(listener: () => void): Disposable {
+    this.#listeners.add(listener)
+    return { [Symbol.dispose]: () => void this.#listeners.delete(listener) }
+  }
+
+  changedError({ hasRestArrived = false } = {}): FilesChangedError {
+    return new FilesChangedError(this.changed.map(({ path }) => path).sort(), { hasRestArrived })
   }
 
   /** Returns the items for a browser: all files, and the folders that are empty or private. Call it after `serve`. */
@@ -135,44 +165,103 @@ export class SentFiles {
       const { path, mode, modified } = item
       if (item.kind === 'folder') return empty.has(path) || isPrivate(item) ? { path, mode, modified } : []
       const { root: cid, file } = this.#hashed.get(item) as HashedFile
-      const read = (range?: { start?: number; end?: number }): AsyncIterable<Uint8Array> =>
-        this.#read(path, cid, range)
+      const read: WebSendContent['read'] = range => this.#read(item, range)
       return { path, mode, modified, content: { cid, name: basename(path), size: file.size, read } }
     })
   }
 
+  /** Continues after a file was rewritten with the same bytes. @throws FilesChangedError */
   async *#read(
-    path: string,
-    cid: string,
-    range?: { start?: number; end?: number }
+    selected: SelectedFile,
+    { start = 0, end = selected.file.size }: { start?: number; end?: number } = {}
   ): AsyncGenerator<Uint8Array> {
     const { holdings, self, onError } = this.#ports
-    try {
-      const content = await openLocalContent(
-        cid,
-        { own: holdings, self, mimeOf: () => '' },
-        this.#ended.signal
-      )
-      if (content !== undefined) return yield* content.read(range)
-    } catch (error) {
-      onError(error)
+    const ports = { own: holdings, self, mimeOf: () => '' }
+
+    for (let at = start, version = this.#unchanged(selected); version !== undefined; ) {
+      try {
+        const content = await openLocalContent(version.root, ports, this.#ended.signal)
+        for await (const bytes of content?.read({ start: at, end }) ?? []) {
+          at += bytes.length
+          yield bytes
+        }
+        if (content !== undefined) return
+      } catch (error) {
+        onError(error)
+      }
+
+      await this.#check.run([selected])
+      if (this.#unchanged(selected) === version) this.#onChanged(selected)
+      version = this.#unchanged(selected)
     }
-    throw this.#abortAsChanged([path])
+    throw this.changedError()
   }
 
-  async #checkEach(isUnchanged: (selected: SelectedFile) => Promise<boolean>): Promise<void> {
-    const changed: string[] = []
-    await forEachLimit(this.#files, CONCURRENT_STATS, async selected => {
-      this.#ended.signal.throwIfAborted()
-      if (!(await isUnchanged(selected))) changed.push(selected.path)
-    })
-    if (changed.length > 0) throw this.#abortAsChanged(changed.sort())
+  #registrarFor(audience: (requester: PeerKey) => boolean): (tree: LocalTree) => void {
+    const { holdings, onError } = this.#ports
+    const { signal } = this.#ended
+    const held = new DisposableStack()
+    signal.addEventListener('abort', () => held.dispose())
+
+    let byPath: Map<string, SelectedFile[]> | undefined
+    const onStale = (absolute: string): void => {
+      byPath ??= Map.groupBy(this.#files, ({ file }) => file.absolute)
+      this.#check.run(byPath.get(absolute) ?? []).catch(onError)
+    }
+
+    return tree => {
+      if (!signal.aborted) held.use(holdings.register(tree, { audience, onStale, isSend: true }))
+    }
   }
 
-  #abortAsChanged(paths: readonly string[]): FilesChangedError {
-    const error = new FilesChangedError(paths)
-    this.#ended.abort(error)
-    return error
+  #localFileOf({ root, ...hashed }: HashedFile): NonNullable<LocalTree['files']>[number] {
+    return { ...hashed, cid: root, traits: this.#traits.get(root) }
+  }
+
+  #unchanged(selected: SelectedFile): HashedFile | undefined {
+    const hashed = this.#hashed.get(selected)
+    return hashed && this.#byCid.get(hashed.root)?.has(selected) ? hashed : undefined
+  }
+
+  /** A file with the same bytes has not changed, and is served from its new version. */
+  async #compareBytes(selected: SelectedFile, now: FileMetadata | undefined): Promise<void> {
+    const known = this.#unchanged(selected)
+    if (known === undefined) return
+
+    const hashed = now?.size === known.file.size ? await this.#hash(now) : undefined
+    if (hashed?.root !== known.root) return this.#onChanged(selected)
+    if (isUntouched(known.file, hashed.file)) return
+
+    this.#hashed.set(selected, hashed)
+    this.#register({ files: [this.#localFileOf(hashed)] })
+  }
+
+  #onChanged(selected: SelectedFile): void {
+    const hashed = this.#hashed.get(selected) as HashedFile
+    const equal = this.#byCid.get(hashed.root)
+    if (!equal?.delete(selected)) return
+
+    const isLost = equal.size === 0
+    if (isLost) this.#register({ folders: [treeWithoutBlocks(hashed)] })
+    this.changed.push({ path: selected.path, ...(isLost && { cid: hashed.root }) })
+
+    if (this.changed.length === this.#files.length) this.#ended.abort(this.changedError())
+    else for (const listener of this.#listeners) listener()
+  }
+
+  /** Hashes a file. One that was rewritten since its selection, with the same size, is sent as it is now. */
+  async #hashCurrentVersion({ file }: SelectedFile): Promise<HashedFile | undefined> {
+    const hashed = await this.#hash(file)
+    if (hashed !== undefined) return hashed
+
+    const [now] = await this.#check.settledVersions([file])
+    return now?.size === file.size ? await this.#hash(now) : undefined
+  }
+
+  /** Keeps a file that was never hashed in its folder, so that a receiver's update does not take it for deleted. */
+  #placeholderFor({ file }: SelectedFile): HashedFile {
+    const digests = this.#ports.random.bytes(blockCount(file.size) * HASH_BYTES)
+    return { file, digests, root: buildManifest(digests, file.size).root }
   }
 
   #cachedHashOf({ file }: SelectedFile): HashedFile | undefined {
@@ -180,7 +269,8 @@ export class SentFiles {
     return digests && { file, digests, root: buildManifest(digests, file.size).root }
   }
 
-  async #hash({ path, file }: SelectedFile): Promise<HashedFile> {
+  /** Returns undefined if the file is not this version. */
+  async #hash(file: FileMetadata): Promise<HashedFile | undefined> {
     try {
       const onProgress = (bytes: number): void => this.#meter.add(bytes)
       const digests = await this.#ports.hasher.hash(file, { signal: this.#ended.signal, onProgress })
@@ -189,7 +279,8 @@ export class SentFiles {
       this.#withCache(file.size, cache => cache.put([hashed]))
       return hashed
     } catch (error) {
-      throw error instanceof ContentError ? this.#abortAsChanged([path]) : error
+      if (error instanceof ContentError) return undefined
+      throw error
     }
   }
 
@@ -204,6 +295,23 @@ export class SentFiles {
       this.#ports.onError(error)
       return undefined
     }
+  }
+}
+
+/** A receiver needs the tree of each large file in order to list its folder. */
+function treeWithoutBlocks({ root, file, digests }: HashedFile): ServedFile {
+  const name = basename(file.absolute)
+  const blocks = blockCount(file.size)
+
+  return {
+    root,
+    name,
+    size: file.size,
+    blocks,
+    has: () => false,
+    innerNodes: async () =>
+      blocks > 1 ? runInSlices(encodeInnerNodesIncrementally(digests, file.size)) : [],
+    read: () => Promise.reject(new ContentError({ code: 'changed', name }))
   }
 }
 

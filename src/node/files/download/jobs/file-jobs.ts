@@ -7,6 +7,7 @@ import { Bitset } from '../../../../base/bitset.ts'
 import type { PeerKey } from '../../../../base/ports.ts'
 import { blockCount, type Manifest } from '../../../../content/index.ts'
 import type { ReaderId } from '../../../../swarm/index.ts'
+import { NodeError } from '../../../api/errors.ts'
 import type { DownloadedFile } from '../../saving/ports.ts'
 import { type SourceView, toDownloadSource } from '../../source-state.ts'
 import type { DownloadRecord } from '../download-record.ts'
@@ -37,6 +38,7 @@ export class FileJobs {
   readonly #logs = new Map<FileToFetch, PieceLog>()
   readonly #readers = new Map<string, Map<ReaderId, number>>()
   readonly #contributions = new Map<PeerKey, SourceView>()
+  readonly #stops = new Map<FileToFetch, AbortController>()
   #startedJobs = 0
 
   constructor(record: DownloadRecord, pool: SourcePool, ports: JobPorts) {
@@ -72,6 +74,8 @@ export class FileJobs {
     { isNew, placement }: FolderPlan,
     signal: AbortSignal
   ): Promise<DownloadedFile> {
+    if (this.#ports.isLost(wanted.cid)) throw lostFileError(wanted)
+
     const { id, onExists, sequential, sourcePolicy } = this.#record
     const sources = this.#pool.views().map(toDownloadSource)
     const task = { ...wanted, id, onExists, sequential, sourcePolicy, sources, size: null, bytesDone: 0 }
@@ -95,19 +99,27 @@ export class FileJobs {
     const requester: JobPorts['requester'] = wake => this.#ports.requester(wake, rank)
     const ports = { ...this.#ports, onChange, requester, folderPool: this.#pool }
     const job: DownloadJob = new DownloadJob(task, new SourcePool(task, ports), ports, options)
+    const stop = new AbortController()
     this.running.set(wanted, job)
+    this.#stops.set(wanted, stop)
     for (const [reader, block] of this.#readers.get(wanted.cid) ?? []) job.setReadPosition(reader, block)
     try {
-      return await job.run(signal)
+      return await job.run(AbortSignal.any([signal, stop.signal]))
     } catch (error) {
       this.interruptedBytes += job.bytesDone
       throw error
     } finally {
       this.running.delete(wanted)
+      this.#stops.delete(wanted)
       if (job.pool.isRefusedByAll) this.#refused.add(wanted)
       else this.#refused.delete(wanted)
       for (const view of job.sources) this.#recordSource(view)
     }
+  }
+
+  stopLostFiles(): void {
+    for (const [wanted, stop] of this.#stops)
+      if (this.#ports.isLost(wanted.cid)) stop.abort(lostFileError(wanted))
   }
 
   /** Whether every source has refused the file. The folder's own pool does not see these refusals. */
@@ -149,6 +161,11 @@ export class FileJobs {
     })
     if (state.status === 'banned') this.#pool.endSource(peer, state)
   }
+}
+
+function lostFileError({ shown }: FileToFetch): NodeError {
+  const message = `${shown} changed or disappeared during the transfer and must be sent again`
+  return new NodeError({ code: 'incomplete', reason: 'sent-file-changed', message })
 }
 
 function manifestOf({ cid, firstNode }: FileToFetch): Manifest | undefined {

@@ -72,6 +72,7 @@ export function failureOf(plan: FolderPlan): NodeError | undefined {
     all.find(isUnavailableError) ??
     all.find(error => reasonOf(error) === 'disk-full') ??
     confirmation ??
+    all.find(error => !isLostFileError(error)) ??
     all[0]
   if (first === confirmation) return confirmation
   if (!(first instanceof NodeError)) throw first
@@ -93,3 +94,5 @@ export function multiFileError(plan: FolderPlan | undefined, first: NodeError, c
 
 export const isUnavailableError = (error: unknown): boolean =>
   error instanceof NodeError && 'isAway' in error.fault
+
+export const isLostFileError = (error: unknown): boolean => reasonOf(error) === 'sent-file-changed'
