@@ -20,6 +20,7 @@ describe('an invitation that is sent with a code', () => {
       [0, 'family', []],
       err
     )
+    assert.match(err, /invitation to the group family\n/)
     await ended
   })
 })

@@ -24,6 +24,14 @@ function withoutErased(text: string): string {
     .join('\n')
 }
 
+/** Returns the streams of a terminal whose user types `answer`. What it shows is not captured. */
+export function aTerminal(answer: string): Pick<ProcessContext, 'stdin' | 'stderr'> {
+  return {
+    stdin: Object.assign(Readable.from([`${answer}\n`]), { isTTY: true }),
+    stderr: Object.assign(aProcessContext().stderr, { isTTY: true })
+  }
+}
+
 /** @param keepsHints - whether to capture the output without applying `plainHints` */
 export function aProcessContext(given: Partial<ProcessContext> = {}, keepsHints = false): CapturingContext {
   const printed = { out: '', err: '' }

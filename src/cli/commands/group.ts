@@ -8,7 +8,7 @@ import { CliError } from '../../client/errors.ts'
 import type { Log } from '../../daemon/core/options.ts'
 import type { Group, GroupMember, Share } from '../../node/api/api.ts'
 import { parseYesNo } from '../../node/api/typed-values.ts'
-import { shortId } from '../../node/network/group/named-member.ts'
+import { devicesRemovedWith, shortId } from '../../node/network/group/named-member.ts'
 import { MAX_INVITATION_BYTES } from '../../typed/invitation-text.ts'
 import { parseQueryOrTarget } from '../../typed/parse-target.ts'
 import { peerName } from '../../typed/peer-name.ts'
@@ -24,6 +24,7 @@ import { presenceText } from '../render/presence.ts'
 import { qrCode } from '../render/qr-code.ts'
 import { escapeForTerminal } from '../render/safe-text.ts'
 import { formatCount } from '../render/units.ts'
+import { confirmSurprise } from '../surprise.ts'
 import { addGroupFolderCommands } from './group-folders.ts'
 
 const FORCE = 'proceed even if the last copy of a replicated file would become unreachable'
@@ -35,6 +36,10 @@ const RENDEZVOUS = [
 
 interface SwitchFlags {
   force?: boolean
+}
+
+interface AskingFlags extends SwitchFlags {
+  yes?: boolean
 }
 
 interface DhtFlags {
@@ -74,6 +79,7 @@ export function addGroupCommands(program: Command, run: ActionRunner): void {
     .command('join <link...>')
     .description('join a group with its link or short code; use - to read the link from standard input')
     .option('--force', FORCE)
+    .option('--yes', 'do not ask before joining by code')
     .action(run(join))
   addGroupFolderCommands(group, run)
   group
@@ -90,6 +96,7 @@ export function addGroupCommands(program: Command, run: ActionRunner): void {
       'revoke an invitation and disconnect its devices; for the names that you can use, see: p2pnode group members'
     )
     .option('--force', FORCE)
+    .option('--yes', 'do not ask before removing other devices that use the same invitation')
     .action(run(remove))
   group
     .command('backup <file>')
@@ -219,12 +226,14 @@ async function receiveInvitation({ client }: Context, code: string): Promise<str
   return Buffer.concat(chunks).toString()
 }
 
-async function join(context: Context, words: string[], { force }: SwitchFlags): Promise<void> {
+async function join(context: Context, words: string[], { force, yes }: AskingFlags): Promise<void> {
   const { out } = context
   const node = await context.client()
   const typed = words.join(' ') === '-' ? await readLink(context) : words.join(' ')
-  const link = parseQueryOrTarget(typed).kind === 'code' ? await receiveInvitation(context, typed) : typed
-  const { shares, values, rendezvous } = await node.request('POST /group/preview', { body: { link } })
+  const isCode = parseQueryOrTarget(typed).kind === 'code'
+  const link = isCode ? await receiveInvitation(context, typed) : typed
+
+  const { name, shares, values, rendezvous } = await node.request('POST /group/preview', { body: { link } })
   if (rendezvous !== undefined)
     out.note(
       t`members find each other from anywhere through ${escapeForTerminal(describeDht(rendezvous))}, which sees IP addresses but no names or files`
@@ -234,6 +243,12 @@ async function join(context: Context, words: string[], { force }: SwitchFlags): 
     out.note(
       t`members can include your values in aggregates such as sums: ${escapeForTerminal(values.join(', '))}`
     )
+  if (isCode)
+    await confirmSurprise(context, t`this code is an invitation to the group ${escapeForTerminal(name)}`, {
+      yes,
+      tell: 'note'
+    })
+
   const group = await awaitNetworkChange(context, node.request('POST /group/join', { body: { link, force } }))
   out.result(group, () => `${t`joined the group ${escapeForTerminal(group.name)}`}\n`)
   if (group.replacedInvitation)
@@ -334,8 +349,19 @@ function stateOf({ isRemoved, confirmations }: GroupMember): string {
   return t`removed (${confirmations.confirmed} of ${confirmations.members} confirmed)`
 }
 
-async function remove({ client, out }: Context, label: string, { force }: SwitchFlags): Promise<void> {
-  const member = await (await client()).request('DELETE /group/members/:label', {
+async function remove(context: Context, label: string, { force, yes }: AskingFlags): Promise<void> {
+  const { out } = context
+  const node = await context.client()
+
+  const others = devicesRemovedWith((await node.request('GET /group/members')).members, label.trim())
+  if (others.length > 0)
+    await confirmSurprise(
+      context,
+      t`removing ${escapeForTerminal(label)} also removes the other devices that use its invitation: ${escapeForTerminal(others.map(peerName).join(', '))}`,
+      { yes }
+    )
+
+  const member = await node.request('DELETE /group/members/:label', {
     params: { label },
     query: { force }
   })

@@ -11,6 +11,7 @@ import { withFailureNotice } from '../browser/notice.ts'
 import type { ActionRunner, Context } from '../context.ts'
 import { addStartOptions, daemonOptions, type StartFlags } from '../input/start-options.ts'
 import { commandLineFor } from '../invocation.ts'
+import { t } from '../language/language.ts'
 import { runningNode } from '../node-process.ts'
 import { escapeForTerminal } from '../render/safe-text.ts'
 import { startupBanner } from '../render/startup-banner.ts'
@@ -18,6 +19,7 @@ import { formatPairs } from '../render/table.ts'
 import { warnOfSecrets } from '../secret-warning.ts'
 import { LoginService } from '../service/login-service.ts'
 import { dataFolderOf } from '../service/manager.ts'
+import { confirmSurprise } from '../surprise.ts'
 import { fetchStartupInfo, fetchStartupWarnings } from './background.ts'
 import { printLanNotices } from './lan.ts'
 
@@ -33,7 +35,10 @@ export function addServiceCommands(program: Command, run: ActionRunner): void {
         'start the node now and at every login, with these options, and add p2pnode to the applications menu'
       )
   )
-    .option('--yes', 'allow --share to include your entire home folder')
+    .option(
+      '--yes',
+      "allow --share to include your entire home folder, and replace another data folder's service without asking"
+    )
     .action(run(install))
   service
     .command('uninstall')
@@ -57,8 +62,17 @@ async function install(context: Context, flags: StartFlags): Promise<void> {
       'the service cannot store an invitation; save the invitation in a file and use --join-file',
       { field: 'join' }
     )
-  const startedAt = Date.now()
+
   const service = new LoginService(context)
+  const other = await service.otherDataFolder()
+  if (other !== undefined)
+    await confirmSurprise(
+      context,
+      t`this replaces the service of the data folder ${escapeForTerminal(other)}, whose node will no longer start at login`,
+      flags
+    )
+
+  const startedAt = Date.now()
   const { manager } = service
   const { running } = await manager.state()
   const isOwn = running && (await service.entryForDataFolder()) !== undefined
@@ -73,10 +87,12 @@ async function install(context: Context, flags: StartFlags): Promise<void> {
         : cause
     })
   const node = await fetchStartupInfo(context)
-  out.result({ ...node.ready, unit: manager.location }, () =>
-    isLeftRunning
-      ? 'the service is installed; the running node is unchanged, and the service starts at your next login\n'
-      : startupBanner({ ...node, log: manager.logLocation(dataFolder) }, options, proc)
+  out.result(
+    { ...node.ready, unit: manager.location, ...(other !== undefined && { replacedData: other }) },
+    () =>
+      isLeftRunning
+        ? 'the service is installed; the running node is unchanged, and the service starts at your next login\n'
+        : startupBanner({ ...node, log: manager.logLocation(dataFolder) }, options, proc)
   )
   await warnOfSecrets(context, options.shares)
   for (const warning of await fetchStartupWarnings(context)) out.warn(escapeForTerminal(warning))

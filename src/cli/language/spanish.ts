@@ -614,6 +614,12 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'ask them to run: p2pnode group join LINK': 'pide a esa persona que ejecute: p2pnode group join ENLACE',
   'members can include your values in aggregates such as sums: {}':
     'los miembros pueden incluir tus valores en sus cálculos: {}',
+  'continue?': '¿continuar?',
+  'this code is an invitation to the group {}': 'este código es una invitación al grupo {}',
+  'removing {} also removes the other devices that use its invitation: {}':
+    'expulsar a {} también expulsa a los otros dispositivos que usan su invitación: {}',
+  'this replaces the service of the data folder {}, whose node will no longer start at login':
+    'esto sustituye el servicio de la carpeta de datos {}, cuyo nodo ya no arrancará al iniciar sesión',
   'joined the group {}': 'este nodo se unió al grupo {}',
   "this link replaced this node's earlier invitation; revoking the earlier one no longer removes this node":
     'este enlace sustituyó la invitación anterior de este nodo; revocar la anterior ya no expulsa a este nodo',

@@ -39,6 +39,12 @@ export class LoginService {
     return entry !== undefined && dataFolderOf(entry) === this.#context.dataFolder ? entry : undefined
   }
 
+  /** Returns the data folder of the autostart entry, if it is not this one. */
+  async otherDataFolder(): Promise<string | undefined> {
+    const folder = dataFolderOf((await this.manager.read()) ?? { args: [] })
+    return folder === this.#context.dataFolder ? undefined : folder
+  }
+
   /**
    * Returns the environment variables for a node started without the service manager. The terminal's values override the stored
    * ones.
@@ -115,8 +121,8 @@ export class LoginService {
       const current = await state()
       if (!current.available) throw conflictError('this system has no systemd user services')
       if (current.on === isOn) return current
-      const other = dataFolderOf((await this.manager.read()) ?? { args: [] }) ?? this.#context.dataFolder
-      if (other !== this.#context.dataFolder)
+      const other = await this.otherDataFolder()
+      if (other !== undefined)
         throw conflictError(
           `the node with the data folder ${other} already starts at login; first run: p2pnode service uninstall`
         )

@@ -1,5 +1,6 @@
 import { useEffect, useState } from 'preact/hooks'
 import type { Group, GroupMember } from '../../node/api/group-shapes.ts'
+import { peerName } from '../../typed/peer-name.ts'
 import { ApiError, callApi, isAdmin } from '../api/client.ts'
 import { groupRevision, peerNameOf, peers, status } from '../api/live.ts'
 import { ErrorMessage, useAsyncValue } from '../ui/async-value.tsx'
@@ -113,6 +114,7 @@ export function Members({ group }: { group: Group }) {
       {removing !== undefined && (
         <Removal
           name={titleOf(removing)}
+          devices={removing.devices}
           run={force => remove(removing, force)}
           onClose={() => setRemoving(undefined)}
         />
@@ -150,10 +152,12 @@ function Confirmations({ of: { confirmations } }: { of: GroupMember }) {
 
 function Removal({
   name,
+  devices,
   run,
   onClose
 }: {
   name: string
+  devices: GroupMember['devices']
   run(force: boolean): Promise<void>
   onClose(): void
 }) {
@@ -169,6 +173,11 @@ function Removal({
   return (
     <Confirm title={w.removeNamed(name)} action={w.removeNow} run={remove} onClose={onClose}>
       <p>{w.removeHelp}</p>
+      {devices.length > 1 && (
+        <p class="trouble">
+          <bdi>{w.removesAll(devices.map(peerName).join(', '))}</bdi>
+        </p>
+      )}
       {isRefused && (
         <>
           <p class="trouble">{w.removeStrands}</p>

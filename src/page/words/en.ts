@@ -213,6 +213,7 @@ export const en = {
     removeNow: 'Remove from the group',
     removeHelp:
       'The invitation is permanently revoked, and all devices that use it are disconnected. They keep the files that they have downloaded. Members who are offline will still accept these devices until they learn of the removal.',
+    removesAll: (devices: string) => `This removes all of these devices: ${devices}.`,
     removeStrands: 'This member holds the last copy of one of your files.',
     confirmed: (n: number, all: number) =>
       `${f.number(n)} of ${f.number(all)} other members confirmed the removal.`,

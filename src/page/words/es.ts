@@ -208,6 +208,7 @@ export const es: UiStrings = {
     removeNow: 'Expulsar del grupo',
     removeHelp:
       'La invitación se revoca para siempre y todos sus dispositivos se desconectan. Conservan los archivos que ya descargaron. Un miembro que ahora esté desconectado los seguirá admitiendo hasta que reciba la expulsión.',
+    removesAll: devices => `Se expulsará a todos estos dispositivos: ${devices}.`,
     removeStrands: 'Este miembro tiene la última copia de uno de tus archivos.',
     confirmed: (n: number, all: number) =>
       `${f.number(n)} de los otros ${f.number(all)} miembros confirmaron la expulsión.`,

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { inLanguage } from '../../../src/cli/language/language.ts'
+import { aTerminal } from '../../support/cli-context.ts'
 import { type CliNode, startCliNode } from '../../support/cli-node.ts'
 import { fakeGroup } from '../../support/fake-group.ts'
 
@@ -39,7 +40,9 @@ describe('the `group` command', () => {
   it('reports that a member was already removed', async () => {
     const member = await cli.node.group.remove('ana')
     await using again = await startCliNode()
-    Object.assign(again.node, { group: { remove: async () => ({ ...member, wasRemoved: true }) } })
+    Object.assign(again.node, {
+      group: { ...fakeGroup, remove: async () => ({ ...member, wasRemoved: true }) }
+    })
     const { code, out } = await again.command('group remove ana')
     assert.deepEqual([code, out], [0, 'ana was already removed\n'])
   })
@@ -57,7 +60,7 @@ describe('the `group` command', () => {
     assert.match((await again.command('group remove ana')).err, /not seen any device with that invitation/)
     const devices = ['a', 'b'].map(peerId => ({ peerId, nickname: null, isConnected: false }))
     const member = { ...(await fakeGroup.remove('ana')), devices }
-    Object.assign(again.node, { group: { remove: async () => member } })
+    Object.assign(again.node, { group: { ...fakeGroup, remove: async () => member } })
     assert.match((await again.command('group remove ana')).err, /seen 2 devices with that invitation/)
   })
 
@@ -69,12 +72,38 @@ describe('the `group` command', () => {
       confirmations: { confirmed: force ? 0 : 2, members: 3 },
       lastCopies: force ? lastCopies : []
     })
-    Object.assign(again.node, { group: { remove } })
+    Object.assign(again.node, { group: { ...fakeGroup, remove } })
     assert.match((await again.command('group remove ana')).err, /2 of 3 other members confirmed/)
     assert.match(
       (await again.command('group remove ana --force')).err,
       /0 of 3 .* may still admit ana.*last copy of will.txt/s
     )
+  })
+
+  it('names the other devices of an invitation before it removes one of them, and asks only in a terminal', async () => {
+    await using again = await startCliNode()
+    const devices = ['ana', 'ben'].map(nickname => ({
+      peerId: `id-${nickname}1`,
+      nickname,
+      isConnected: true,
+      isOnline: true
+    }))
+    const member = { id: 'invitation', label: 'class', isRemoved: false, devices }
+    let removals = 0
+    const remove = async () => {
+      removals++
+      return member
+    }
+    Object.assign(again.node, { group: { ...fakeGroup, members: async () => [member], remove } })
+
+    const declined = await again.command('group remove ben~ben1', aTerminal('n'))
+    assert.deepEqual([declined.code === 0, removals], [false, 0])
+
+    await again.command('group remove ben~ben1', aTerminal('y'))
+    await again.command('group remove ben~ben1 --yes', aTerminal('n'))
+    await again.command('group remove class', aTerminal('n'))
+    assert.match((await again.command('group remove ben~ben1')).err, /also removes .*: ana~ana1\n/)
+    assert.equal(removals, 4)
   })
 
   it('warns that a backup is unencrypted and omits some data, and lists the shares that a restore skipped', async () => {

@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict'
-import { mkdtemp, rm, writeFile } from 'node:fs/promises'
+import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { PROGRAM_PATH } from '../../../src/cli/invocation.ts'
 import { run } from '../../../src/cli/main.ts'
 import { parseUnitFile, unitPath, unitText } from '../../../src/cli/service/systemd.ts'
-import { aProcessContext } from '../../support/cli-context.ts'
+import { EXIT_CODES } from '../../../src/client/exit-codes.ts'
+import { aProcessContext, aTerminal } from '../../support/cli-context.ts'
 import { requires } from '../../support/platform.ts'
 
 describe('the service command', function () {
@@ -75,6 +76,23 @@ describe('the service command', function () {
     assert.equal(unitPath({ env: {}, home }), '/home/ana/.config/systemd/user/p2pnode.service')
     const env = { XDG_CONFIG_HOME: '/config' }
     assert.equal(unitPath({ env, home }), '/config/systemd/user/p2pnode.service')
+  })
+
+  it("names another data folder's service before it replaces it, and asks only in a terminal", async () => {
+    const given = { env: { PATH: '/nowhere' }, home: folder }
+    const unit = unitText(aProcessContext(given), ['--data=/srv/class'])
+    await mkdir(dirname(unitPath(given)), { recursive: true })
+    await writeFile(unitPath(given), unit)
+
+    const script = aProcessContext(given)
+    await run(['service', 'install'], script)
+    assert.match(script.printed.err, /replaces the service of the data folder \/srv\/class.*systemd/s)
+
+    assert.equal(
+      await run(['service', 'install'], aProcessContext({ ...given, ...aTerminal('n') })),
+      EXIT_CODES.usage
+    )
+    assert.equal(await readFile(unitPath(given), 'utf8'), unit)
   })
 
   for (const command of [['service'], ['service', 'install']]) {

@@ -60,6 +60,15 @@ export function resolveOfflineDevice(members: readonly GroupMember[], input: str
   )
 }
 
+/** Returns the other devices that use the invitation of the device `input`. Empty unless `input` identifies one current device. */
+export function devicesRemovedWith(members: readonly GroupMember[], input: string): GroupDevice[] {
+  const [member, another] = members.filter(each => !each.isRemoved && devicesNamed(each, input).length > 0)
+  if (member === undefined || another !== undefined) return []
+
+  const [named] = devicesNamed(member, input)
+  return member.devices.filter(device => device !== named)
+}
+
 export function shortId(id: string): string {
   return `~${id.slice(-SHORT_ID)}`
 }
@@ -87,10 +96,14 @@ function isSameName(name: string | null, input: string): boolean {
   return name?.normalize().toLowerCase() === input.normalize().toLowerCase()
 }
 
-function isNamed({ id, label, devices }: GroupMember, input: string): boolean {
+function isNamed(member: GroupMember, input: string): boolean {
   const [name, end] = splitName(input)
-  if (name === '' && end.length >= SHORT_ID && id.endsWith(end)) return true
-  return devices.some(
+  if (name === '' && end.length >= SHORT_ID && member.id.endsWith(end)) return true
+  return devicesNamed(member, input).length > 0
+}
+
+function devicesNamed({ label, devices }: GroupMember, input: string): GroupDevice[] {
+  return devices.filter(
     device => isIdentified(device, input) || (label === null && isSameName(device.nickname, input))
   )
 }

@@ -1,0 +1,23 @@
+/**
+ * Announces an effect that the user may not expect.
+ */
+import { CliError } from '../client/errors.ts'
+import type { Context } from './context.ts'
+import { nextLine } from './input/next-line.ts'
+import { t } from './language/language.ts'
+
+/**
+ * Asks in a terminal whether to continue. A script, or a user who passed `--yes`, only gets the notice.
+ *
+ * @throws CliError if the user declines
+ */
+export async function confirmSurprise(
+  { proc, out }: Context,
+  notice: string,
+  { yes, tell = 'warn' }: { yes?: boolean | undefined; tell?: 'note' | 'warn' }
+): Promise<void> {
+  if (yes || out.json || proc.stdin.isTTY !== true || proc.stderr.isTTY !== true) return out[tell](notice)
+
+  proc.stderr.write(`${notice}\n${t('continue?')} [y/N] `)
+  if (!/^y(es)?$/i.test((await nextLine(proc)).trim())) throw new CliError('conflict', t`nothing was changed`)
+}
