@@ -60,6 +60,11 @@ const VIEWS = {
 
 export function App() {
   const w = uiStrings.value
+  const name = status.value?.group?.name ?? status.value?.nickname
+  useEffect(() => {
+    document.title = name === undefined ? 'p2pnode' : `${name} – p2pnode`
+  }, [name])
+
   if (sessionState.value === 'closed') return <SignedOut />
   const isRefused = currentRoute.value === 'browse' && isViewer.value
   const View = isRefused ? Refused : VIEWS[currentRoute.value]

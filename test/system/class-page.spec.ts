@@ -84,6 +84,10 @@ describe(`the web interface in a class${chromium === undefined ? ' [skipped: no 
   afterEach(() => pages.assertClean())
   after(() => resources.disposeAsync())
 
+  it("names the group in the page's title", async () => {
+    await eventually(async () => assert.equal(await page.title(), 'class – p2pnode'), SOON)
+  })
+
   it("shows the group's folders first on Home, then a line for each share and tiles for albums and photos", async () => {
     await shows(page.locator('.new-lines .name'), ['CS101', 'game', 'game'])
     await shows(page.locator('.covers .name'), ['Meadow', 'Trip'])
