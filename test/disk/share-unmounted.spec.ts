@@ -187,6 +187,7 @@ describe('Shares whose disk is unmounted or fails', () => {
     let isBroken = false
     const broken: ShareScanner = {
       inspect: path => scanner.inspect(path),
+      isNodeState: path => scanner.isNodeState(path),
       ignoreMatcher: root => scanner.ignoreMatcher(root),
       ignoreDigests: (...all) => scanner.ignoreDigests(...all),
       metadata: path => scanner.metadata(path),

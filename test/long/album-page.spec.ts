@@ -352,7 +352,7 @@ describe(`the web UI for albums${chromium === undefined ? ' [skipped: no chromiu
         await page.locator('main').dispatchEvent('drop', { dataTransfer })
       }
       await drop('a.heic', '.DS_Store')
-      await page.getByText('1 file added to Beach. Hidden files left out: 1.').waitFor()
+      await page.getByText('1 file added to Beach. Hidden or system files left out: 1.').waitFor()
       await page.getByRole('button', { name: 'a.heic' }).waitFor()
       await drop('a.heic', 'b.heic')
       await page.getByText('2 files added to Beach.').waitFor()

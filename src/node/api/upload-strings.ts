@@ -46,6 +46,7 @@ const ENGLISH = {
   item: 'Dropped item',
   unreadable: 'Left out: this item cannot be read. Check that it is on this device, and choose it again.',
   emptyFolder: 'Left out: the folder is empty.',
+  system: 'Left out: this item holds deleted files, system data or a node’s keys.',
   hidden: 'Left out: this item is hidden. To send it, choose it directly.'
 }
 
@@ -109,6 +110,7 @@ export const UPLOAD_STRINGS: Record<'en' | 'es', UploadStrings> = {
     item: 'Elemento arrastrado',
     unreadable: 'Omitido: no se puede leer. Comprueba que está en este dispositivo y vuelve a elegirlo.',
     emptyFolder: 'Omitido: la carpeta está vacía.',
+    system: 'Omitido: contiene archivos eliminados, datos del sistema o las claves de un nodo.',
     hidden: 'Omitido: está oculto. Para enviarlo, elígelo directamente.'
   }
 }

@@ -3,6 +3,7 @@
  * time.
  */
 import { isHiddenName } from '../../base/hidden-name.ts'
+import { withoutLeftBehind } from '../../base/left-behind.ts'
 import type { UploadStrings } from '../../node/api/upload-strings.ts'
 import { type UploadResponse, upload } from './uploader.ts'
 
@@ -41,14 +42,10 @@ picker.onchange = folderPicker.onchange = event => {
   const target = event.target as HTMLInputElement
   const files = Array.from(target.files ?? [])
   const rows = newRows()
-  const hidden = new Set<string>()
-  for (const file of files) {
-    const parts = (file.webkitRelativePath || file.name).split('/')
-    const at = parts.findIndex((part, i) => i > 0 && isHiddenName(part))
-    if (at < 0) addFile(rows, file, parts.join('/'))
-    else hidden.add(parts.slice(0, at + 1).join('/'))
-  }
-  for (const path of hidden) omit(rows, path, words.hidden)
+  void addChosen(
+    rows,
+    files.map(file => ({ file, path: file.webkitRelativePath || file.name }))
+  )
   if (target === folderPicker && files.length === 0) omit(rows, words.folder, words.emptyFolder)
   target.value = ''
 }
@@ -75,11 +72,14 @@ addEventListener('drop', async event => {
   const rows = newRows()
   if (items.length === 0 && dropped) text.value += dropped
   else if (items.length === 0) omit(rows, words.item, words.unreadable)
+
+  const chosen: Chosen[] = []
   for (const [entry, file] of items) {
-    if (entry?.isDirectory) await addEntry(rows, entry, entry.name)
-    else if (file) addFile(rows, file, file.name)
+    if (entry?.isDirectory) await collect(rows, entry, entry.name, chosen)
+    else if (file) chosen.push({ file, path: file.name })
     else omit(rows, entry ? entry.name : words.item, words.unreadable)
   }
+  await addChosen(rows, chosen)
 })
 addEventListener('beforeunload', event => {
   if (counts.active > 0) event.preventDefault()
@@ -87,14 +87,37 @@ addEventListener('beforeunload', event => {
 document.addEventListener('visibilitychange', update)
 if (expiresAt < Infinity) setInterval(update, 1000)
 
-async function addEntry(rows: Rows, entry: FileSystemEntry, path: string): Promise<void> {
+interface Chosen {
+  file: File
+  path: string
+}
+
+async function addChosen(rows: Rows, chosen: Chosen[]): Promise<void> {
   try {
-    if (entry.isFile)
-      return addFile(
-        rows,
-        await new Promise<File>((...ends) => (entry as FileSystemFileEntry).file(...ends)),
-        path
-      )
+    const { leaving, leftBehind } = await withoutLeftBehind(chosen)
+    const hidden = new Set<string>()
+    for (const { file, path } of leaving) {
+      const parts = path.split('/')
+      const at = parts.findIndex((part, i) => i > 0 && isHiddenName(part))
+      if (at < 0) addFile(rows, file, path)
+      else hidden.add(parts.slice(0, at + 1).join('/'))
+    }
+
+    for (const path of hidden) omit(rows, path, words.hidden)
+    for (const path of leftBehind.keys()) omit(rows, path, words.system)
+  } catch (error) {
+    console.debug('a key cannot be read', error)
+    omit(rows, words.item, words.unreadable)
+  }
+}
+
+async function collect(rows: Rows, entry: FileSystemEntry, path: string, chosen: Chosen[]): Promise<void> {
+  try {
+    if (entry.isFile) {
+      const file = await new Promise<File>((...ends) => (entry as FileSystemFileEntry).file(...ends))
+      return void chosen.push({ file, path })
+    }
+
     const reader = (entry as FileSystemDirectoryEntry).createReader()
     // Each `readEntries` call returns only some of the folder's entries.
     for (let isEmpty = true; ; isEmpty = false) {
@@ -102,7 +125,7 @@ async function addEntry(rows: Rows, entry: FileSystemEntry, path: string): Promi
       if (entries.length === 0) return isEmpty ? omit(rows, path, words.emptyFolder) : undefined
       for (const inner of entries) {
         if (isHiddenName(inner.name)) omit(rows, `${path}/${inner.name}`, words.hidden)
-        else await addEntry(rows, inner, `${path}/${inner.name}`)
+        else await collect(rows, inner, `${path}/${inner.name}`, chosen)
       }
     }
   } catch (error) {

@@ -3,6 +3,8 @@
  */
 
 import { signal } from '@preact/signals'
+import { isHiddenName } from '../../base/hidden-name.ts'
+import { withoutLeftBehind } from '../../base/left-behind.ts'
 import type { AddedFile, Audience, DropEvent, SharedDrop } from '../../node/api/api.ts'
 import type { GroupFolder } from '../../node/api/group-folder-shapes.ts'
 import { ApiError, callApi, streamEvents } from '../api/client.ts'
@@ -86,8 +88,12 @@ export function addDroppedFiles(files: readonly DroppedFile[], { id, name, isInb
   // shared.
   if (files.some(({ file }) => /^\.p2pignore/i.test(file.name)))
     return void showBrowserUploadErrorText(uiStrings.value.dropRefused.ignoreFile)
-  const visible = files.filter(({ path }) => !/(^|\/)\./.test(path))
+
   runQueued(async signal => {
+    // Each file is shared as it arrives, which may be before the key that identifies its data folder.
+    const { leaving } = await withoutLeftBehind(files)
+    const visible = leaving.filter(({ path }) => !path.split('/').some(isHiddenName))
+
     const renamed: RenamedFile[] = []
     for (const [done, { file, path }] of visible.entries()) {
       try {

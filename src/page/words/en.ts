@@ -993,7 +993,7 @@ export const en = {
   dropFailed: 'The dropped files could not be added.',
   dropInto: (folder: string) => `Drop files to add them to ${folder}.`,
   addedTo: (folder: string, n: number) => `${files(n)} added to ${folder}.`,
-  hiddenLeftOut: (n: number) => `Hidden files left out: ${f.number(n)}.`,
+  hiddenLeftOut: (n: number) => `Hidden or system files left out: ${f.number(n)}.`,
   dropStopped: (name: string, n: number, all: number) =>
     `The upload stopped at ${name}, after adding ${f.number(n)} of ${files(all)}.`,
   dropRefused: {
@@ -1022,6 +1022,7 @@ export const en = {
       'private-list-damaged': 'the list of private downloads was damaged',
       temporary: 'it is a temporary file',
       "the system's": 'it is a system file',
+      "a node's state": 'it belongs to a node’s data folder',
       listed: 'an ignore rule excludes it',
       'a private key': 'it looks like a private key',
       'a store of private keys': 'it looks like a key store',

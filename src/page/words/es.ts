@@ -1013,7 +1013,7 @@ export const es: UiStrings = {
   dropFailed: 'No se pudieron añadir los archivos.',
   dropInto: folder => `Suelta para añadir a ${folder}.`,
   addedTo: (folder, n) => `${files(n)} ${n === 1 ? 'añadido' : 'añadidos'} a ${folder}.`,
-  hiddenLeftOut: n => `Archivos ocultos omitidos: ${f.number(n)}.`,
+  hiddenLeftOut: n => `Archivos ocultos o del sistema omitidos: ${f.number(n)}.`,
   dropStopped: (name, n, all) =>
     `La subida se detuvo en ${name}, tras añadir ${f.number(n)} de ${files(all)}.`,
   dropRefused: {
@@ -1046,6 +1046,7 @@ export const es: UiStrings = {
       'private-list-damaged': 'la lista de descargas privadas se dañó',
       temporary: 'es un archivo temporal',
       "the system's": 'es un archivo del sistema',
+      "a node's state": 'pertenece a la carpeta de datos de un nodo',
       listed: 'una regla de exclusión lo indica',
       'a private key': 'parece una clave privada',
       'a store of private keys': 'parece un almacén de claves',

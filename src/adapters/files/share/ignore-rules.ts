@@ -6,7 +6,7 @@
 import { hash } from 'node:crypto'
 import { join, posix } from 'node:path'
 import ignore, { type Ignore } from 'ignore'
-import { isHiddenName } from '../../../base/hidden-name.ts'
+import { isSystemData, SYSTEM_REASON, unsharedReason } from '../../../base/left-behind.ts'
 import { open } from '../../os/user-fs.ts'
 import { describeDiskError, isMissing } from '../common/disk-error.ts'
 import { READ_FLAGS } from '../common/read-flags.ts'
@@ -18,54 +18,6 @@ export const IGNORE_FILE = '.p2pignore'
 export const IGNORE_FILES = [IGNORE_FILE, `${IGNORE_FILE}.txt`]
 /** The size limit of an ignore file. The value is a guess: thousands of times the size of a typical one. */
 const MAX_IGNORE_BYTES = 1024 ** 2
-
-/**
- * Lower-case name suffixes of the temporary files of editors, browsers and download programs. p2pnode also uses `.part`. Suffixes
- * that ordinary files also have are omitted: `.lock` and `.swp`. Vim's swap files are already ignored as dotfiles.
- */
-const TEMPORARY_SUFFIXES = [
-  '~',
-  '.tmp',
-  '.temp',
-  '.crdownload',
-  '.opdownload',
-  '.part',
-  '.partial',
-  '.filepart',
-  '.aria2',
-  '.!ut',
-  '.!qb',
-  '.bc!'
-]
-/**
- * The suffix of the folders that Safari downloads into. Files with this suffix are scripts of a web page that Chrome saved, and
- * are not ignored.
- */
-const TEMPORARY_FOLDER_SUFFIX = '.download'
-
-/** Lower-case names of files and folders that operating systems create. Names with a leading dot are hidden anyway. */
-const SYSTEM_NAMES = new Set([
-  'thumbs.db',
-  'ehthumbs.db',
-  'desktop.ini',
-  '$recycle.bin',
-  'lost+found',
-  'icon\r',
-  // Recycle bins, snapshots and thumbnails of Synology, QNAP, NetApp and Netatalk.
-  '#recycle',
-  '#snapshot',
-  '@eadir',
-  '@sharebin',
-  '@sharesnap',
-  '@tmp',
-  '@recycle',
-  '@recently-snapshot',
-  '@__thumb',
-  '@transcode',
-  '~snapshot',
-  'network trash folder'
-])
-const SYSTEM_FOLDER = 'system volume information'
 
 /** An ignore file that was read. */
 export interface IgnoreFile {
@@ -152,11 +104,14 @@ export class IgnoreRules {
     return this.ignoreReason(path, isFolder) != null
   }
 
-  /** Returns the reason why `path` is ignored, or undefined if it is not. */
-  ignoreReason(path: string, isFolder: boolean): string | undefined {
+  /**
+   * Returns the reason why `path` is ignored, or undefined if it is not.
+   * @param everything - of the built-in rules, apply only those for deleted and system data
+   */
+  ignoreReason(path: string, isFolder: boolean, everything = false): string | undefined {
     const names = path.split('/')
     for (const [i, name] of names.entries()) {
-      const reason = builtInReason(name, isFolder || i < names.length - 1)
+      const reason = (everything ? unsentReason : unsharedReason)(name, isFolder || i < names.length - 1)
       if (reason != null) return reason
     }
     return this.ignoreFileReason(path, isFolder)
@@ -193,15 +148,6 @@ async function readSmallFile(path: string): Promise<Buffer> {
   return await file.readFile()
 }
 
-function builtInReason(name: string, isFolder: boolean): string | undefined {
-  const lower = name.toLowerCase()
-  if (isHiddenName(name)) return 'hidden'
-  if (SYSTEM_NAMES.has(lower) || lower === SYSTEM_FOLDER) return "the system's"
-  // A folder title such as `Harbour ~Second Season~` is not a backup name.
-  const isTitle = isFolder && name.endsWith('~') && name.includes(' ~')
-  const isTemporary =
-    lower.startsWith('~$') ||
-    (!isTitle && TEMPORARY_SUFFIXES.some(suffix => lower.endsWith(suffix))) ||
-    (isFolder && lower.endsWith(TEMPORARY_FOLDER_SUFFIX))
-  return isTemporary ? 'temporary' : undefined
+function unsentReason(name: string, isFolder: boolean): string | undefined {
+  return isSystemData(name, isFolder) ? SYSTEM_REASON : undefined
 }

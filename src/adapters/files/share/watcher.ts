@@ -7,6 +7,7 @@
  */
 
 import { basename, dirname, join, sep } from 'node:path'
+import { KEY_FILE } from '../../../base/left-behind.ts'
 import type { ShareWatch, ShareWatcher } from '../../../node/files/share/share-ports.ts'
 import { forEachLimit } from '../../../node/timing/for-each-limit.ts'
 import { isHungDiskError } from '../../os/disk-gate.ts'
@@ -207,8 +208,14 @@ class TreeWatch implements ShareWatch {
   readonly #onEvent: OnEvent = (prefix, type, name) => {
     // An event of the watched folder itself has an empty name.
     const inside = name == null ? undefined : (prefix + name.split(sep).join('/')).replace(/\/$/, '')
-    if (inside == null || isIgnoreFile(basename(inside))) this.#queueFullRescan()
-    else if (this.#isIncluded(inside) && !this.#isIgnored(prefix, inside))
+    if (inside == null || inside === KEY_FILE || isIgnoreFile(basename(inside)))
+      return this.#queueFullRescan()
+
+    // A key decides whether the files beside it are a node's state.
+    const keyFolder = basename(inside) === KEY_FILE ? dirname(inside) : undefined
+    if (keyFolder !== undefined && this.#isIncluded(keyFolder) && !this.#isIgnored(prefix, keyFolder))
+      this.#queueChange(keyFolder, false)
+    if (this.#isIncluded(inside) && !this.#isIgnored(prefix, inside))
       this.#queueChange(inside, type === 'rename')
   }
 

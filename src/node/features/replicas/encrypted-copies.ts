@@ -8,6 +8,7 @@ import { createCtrCipher, KEY_BYTES } from '../../../encryption/index.ts'
 import { BLOCK_BYTES } from '../../../wire/limits.ts'
 import { badInputError, conflictError } from '../../api/errors.ts'
 import type { PartFiles } from '../../files/saving/ports.ts'
+import { STATE_PROBLEM } from '../../files/share/left-out.ts'
 import type { FileMetadata, ShareScanner } from '../../files/share/share-ports.ts'
 import { fileStampOf } from '../../network/local-content/file-stamp.ts'
 import type { IncomingFiles } from '../receive/incoming-files.ts'
@@ -33,7 +34,7 @@ export interface PutKeyStore {
 export interface EncryptedCopiesPorts {
   added: Pick<IncomingFiles, 'add'>
   files: Pick<PartFiles, 'readBlock'>
-  scanner: Pick<ShareScanner, 'inspect' | 'metadata'>
+  scanner: Pick<ShareScanner, 'inspect' | 'isNodeState' | 'metadata'>
   keys: PutKeyStore
   random: Random
 }
@@ -78,6 +79,9 @@ export class EncryptedCopies {
         'path',
         `${path} is a folder; to encrypt it, first pack it into one file, such as a zip archive`
       )
+    if (typeof root !== 'string' && (await scanner.isNodeState(root.real)))
+      throw badInputError('path', `${path} ${STATE_PROBLEM}`, 'data-folder')
+
     const metadata = typeof root === 'string' ? undefined : await scanner.metadata(root.real)
     if (metadata === undefined) throw badInputError('path', `${path} is not a readable file`)
     return metadata

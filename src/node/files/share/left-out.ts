@@ -5,6 +5,8 @@ import { withReason } from '../../../base/reasons.ts'
 import type { ShareError } from '../../api/api.ts'
 import type { IgnoredItem, ScanItemError } from './share-ports.ts'
 
+export const STATE_PROBLEM = "is part of a node's state, which includes its keys"
+
 export function excludedItemError(found: ScanItemError | IgnoredItem): ShareError {
   if (found.kind === 'error') return shareError(found)
   return { path: found.path, message: `ignored (${found.reason})`, reason: 'ignored', rule: found.reason }

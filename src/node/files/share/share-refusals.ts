@@ -8,6 +8,7 @@ import { shellSafeName } from '../../../base/shell-safe-name.ts'
 import type { Audience } from '../../api/api.ts'
 import { badInputError, type NodeError } from '../../api/errors.ts'
 import { containsRealPath, isInside } from '../../paths.ts'
+import { STATE_PROBLEM } from './left-out.ts'
 import type { RootMetadata, SavedShare, ShareScanner } from './share-ports.ts'
 
 /**
@@ -19,7 +20,7 @@ import type { RootMetadata, SavedShare, ShareScanner } from './share-ports.ts'
  */
 export async function inspectShareable(
   path: string,
-  scanner: Pick<ShareScanner, 'inspect'>,
+  scanner: Pick<ShareScanner, 'inspect' | 'isNodeState'>,
   dataFolder: string
 ): Promise<RootMetadata> {
   if (!isAbsolute(path)) throw cannotShareError(`${path} is not an absolute path`, 'relative-path')
@@ -34,6 +35,7 @@ export async function inspectShareable(
     throw cannotShareError(`${path} is inside the data folder of this node`, 'data-folder')
   if (isInside(real, folder))
     throw cannotShareError(`${path} contains the data folder of this node`, 'data-folder')
+  if (await scanner.isNodeState(real)) throw cannotShareError(`${path} ${STATE_PROBLEM}`, 'data-folder')
   return root
 }
 

@@ -41,6 +41,8 @@ import { ShareText } from './text/share-text.ts'
 const MAX_WAITING = 100
 /** If an update has changed more paths than this, rescanning the whole downloaded folder is faster. */
 const MAX_RESCANNED_PATHS = 200
+/** Increment it when the built-in rules exclude more, so that files indexed under the old rules are not served before a scan. */
+const BUILT_IN_RULES_REVISION = 1
 
 export interface ShareSyncPorts extends ScanPorts, HashingPorts, EntriesPorts {
   tags: TagPorts
@@ -206,7 +208,7 @@ export class ShareSync implements ActiveShare {
     const { ledger } = this.#ports
     const { secrets, privateUntil } = this.saved
     return ledger.gapFor(this.saved) === undefined
-      ? JSON.stringify([ledger.revision, secrets, privateUntil])
+      ? JSON.stringify([ledger.revision, secrets, privateUntil, BUILT_IN_RULES_REVISION])
       : undefined
   }
 

@@ -1,0 +1,120 @@
+/**
+ * The built-in rules for what stays on this computer when a folder is shared, sent, put or uploaded from a browser.
+ */
+import { isHiddenName } from './hidden-name.ts'
+import { STATE_FILES } from './state-files.ts'
+
+export const SYSTEM_REASON = "the system's"
+export const STATE_REASON = "a node's state"
+
+/** The file that identifies a data folder. */
+export const KEY_FILE = 'key'
+/** A larger file is not a key. An RSA key of 8,192 bits, the largest that libp2p accepts, takes less than 5 KiB. */
+export const MAX_KEY_BYTES = 8 * 1024
+const SECP256K1 = 2
+const LAST_KEY_TYPE = 3
+
+/** Names by what they hold. The name of a folder is tested with a final `/`. */
+const NAMES = {
+  /** Deleted and system data, which always stays behind. */
+  systemData: anyOf(
+    // Recycle bins of Windows, macOS, Linux, Android, Samba, Synology, QNAP, Netatalk and p2pnode.
+    /(?:\$recycle\.bin|\.trash(?:es|-\d+)?|\.trashed-\d+-.*|[.#@]recycle|network trash folder|\.p2pnode-trash)\/?/,
+    // Snapshots, and files that a disk check has recovered.
+    /(?:[#~]snapshot|@sharesnap|@recently-snapshot|system volume information|lost\+found)\/?/,
+    /(?:found\.\d{3}|lost\.dir)\//,
+    // Copies of the computer's memory.
+    /(?:pagefile|swapfile|hiberfil)\.sys|swapfile\d*|swap\.img|sleepimage/
+  ),
+  /** The recycle bin of Windows XP. In lower case, it is a common name in source code. */
+  oldBin: /^RECYCLER\/$/,
+  /** The recycle bin of Windows 9x. It is an ordinary word, so it counts only at the top of a disk. */
+  diskTopBin: anyOf(/recycled\//),
+  /** Thumbnails and settings of file managers and NAS systems, which only a send includes. */
+  clutter: anyOf(/(?:(?:eh)?thumbs\.db|desktop\.ini|icon\r|@(?:eadir|sharebin|tmp|__thumb|transcode))\/?/),
+  /** Temporary files, which only a send includes. Ordinary files also end in `.lock` and `.swp`, so these are omitted. */
+  temporary: anyOf(
+    /~\$.*/,
+    /.*\.(?:te?mp|crdownload|opdownload|part|partial|filepart|aria2|!ut|!qb|bc!)\/?/,
+    // Safari downloads into such a folder. A file with this suffix is a script of a web page that Chrome saved.
+    /.*\.download\//,
+    // A folder title such as `Harbour ~Second Season~` is not a backup name.
+    /.*~|(?!.* ~).*~\//
+  )
+}
+
+/** The entries of a data folder, including those that only earlier releases wrote. */
+const STATE_NAMES = new Set([...Object.keys(STATE_FILES), 'temporary.db'])
+/** What the node, SQLite, editors and file managers add to the name of a copy, at its end or before its extension. */
+const COPY_MARKS =
+  /^\.(?=.+\.sw.$)|(?:\.(?:(?:[0-9a-f]{8}\.)?tmp|journal|corrupt-\d+|\d+|bak|backup|old|orig|save|sw.)|-(?:wal|shm|journal|draft)|~|(?: -)? cop(?:y|ia)(?: \d+)?| ?\(\d+\))(?=$|[-.~ (])/gi
+
+/** Whether a name is that of deleted or system data, wherever it is. */
+export function isSystemData(name: string, isFolder: boolean): boolean {
+  const tested = isFolder ? `${name}/` : name
+  return NAMES.systemData.test(tested) || NAMES.oldBin.test(tested)
+}
+
+/** Whether a folder is a recycle bin if it is at the top of a disk. */
+export function isBinAtDiskTop(folderName: string): boolean {
+  return NAMES.diskTopBin.test(`${folderName}/`)
+}
+
+/** Returns why a share leaves out a name, or undefined if it does not. */
+export function unsharedReason(name: string, isFolder: boolean): string | undefined {
+  const tested = isFolder ? `${name}/` : name
+  if (isHiddenName(name)) return 'hidden'
+  if (isSystemData(name, isFolder) || NAMES.clutter.test(tested)) return SYSTEM_REASON
+  return NAMES.temporary.test(tested) ? 'temporary' : undefined
+}
+
+/** Whether an entry of a data folder is the node's state, or a copy of it. */
+export function isStateName(name: string): boolean {
+  return STATE_NAMES.has(name.replace(COPY_MARKS, ''))
+}
+
+/** Whether a file is a libp2p private key in protobuf form. The key of a group member follows a line of text. */
+export function isNodeKey(file: Uint8Array): boolean {
+  const bytes = file[0] === 0x07 ? file.subarray(file.indexOf(0x0a) + 1) : file
+  const [typeTag, type = 0, dataTag, low = 0, high = 0] = bytes
+  const [start, length] = low < 0x80 ? [4, low] : [5, low - 0x80 + high * 0x80]
+
+  // A public key has the same form, but is shorter, or one byte longer for secp256k1.
+  const isPrivate = type === SECP256K1 ? length === 32 : type <= LAST_KEY_TYPE && length >= 64
+  return typeTag === 0x08 && dataTag === 0x12 && isPrivate && bytes.length === start + length
+}
+
+/** A file that was chosen in a browser. Its `/`-separated path starts with the name of the item that the user chose. */
+interface ChosenFile {
+  path: string
+  file: { size: number; arrayBuffer(): Promise<ArrayBuffer> }
+}
+
+/** Splits chosen files into those that may leave, and the outermost paths that are system data or a node's state. */
+export async function withoutLeftBehind<Chosen extends ChosenFile>(
+  files: readonly Chosen[]
+): Promise<{ leaving: Chosen[]; leftBehind: Map<string, string> }> {
+  const keys = new Set<string>()
+  for (const { path, file } of files) {
+    const mayBeKey = path.split('/').at(-1) === KEY_FILE && file.size <= MAX_KEY_BYTES
+    if (mayBeKey && isNodeKey(new Uint8Array(await file.arrayBuffer()))) keys.add(path)
+  }
+
+  const leftBehind = new Map<string, string>()
+  const leaving = files.filter(({ path }) => {
+    const names = path.split('/')
+    return !names.some((name, i) => {
+      const isState = isStateName(name) && keys.has([...names.slice(0, i), KEY_FILE].join('/'))
+      if (!isState && (i === 0 || !isSystemData(name, i < names.length - 1))) return false
+
+      leftBehind.set(names.slice(0, i + 1).join('/'), isState ? STATE_REASON : SYSTEM_REASON)
+      return true
+    })
+  })
+  return { leaving, leftBehind }
+}
+
+/** Returns a pattern that matches a whole name, in any case, if one of `patterns` does. */
+function anyOf(...patterns: RegExp[]): RegExp {
+  return new RegExp(`^(?:${patterns.map(({ source }) => source).join('|')})$`, 'is')
+}
