@@ -14,7 +14,7 @@ import type { EntriesPorts } from './entries/share-entries.ts'
 import { isRootOf } from './privacy/restricted-roots.ts'
 import type { RootPorts } from './scan/share-root.ts'
 import { ShareCollection } from './share-collection.ts'
-import { shareName } from './share-name.ts'
+import { namingPath, shareName } from './share-name.ts'
 import {
   type AudienceGrant,
   OPEN_NETWORK,
@@ -178,7 +178,7 @@ export class ShareList {
     open: Open<Opened>,
     replaced: readonly SavedShare[] = []
   ): Promise<Opened> {
-    const named = (settings.isTree && settings.called) || real
+    const named = (settings.isTree && settings.called) || namingPath({ ...settings, path: real })
     const name = shareName(named, kind, this.#namesLike(named, replaced))
     const id = this.#randomId()
     const share = this.#track({ id, path: real, name, network: this.network, ...settings }, open)
@@ -253,7 +253,12 @@ export class ShareList {
     await this.#withdraw(share)
     try {
       saved.historyKey = isSame ? (saved.historyKey ?? saved.path) : this.#randomId()
-      Object.assign(saved, { path: real, name: shareName(real, kind, this.#namesLike(real, [saved])), given })
+      const named = namingPath({ ...saved, path: real, given })
+      Object.assign(saved, {
+        path: real,
+        name: shareName(named, kind, this.#namesLike(named, [saved])),
+        given
+      })
       await this.save([saved])
       await this.compact()
     } catch (error) {

@@ -7,9 +7,21 @@ import type { SavedShare } from './share-ports.ts'
 /** The name of a share whose path has no base name, such as the root of a drive. */
 const DEFAULT_NAME = 'files'
 
+type NamedShare = Pick<SavedShare, 'path' | 'given' | 'hasGivenName'>
+
 /** Returns the name that peers see: `called` or the path's base name, without the number that makes it unique on this node. */
-export function announcedName({ called, path }: Pick<SavedShare, 'called' | 'path'>): string {
-  return called ?? nameOf(path)
+export function announcedName(share: NamedShare & Pick<SavedShare, 'called'>): string {
+  return share.called ?? nameOf(namingPath(share))
+}
+
+/** Returns the path whose base name a share has. */
+export function namingPath({ path, given, hasGivenName }: NamedShare): string {
+  return (hasGivenName && given) || path
+}
+
+/** Whether a typed path has another name than its real path. Another spelling, which some disks accept, does not count. */
+export function hasOwnName(given: string, real: string): boolean {
+  return basename(given) !== '' && nameOf(given).toLowerCase() !== nameOf(real).toLowerCase()
 }
 
 function nameOf(path: string): string {

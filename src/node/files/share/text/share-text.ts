@@ -2,7 +2,9 @@
  * The `text` option of one share: it creates and deletes the share's text index. Without the option, it only notes whether the
  * share has documents.
  */
+
 import type { Share } from '../../../api/api.ts'
+import { namingPath } from '../share-name.ts'
 import { documentFormatOf, isOfficeFormat } from './formats.ts'
 import { TextIndexer, type TextIndexerPorts, type TextOwner } from './text-indexer.ts'
 
@@ -61,7 +63,7 @@ export class ShareText {
 
   /** Called for each file that a scan finds. */
   onFileFound(path: string): void {
-    const format = documentFormatOf(path || this.#share.saved.path)
+    const format = documentFormatOf(path || namingPath(this.#share.saved))
     if (format === undefined) return
 
     const examples = this.#examples[isOfficeFormat(format) ? 'office' : 'other']

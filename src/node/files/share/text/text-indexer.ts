@@ -1,6 +1,7 @@
 /**
  * Keeps one share's text index in step with its files, and searches it. It exists only while the share has the `text` option.
  */
+
 import { setImmediate as yieldToOthers } from 'node:timers/promises'
 import type { Clock } from '../../../../base/ports.ts'
 import type { ParsedQuery } from '../../../../catalog/index.ts'
@@ -9,6 +10,7 @@ import type { FileIndex, FileRow } from '../../../network/library/ports.ts'
 import type { CollectionText, TextRange, TextSummary } from '../../../network/library/text-ports.ts'
 import { DelayedTask } from '../../../timing/delayed-task.ts'
 import { isUnderAny, type ShareState } from '../share-files.ts'
+import { namingPath } from '../share-name.ts'
 import { type DocumentFile, DocumentList } from './document-list.ts'
 import { documentFormatOf } from './formats.ts'
 import type { TextIndex, TextPorts } from './ports.ts'
@@ -285,7 +287,7 @@ export class TextIndexer implements CollectionText {
   }
 
   #formatAt(path: string): DocumentFile['format'] | undefined {
-    return documentFormatOf(path || this.#share.saved.path)
+    return documentFormatOf(path || namingPath(this.#share.saved))
   }
 
   #rowAt(path: string): FileRow | undefined {
