@@ -8,6 +8,7 @@ import { once } from 'node:events'
 import type { ClientRequest, IncomingMessage, RequestOptions } from 'node:http'
 import { type ApiAccess, readApiFile } from '../adapters/http/api-file.ts'
 import { TERMINAL_HEADER } from '../adapters/http/terminal.ts'
+import { isStoreAbandoned } from '../adapters/system/store-guard.ts'
 import { isOlderVersion } from '../adapters/system/version.ts'
 import { EventParser } from '../base/event-parser.ts'
 import { operationUrl, splitOperation } from '../base/operation-url.ts'
@@ -21,6 +22,7 @@ import type {
   OperationOutput,
   OperationsWith
 } from '../node/api/operations.ts'
+import { dataPath } from '../node/stored-state.ts'
 import { CliError, type ErrorReport } from './errors.ts'
 import { type ApiDescription, downgradeCall, type HttpCall, routeOf } from './older-node.ts'
 
@@ -44,8 +46,13 @@ const UNREACHABLE_CODES = new Set([
 /** The routes that every release has, so that support for them need not be checked. */
 const UNIVERSAL = new Set(['GET /openapi.json', 'GET /status', 'POST /leave'])
 
+interface NodeAccess extends ApiAccess {
+  /** Whether the node has certainly ended, so that another program may have its port. */
+  hasEnded?(): boolean
+}
+
 export class ApiClient {
-  readonly #access: ApiAccess
+  readonly #access: NodeAccess
   readonly #advice: string
   readonly #signal: AbortSignal
   readonly #terminal: string
@@ -55,7 +62,7 @@ export class ApiClient {
    * @param advice - the error message used when the node is unreachable
    * @param terminal - identifies the terminal whose last search the result numbers refer to; empty for none
    */
-  constructor(access: ApiAccess, advice: string, signal: AbortSignal, terminal = '') {
+  constructor(access: NodeAccess, advice: string, signal: AbortSignal, terminal = '') {
     this.#access = access
     this.#advice = advice
     this.#signal = signal
@@ -169,6 +176,11 @@ export class ApiClient {
     call: HttpCall = {},
     extraHeaders: Readonly<Record<string, string>> = {}
   ): Promise<IncomingMessage> {
+    if (this.#access.hasEnded?.()) {
+      this.#signal.throwIfAborted()
+      throw new CliError('not-running', this.#advice)
+    }
+
     const older = await this.#fetchApiDescriptionIfOlder(name)
     const { body, ...parts } = older === undefined ? call : downgradeCall(older, name, call)
     const url = new URL(`/api/v1${operationUrl(name, parts)}`, this.#access.url)
@@ -238,7 +250,9 @@ export async function openClient(
     throw new CliError('disk', message, { cause })
   })
   if (access === undefined) throw new CliError('not-running', advice)
-  return new ApiClient(access, advice, signal, terminal)
+
+  const hasEnded = (): boolean => isStoreAbandoned(dataPath(dataFolder, 'peers'), access.pid)
+  return new ApiClient({ ...access, hasEnded }, advice, signal, terminal)
 }
 
 function remoteError({ code, message, field, reason, search }: ErrorReport): CliError {

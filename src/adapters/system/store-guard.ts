@@ -21,6 +21,7 @@ import {
 } from 'node:fs'
 import { join } from 'node:path'
 import type { DatabaseSync } from 'node:sqlite'
+import { debuglog } from 'node:util'
 
 /** SQLite busy timeout, so that one of two simultaneous openers gets the lock. */
 const BUSY_MS = 50
@@ -66,6 +67,29 @@ export function lockStore(store: string): Disposable {
   return guard.move()
 }
 
+/**
+ * Whether the process that `pid` named has certainly given up a store: the lock is free, or was since taken by another process.
+ * False if the lock cannot be tested. The test is one read, which a node that is starting waits for, and it creates no file.
+ */
+export function isStoreAbandoned(store: string, pid: number): boolean {
+  const owner = ownerIn(join(store, 'OWNER'))
+  try {
+    const path = join(realpathSync.native(store), 'GUARD')
+    using database = new (process.getBuiltinModule('node:sqlite').DatabaseSync)(path, { readOnly: true })
+    database.exec('pragma schema_version')
+    return owner === undefined || owner === process.pid || !hasOpen(owner, path)
+  } catch (error) {
+    if (errorCodeOf(error) === SQLITE_BUSY) return owner !== undefined && pid > 0 && owner !== pid
+
+    debuglog('p2pnode')('cannot test the lock of %s: %s', store, error)
+    return false
+  }
+}
+
+function errorCodeOf(error: unknown): number {
+  return ((error as { errcode?: number }).errcode ?? 0) & 0xff
+}
+
 function tryLock(path: string, mayRepair = true): DatabaseSync | undefined {
   const database = new (process.getBuiltinModule('node:sqlite').DatabaseSync)(path, { timeout: BUSY_MS })
   try {
@@ -73,7 +97,7 @@ function tryLock(path: string, mayRepair = true): DatabaseSync | undefined {
     return database
   } catch (error) {
     database.close()
-    const code = ((error as { errcode?: number }).errcode ?? 0) & 0xff
+    const code = errorCodeOf(error)
     if (code === SQLITE_BUSY) return undefined
     if (!mayRepair || !DAMAGED.includes(code)) throw error
     // The lock file is damaged. SQLite could read it, so no process holds the lock and it is safe to truncate.
