@@ -1,6 +1,7 @@
 /**
  * The p2pnode entry point: parses the command line, runs the command and returns an exit code from docs/reference/scripting.md.
  */
+import { setImmediate } from 'node:timers/promises'
 import { debuglog } from 'node:util'
 import { CommanderError } from 'commander'
 import { forceExitIfDiskHangs } from '../adapters/os/exit.ts'
@@ -9,6 +10,7 @@ import { CliError, errorReport } from '../client/errors.ts'
 import { EXIT_CODES, exitCodeOf } from '../client/exit-codes.ts'
 import { createActionRunner } from './context.ts'
 import { hasJsonFlag, normaliseArgv, restoreTrailingBackslashes } from './input/argv.ts'
+import { t } from './language/language.ts'
 import { Output } from './output.ts'
 import { currentProcessContext, type ProcessContext } from './process-context.ts'
 import { buildProgram } from './program.ts'
@@ -38,18 +40,37 @@ export async function main(argv: readonly string[]): Promise<number> {
   })
   const proc = currentProcessContext(interrupt.signal)
   const outputLost = Promise.withResolvers<number>()
-  process.stdout.on('error', error => {
+  let isOutputCut = false
+  process.stdout.on('error', (error: NodeJS.ErrnoException) => {
     if (proc.outlivesOutput) return
+
     // EPIPE means that the reader has exited, as in `p2pnode search … | head -1`.
-    outputLost.resolve((error as NodeJS.ErrnoException).code === 'EPIPE' ? EXIT_CODES.done : EXIT_CODES.disk)
+    isOutputCut ||= error.code !== 'EPIPE'
+    if (isOutputCut) {
+      const out = new Output(proc, { json: hasJsonFlag(argv), quiet: false, verbose: false })
+      out.error(errorReport(new CliError('disk', t`cannot write to standard output: ${error.message}`)))
+    }
+    outputLost.resolve(EXIT_CODES.done)
+
     // Once stdout has failed, the running command is interrupted as by Ctrl-C, but prints no message.
     proc.stderr = { write: text => debuglog('p2pnode')('after the output closed: %s', text) }
     interrupt.abort()
   })
   // Failed writes to stderr are ignored, because it carries no results.
   process.stderr.on('error', () => undefined)
+
   const words = proc.platform === 'win32' ? restoreTrailingBackslashes(argv) : argv
-  return await Promise.race([outputLost.promise, run(words, proc)])
+  const code = await Promise.race([outputLost.promise, run(words, proc)])
+  await outputSettled()
+  // The launcher ends with an empty write, which a full device also refuses.
+  proc.outlivesOutput = true
+  return isOutputCut ? EXIT_CODES.disk : code
+}
+
+/** Resolves when everything that was written to stdout has left the process, or its error has been emitted. */
+async function outputSettled(): Promise<void> {
+  if (process.stdout.writableLength > 0) await new Promise(resolve => process.stdout.write('', resolve))
+  await setImmediate()
 }
 
 /** Runs the program in the given process context, prints any error and returns the exit code. */

@@ -629,6 +629,7 @@ export const SPANISH: Readonly<Record<string, string>> = {
     'este nodo no ha visto ningún dispositivo con esa invitación; para ver qué invitación usa cada dispositivo, ejecuta: p2pnode group members',
   'this node has seen {} with that invitation': 'este nodo ha visto {} con esa invitación',
   '{} device': '{} dispositivo',
+  'cannot write to standard output: {}': 'no se puede escribir en la salida estándar: {}',
   '{} hidden': '{} sin mostrar',
   '{} is hidden until it is online again; it keeps its access, and its files stay':
     '{} queda oculto hasta que vuelva a estar en línea; conserva su acceso, y sus archivos se mantienen',
