@@ -12,7 +12,7 @@ import { renameFile } from '../../adapters/os/rename.ts'
 import { removeAbandonedScratchFolders, scratchFolder } from '../../adapters/os/scratch-folder.ts'
 import { formatBytes } from '../../base/format-bytes.ts'
 import { describeDht } from '../../base/rendezvous-nodes.ts'
-import { CliError } from '../../client/errors.ts'
+import { CliError, errorReport } from '../../client/errors.ts'
 import { EXIT_CODES } from '../../client/exit-codes.ts'
 import type { SendEvent, SendProgress } from '../../node/api/api.ts'
 import { FilesChangedError } from '../../node/features/send/errors.ts'
@@ -157,7 +157,10 @@ async function send(context: Context, typed: string[], flags: SendFlags) {
   } catch (error) {
     // Ctrl-C is the normal way to end --keep, or the wait after a complete transfer in case a browser repeats the download.
     if (!(keep || hasSentAll) || !signal.aborted) throw error
-    if (changed !== undefined) throw changed
+    if (changed !== undefined) {
+      out.error(errorReport(changed), changed)
+      return EXIT_CODES.partlyDone
+    }
     out.event({ type: 'done' })
     return EXIT_CODES.done
   }
