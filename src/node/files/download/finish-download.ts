@@ -4,6 +4,7 @@
 
 import { dirname } from 'node:path'
 import { problemOf } from '../../../base/reasons.ts'
+import { hasChosenName } from '../placement/placements.ts'
 import type { DownloadItem } from './download-item.ts'
 import type { DownloadsOptions } from './download-ports.ts'
 import { isReceivedPrivately } from './download-record.ts'
@@ -17,7 +18,7 @@ export async function finishDownload(
   ports: DownloadsOptions,
   halted: AbortSignal
 ): Promise<void> {
-  const { files, clock } = ports
+  const { files, clock, destinations } = ports
   const [{ record }, { result, placement }] = [item, finished]
   if (!('files' in result) && result.outcome === 'written') await files.syncFolder(dirname(result.path))
   // The files are recorded as private before they enter the downloaded-file index, because a retry's result omits indexed files.
@@ -26,12 +27,18 @@ export async function finishDownload(
   await placement.saveToIndex()
   // A file that already existed at the destination may be private.
   const isFetched = 'files' in result || result.outcome === 'written'
+  const saved = ports.placements.get(placement.copy.id)
+  const isNamedByNode =
+    (saved !== undefined && hasChosenName(saved)) ||
+    destinations.groupFolderName(dirname(record.target)) !== undefined
   if (item.isInUserList && record.finish === 'hold' && isFetched)
-    await ports.reshares.add(resharedDownloadOf(record, result, placement), halted).catch(error => {
-      if (error === halted.reason) return
-      const { message, reason } = problemOf(error)
-      item.setError({ message: `finished, but not shared: ${message}`, reason })
-    })
+    await ports.reshares
+      .add(resharedDownloadOf(record, result, placement, isNamedByNode), halted)
+      .catch(error => {
+        if (error === halted.reason) return
+        const { message, reason } = problemOf(error)
+        item.setError({ message: `finished, but not shared: ${message}`, reason })
+      })
   if ('files' in result && result.failure !== undefined) throw result.failure
   const stats = await files.stat(result.path)
   const fields = {

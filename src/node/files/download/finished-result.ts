@@ -87,14 +87,18 @@ export function renamedFilesIn(
     }))
 }
 
+/** @param isNamedByNode - the copy has its owner's name, with at most a label that tells it from an equally named one */
 export function resharedDownloadOf(
   record: DownloadRecord,
   { path }: DownloadResult,
-  placement: LocalCopyUpdater
+  placement: LocalCopyUpdater,
+  isNamedByNode: boolean
 ): ResharedDownload {
+  const keepsLocalName = record.sourceName === undefined && (isNamedByNode || !placement.copy.isFolder)
+
   return {
     path,
-    name: placement.copy.isFolder || record.sourceName !== undefined ? record.name : basename(record.target),
+    name: keepsLocalName ? basename(record.target) : record.name,
     tree: record.tree,
     ancestor: record.ancestor,
     copy: placement.copy,

@@ -16,7 +16,7 @@ import { hasMoved } from '../downloaded-files/moved-files.ts'
 import type { ChooserFacts, Directory, Occupant, RemoteFolder, Variant } from './chooser.ts'
 import type { Destinations } from './destinations.ts'
 import { localPathOf, originInside } from './origin.ts'
-import type { Placement, Placements } from './placements.ts'
+import { type Placement, type Placements, RENAMED_SUFFIX } from './placements.ts'
 import { FolderFiles } from './shared-directory.ts'
 
 /** The timeout for listing a remote folder, in ms. After it, the folder's content is unknown. */
@@ -142,7 +142,7 @@ export class DirectoryFacts implements ChooserFacts {
       if (!(await hasMoved(move, 'some', this.#ports))) continue
 
       placements.markGone([former, ...placements.finishedWithin(path)])
-      return placements.save({ ...former, copy: `${former.copy} renamed`, path })
+      return placements.save({ ...former, copy: former.copy + RENAMED_SUFFIX, path })
     }
   }
 

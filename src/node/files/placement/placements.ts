@@ -9,6 +9,9 @@ import { containsRealPath } from '../../paths.ts'
 import { pathKey } from '../downloaded-files/downloaded-file-index.ts'
 import { compareLocations, type Origin, type StoredOrigin } from './origin.ts'
 
+/** Ends the `copy` of a placement whose directory the user has renamed. */
+export const RENAMED_SUFFIX = ' renamed'
+
 export interface Placement {
   /** The id of the local copy that has its files. */
   copy: string
@@ -35,6 +38,14 @@ export interface Placement {
   madeFolder?: boolean | undefined
   /** Set if the path is gone. Such a placement is stored only so that a finished download does not restore it. */
   isGone?: boolean | undefined
+}
+
+/** Whether a copy has the name that this node chose for it, such as `Hits` or `Hits (Owls)`, rather than one from the user. */
+export function hasChosenName({ copy, path, name, chosenBy }: Placement): boolean {
+  const isRenamed = copy.endsWith(RENAMED_SUFFIX)
+  return (
+    basename(path) === name || (chosenBy === 'node' && !isRenamed && basename(path).startsWith(`${name} (`))
+  )
 }
 
 /** Every method may throw NodeError `disk`. */

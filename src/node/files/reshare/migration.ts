@@ -3,7 +3,7 @@
  */
 import { basename, dirname, join } from 'node:path'
 import { type DownloadedFileRow, type LocalCopy, newRow } from '../downloaded-files/downloaded-file-index.ts'
-import type { PlacementStore } from '../placement/placements.ts'
+import { hasChosenName, type PlacementStore } from '../placement/placements.ts'
 import type { PartFiles } from '../saving/ports.ts'
 import type { SavedShare, SharePorts } from '../share/share-ports.ts'
 
@@ -39,9 +39,10 @@ export function useOwnersNames(
   const unnamed = new Map(shares.filter(({ called }) => called === undefined).map(each => [each.id, each]))
   if (unnamed.size === 0) return
 
-  for (const { copy, path, name, kind, isGone } of placementStore.placements()) {
+  for (const placement of placementStore.placements()) {
+    const { copy, path, name, kind, isGone } = placement
     const link =
-      kind === 'file' || isGone || basename(path) === name ? undefined : placed.localCopy(copy)?.share
+      kind === 'file' || isGone || hasChosenName(placement) ? undefined : placed.localCopy(copy)?.share
     const share = link && unnamed.get(link.id)
     if (share !== undefined && [path, link?.real].includes(share.path)) share.called = name.normalize()
   }
