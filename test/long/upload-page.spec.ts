@@ -1,6 +1,7 @@
 /**
  * Tests the upload page in Chromium over an unreliable connection.
  */
+
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
@@ -8,6 +9,7 @@ import { mkdir, readdir, readFile, rm, stat, utimes } from 'node:fs/promises'
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
 import { join } from 'node:path'
 import type { Browser, Page } from 'playwright-core'
+import { loadIdentity } from '../../src/adapters/libp2p/host/identity.ts'
 import { LocalNodes } from '../network/local-nodes.ts'
 import { findChromium, launchChromium, PHONE } from '../support/chromium.ts'
 import { writeFiles } from '../support/page-samples.ts'
@@ -159,6 +161,17 @@ describe(`the upload page${chromium === undefined ? ' [skipped: no chromium in P
     await shows('the folder is empty')
     if (process.env.SCREENSHOTS) await page.screenshot({ path: join(process.env.SCREENSHOTS, 'dropped.png') })
     assert.deepEqual(await saved(), ['Trip', 'Trip/day 1', 'Trip/day 1/a.jpg', 'Trip/empty.txt', 'b.jpg'])
+  })
+
+  it("leaves out a recycle bin and a node's state, and reports them", async () => {
+    await open()
+    await writeFiles(phone, { 'USB/$RECYCLE.BIN/a': 'a', 'USB/group.json': '{}', 'USB/b.jpg': 'b' })
+    await loadIdentity(join(phone, 'USB/key'))
+
+    await page.locator('#folder-picker').setInputFiles(join(phone, 'USB'))
+
+    await shows('1 of 1 on the computer. Left out: 3.')
+    assert.deepEqual(await saved(), ['USB', 'USB/b.jpg'])
   })
 
   it('reports a file that has become unreadable, and sends the next one', async () => {
