@@ -53,6 +53,7 @@ import { createGroupFolders } from './daemon/features/group-folders.ts'
 import { createReceiveFeature } from './daemon/features/receive.ts'
 import { createReplicas } from './daemon/features/replicas.ts'
 import { createSavedSearchFeature } from './daemon/features/saved-searches.ts'
+import { createRoomFeature } from './daemon/features/room.ts'
 import { createSendFeature } from './daemon/features/send.ts'
 import { serveRestrictedListings } from './daemon/features/serve-restricted.ts'
 import { createShares } from './daemon/features/shares.ts'
@@ -150,6 +151,7 @@ function allFeatures(base: FeatureBase, shares: Feature, downloads: Feature): Fe
     { api: { restart: () => context.restart() }, services: { work: [configured] } },
     serveRestrictedListings(base),
     replicas,
+    createRoomFeature(base),
     ...common,
     createServedContentFeature(base, send.open, replicas.api.replicas)
   ]

@@ -27,6 +27,7 @@ import type {
   ReceiveRequest,
   SearchEvent,
   SearchQuery,
+  RoomEvent,
   SendEvent,
   SendRequest,
   SettingsApi,
@@ -391,6 +392,14 @@ export class FakeNode implements NodeApi {
   ): AsyncGenerator<ReceiveEvent> {
     yield { type: 'ready', url: 'http://127.0.0.1:4802/secret', folder }
     if (this.endless) await this.#untilAborted(signal)
+  }
+
+  async *inviteRoom({ signal }: { signal: AbortSignal }): AsyncGenerator<RoomEvent> {
+    yield { type: 'code', code: '4821-apricot-fox-violin', endsAt: 0 }
+    const devices = ['ana~7f3k', 'ben~9x2m'].map((label, i) => ({ peerId: label, label, hasJoined: i === 0 }))
+    yield { type: 'progress', devices, wrongCodes: 0 }
+    if (this.endless) await this.#untilAborted(signal)
+    yield { type: 'done', reason: 'removal', devices, wrongCodes: 0 }
   }
 
   async *send(

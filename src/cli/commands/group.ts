@@ -9,6 +9,7 @@ import type { Log } from '../../daemon/core/options.ts'
 import type { Group, GroupMember, Share } from '../../node/api/api.ts'
 import { parseYesNo } from '../../node/api/typed-values.ts'
 import { devicesRemovedWith, shortId } from '../../node/network/group/named-member.ts'
+import { MAX_WRONG_CODE_ATTEMPTS } from '../../send/index.ts'
 import { MAX_INVITATION_BYTES } from '../../typed/invitation-text.ts'
 import { parseQueryOrTarget } from '../../typed/parse-target.ts'
 import { peerName } from '../../typed/peer-name.ts'
@@ -72,8 +73,9 @@ export function addGroupCommands(program: Command, run: ActionRunner): void {
     .option(...RENDEZVOUS)
     .action(run(internet))
   group
-    .command('invite <label>')
+    .command('invite [label]')
     .description("create a secret invitation link for one person's devices")
+    .option('--room', 'instead, show one short code that gives each device on this LAN its own invitation')
     .action(run(invite))
   group
     .command('join <link...>')
@@ -183,7 +185,12 @@ function internetText({ internet }: Group): string {
     : t`the group uses ${dht}, but this node does not; to let this node use it: p2pnode group internet on`
 }
 
-async function invite({ client, out, proc }: Context, label: string): Promise<void> {
+async function invite(context: Context, label: string | undefined, { room = false }: { room?: boolean }): Promise<void> {
+  if (room === (label !== undefined))
+    throw new CliError('usage', t`specify either a label or --room`, { field: 'label' })
+  if (label === undefined) return await inviteRoom(context)
+
+  const { client, out, proc } = context
   const invitation = await (await client()).request('POST /group/invitations', { body: { label } })
   out.result(invitation, () => `${invitation.link}\n`)
   if (!out.json && !out.quiet && proc.stdout.isTTY === true) {
@@ -206,7 +213,42 @@ async function invite({ client, out, proc }: Context, label: string): Promise<vo
     )
 }
 
-/** Reads the invitation that a founder's page sends with a short code. */
+async function inviteRoom({ client, out, proc, signal }: Context): Promise<void> {
+  out.streaming = true
+  const listed = new Set<string>()
+  let wrongCodes = 0
+  const endings = {
+    expired: t`the code has ended, because 30 minutes have passed`,
+    full: t`the code has ended, because it has issued 100 invitations`,
+    removal: t`the code has ended, because a member was removed`
+  }
+
+  try {
+    for await (const event of (await client()).events('POST /group/room')) {
+      out.event(event)
+      if (event.type === 'code') {
+        if (!out.json) proc.stdout.write(`p2pnode group join ${event.code}\n`)
+        out.note(t`anyone on this LAN who has the code can join for 30 minutes; press Ctrl-C when everyone has joined`)
+        continue
+      }
+
+      for (const { label, hasJoined } of event.devices) {
+        if (!hasJoined || listed.has(label)) continue
+        listed.add(label)
+        out.note(t`${escapeForTerminal(label)} has joined (${listed.size})`)
+      }
+      if (event.wrongCodes > wrongCodes) out.warn(t`someone has tried a wrong code (${event.wrongCodes} of ${MAX_WRONG_CODE_ATTEMPTS})`)
+      wrongCodes = event.wrongCodes
+      if (event.type === 'done') return out.note(endings[event.reason])
+    }
+  } catch (error) {
+    if (!signal.aborted) throw error
+    return out.note(t`the code has ended; to see who has joined, run: p2pnode group members`)
+  }
+  throw new CliError('not-running', t`the node stopped, so the code has ended`)
+}
+
+/** Reads the invitation that a founder sends with a short code. */
 async function receiveInvitation({ client }: Context, code: string): Promise<string> {
   const chunks: Uint8Array[] = []
   let size = 0

@@ -3,6 +3,7 @@
  */
 
 import { hostname } from 'node:os'
+import type { PersonalFileSource } from '../../node/features/send/personal-files.ts'
 import type { Libp2p, ServiceMap } from '@libp2p/interface'
 import type { memory } from '@libp2p/memory'
 import type { ServiceFactoryMap } from 'libp2p'
@@ -73,6 +74,8 @@ export interface ParsedOptions
   downloads: string
   /** Whether this is a temporary node that exists only to send one transfer over the Internet. */
   isInternetSender?: boolean
+  /** Set on the temporary node of a room code. Provides each receiver's invitation. */
+  invitationFileFor?: PersonalFileSource | undefined
   /** The 32 bytes from which a test network derives a new node's identity. */
   identitySeed?: Uint8Array
   /** Lets a test network change what the node sends on a stream. */

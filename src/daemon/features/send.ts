@@ -20,11 +20,14 @@ import { Sends } from '../../node/features/send/sends.ts'
 import { isLocalOnly, unconnectedBootstrapAddresses } from '../../node/network/reach/reachability-view.ts'
 import { browserUploadMeter } from '../../node/network/upload/browser-upload-meter.ts'
 import { ChangeSignal } from '../../node/timing/change-signal.ts'
+import { timeLimit } from '../../node/timing/time-limit.ts'
 import type { Feature } from '../core/feature.ts'
 import { createIncomingOffers, outgoingOfferPorts } from './device-offers.ts'
 import type { FeatureBase } from './downloads.ts'
 import { InternetSendCodes } from './internet-send-codes.ts'
 import { TemporaryNodeSends } from './temporary-node-sends.ts'
+
+const NICKNAME_TIMEOUT_MS = 3_000
 
 export function createSendFeature(base: FeatureBase): Feature & { open: ActiveSends } {
   const { context, network, search, transfer, downloads, fetching, contentSources } = base
@@ -44,8 +47,16 @@ export function createSendFeature(base: FeatureBase): Feature & { open: ActiveSe
     self,
     nickname,
     nicknameOf,
+    async findNickname(peer, signal) {
+      // Peers exchange their nicknames when they become neighbours.
+      using limit = timeLimit(clock, NICKNAME_TIMEOUT_MS, signal)
+      await links.open(peer, limit.signal).catch(onError)
+      return base.targets.nickname(peer)
+    },
     links: streams,
-    mayIntroduce: peer => peer !== self && access.allowsIntroductions(peer),
+    invitationFileFor: options.invitationFileFor,
+    mayIntroduce: peer =>
+      peer !== self && options.invitationFileFor === undefined && access.allowsIntroductions(peer),
     addressesFor: (receiver, peer) => contacts.addressesFor(receiver, peer),
     web: webSendServer(
       () => lanAddress(view.addresses()),

@@ -4,6 +4,7 @@
 import { scratchFolder } from '../../adapters/os/scratch-folder.ts'
 import type { SendEvent, SendRequest } from '../../node/api/api.ts'
 import { badInputError, stoppingError } from '../../node/api/errors.ts'
+import type { PersonalFileSource } from '../../node/features/send/personal-files.ts'
 import type { Network } from '../core/network.ts'
 import type { NodeContext } from '../core/node-context.ts'
 import {
@@ -47,7 +48,7 @@ export class TemporaryNodeSends {
   }
 
   /** @throws the same errors as `Sends.send` */
-  async *send(request: SendRequest, given: AbortSignal): AsyncGenerator<SendEvent> {
+  async *send(request: SendRequest, given: AbortSignal, invitationFileFor?: PersonalFileSource): AsyncGenerator<SendEvent> {
     if (request.internet === true && request.web === true)
       throw badInputError(
         'web',
@@ -55,7 +56,7 @@ export class TemporaryNodeSends {
       )
     const signal = AbortSignal.any([given, this.#stopping.signal])
     signal.throwIfAborted()
-    const starting = this.#start(request)
+    const starting = this.#start(request, invitationFileFor)
     let closing: Promise<void> | undefined
     const close = (): Promise<void> => {
       closing ??= starting
@@ -78,7 +79,7 @@ export class TemporaryNodeSends {
     }
   }
 
-  async #start({ internet }: SendRequest): Promise<Pick<RunningNode, 'node'> & AsyncDisposable> {
+  async #start({ internet }: SendRequest, invitationFileFor: PersonalFileSource | undefined): Promise<Pick<RunningNode, 'node'> & AsyncDisposable> {
     const { dataFolder, nickname } = this.#context
     const options = this.#context.settings.options()
     await using starting = new AsyncDisposableStack()
@@ -98,6 +99,7 @@ export class TemporaryNodeSends {
         listen: secondNodeListenAddresses(options.listen, this.#network.view.addresses()),
         announce: [],
         libp2p: undefined,
+        invitationFileFor,
         // Saved settings must not override these options.
         fixedBy: { ...options.fixedBy, name: 'send', bootstrap: 'send', rendezvous: 'send' },
         ...(internet === true && INTERNET_ONLY)

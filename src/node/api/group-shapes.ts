@@ -7,7 +7,7 @@ import * as z from 'zod'
 import { isRendezvousNode, MAX_RENDEZVOUS_NODES } from '../../base/rendezvous-nodes.ts'
 import { MAX_PARAM_LENGTH } from './limits.ts'
 
-const MAX_NAME_LENGTH = 64
+export const MAX_NAME_LENGTH = 64
 const MAX_LINK_LENGTH = 8192
 
 const name = z
@@ -130,6 +130,24 @@ export const invitationSchema = z.object({
   rendezvous: rendezvous.optional()
 })
 export type Invitation = z.infer<typeof invitationSchema>
+
+const roomProgressSchema = z.object({
+  /** The devices that have proved the code. `hasJoined`: the device has connected as a member. */
+  devices: z.array(z.object({ peerId: z.string(), label: z.string(), hasJoined: z.boolean() })),
+  wrongCodes: z.number()
+})
+export type RoomProgress = z.infer<typeof roomProgressSchema>
+
+const roomEndingSchema = z.enum(['expired', 'full', 'removal'])
+export type RoomEnding = z.infer<typeof roomEndingSchema>
+
+export const roomEventSchema = z.discriminatedUnion('type', [
+  /** `endsAt`: when the code expires, in ms since the epoch. */
+  z.object({ type: z.literal('code'), code: z.string(), endsAt: z.number() }),
+  roomProgressSchema.extend({ type: z.literal('progress') }),
+  roomProgressSchema.extend({ type: z.literal('done'), reason: roomEndingSchema })
+])
+export type RoomEvent = z.infer<typeof roomEventSchema>
 
 const strandedSchema = z.object({
   cid: z.string(),

@@ -680,6 +680,11 @@ export const OPERATIONS = {
     status: 201,
     output: group.invitationSchema
   },
+  'POST /group/room': {
+    summary: 'give each device that presents a short code its own invitation; the client must stay connected',
+    call: ['stream, reveals', 'inviteRoom', 'options'],
+    events: group.roomEventSchema
+  },
   'POST /group/preview': {
     summary: 'preview what joining a group would expose or make unreachable',
     call: ['wait', 'group.preview', 'body.link'],

@@ -9,10 +9,12 @@ import { CopyButton } from '../ui/copy.tsx'
 import { ActivityIndicator, Dialog } from '../ui/parts.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
 import { InvitationCode } from './invitation-code.tsx'
+import { InviteRoom } from './invite-room.tsx'
 
 export function InviteMember() {
   const { group: w, internet, copyLink, close, newLink } = uiStrings.value
   const [invitation, setInvitation] = useState<Invitation>()
+  const [isRoomOpen, setRoomOpen] = useState(false)
   const [problem, attempt] = useErrorCapture()
   /** The existing invitation with the label that the user entered. */
   const [existing, setExisting] = useState<GroupMember & { label: string }>()
@@ -76,6 +78,12 @@ export function InviteMember() {
         </button>
       </form>
       <ErrorMessage text={problem} />
+      <div class="acts">
+        <button type="button" aria-haspopup="dialog" onClick={() => setRoomOpen(true)}>
+          {w.room.title}
+        </button>
+      </div>
+      {isRoomOpen && <InviteRoom onClose={() => setRoomOpen(false)} />}
       {existing !== undefined && invitation === undefined && (
         <Confirm
           title={w.alreadyInvited(existing.label)}

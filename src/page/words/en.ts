@@ -121,6 +121,16 @@ export const en = {
   },
 
   group: {
+    room: {
+      title: 'Invite a room',
+      help: 'Anyone on this local network can join by typing this code into their search field. Each device gets its own invitation. The code works for 30 minutes, while this window is open.',
+      joined: (n: number) => `Devices that have joined: ${f.number(n)}`,
+      ended: {
+        expired: 'The code has ended, because 30 minutes have passed.',
+        full: 'The code has ended, because it has issued 100 invitations.',
+        removal: 'The code has ended, because a member was removed.'
+      }
+    },
     noCode: 'No short code is available.',
     codeUsed: 'The code has been used.',
     codeHelp:

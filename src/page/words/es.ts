@@ -116,6 +116,16 @@ export const es: UiStrings = {
   },
 
   group: {
+    room: {
+      title: 'Invitar a una sala',
+      help: 'Cualquiera en esta red local puede unirse escribiendo este código en su campo de búsqueda. Cada dispositivo recibe su propia invitación. El código sirve durante 30 minutos, mientras esta ventana siga abierta.',
+      joined: n => `Dispositivos que se han unido: ${f.number(n)}`,
+      ended: {
+        expired: 'El código ha caducado, porque han pasado 30 minutos.',
+        full: 'El código ha caducado, porque ya emitió 100 invitaciones.',
+        removal: 'El código ha caducado, porque se expulsó a un miembro.'
+      }
+    },
     noCode: 'No hay código corto disponible.',
     codeUsed: 'El código ya se ha usado.',
     codeHelp:

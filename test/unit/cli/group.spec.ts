@@ -106,6 +106,18 @@ describe('the `group` command', () => {
     assert.equal(removals, 4)
   })
 
+  it('prints the command for a room, the devices that have joined, and why the code ended', async () => {
+    const { code, out, err } = await cli.command('group invite --room')
+
+    assert.deepEqual([code, out], [0, 'p2pnode group join 4821-apricot-fox-violin\n'])
+    assert.match(
+      err,
+      /joined\nana~7f3k has joined \(1\)\nthe code has ended, because a member was removed\n$/
+    )
+    for (const line of ['group invite', 'group invite ana --room'])
+      assert.equal((await cli.command(line)).code, 2)
+  })
+
   it('warns that a backup is unencrypted and omits some data, and lists the shares that a restore skipped', async () => {
     await using again = await startCliNode()
     assert.match((await again.command('group backup family.key')).err, /not encrypted.*does not contain/s)

@@ -30,11 +30,12 @@ import { sleep } from '../../timing/timers.ts'
 import { FilesChangedError } from './errors.ts'
 import { Introducer, type IntroducerPorts } from './introducer.ts'
 import { checkRecipient, type OutgoingOfferPorts, repeatOffer, withdrawOffer } from './outgoing-offer.ts'
+import { type PersonalFileSource, PersonalFiles, type PersonalFilesPorts } from './personal-files.ts'
 import { type RecipientCandidate, type RecipientDevice, recipientNamed } from './recipient.ts'
-import { type SelectionPorts, selectSendItems } from './selection.ts'
+import { selectSendItems } from './selection.ts'
 import type { CodeAnnouncer, SendLinks, SendStream, WebSend, WebSendServer } from './send-ports.ts'
 import { SendSession } from './send-session.ts'
-import { SentFiles, type SentFilesPorts } from './sent-files.ts'
+import { SentFiles } from './sent-files.ts'
 import { streamPair } from './stream-pair.ts'
 
 /** The maximum lifetime of a code, in ms. */
@@ -48,10 +49,12 @@ const PROGRESS_MS = 100
 /** The interval at which a transfer's progress is refreshed, in ms, because its rates and deadlines change with time alone. */
 const REFRESH_MS = 1_000
 
-export interface SendsPorts extends SelectionPorts, SentFilesPorts, OutgoingOfferPorts, IntroducerPorts {
+export interface SendsPorts extends PersonalFilesPorts, OutgoingOfferPorts, IntroducerPorts {
   mayIntroduce(peer: PeerKey): boolean
   /** Returns the other devices of the group. @throws NodeError `bad-input` if this node is not in a group */
   devices(): RecipientCandidate[]
+  /** If set, each receiver is offered its own invitation instead of the files. */
+  invitationFileFor: PersonalFileSource | undefined
   nickname: string
   nicknameOf(peer: PeerKey): string | undefined
   links: SendLinks
@@ -76,10 +79,12 @@ export class Sends {
   readonly #open = new Map<string, SendSession>()
   /** The running exchanges with receivers that have passed the code handshake or have been sent an offer. */
   readonly #exchanges = new Set<Promise<void>>()
+  readonly #invitations: PersonalFiles | undefined
   #stopping = new AbortController()
 
   constructor(ports: SendsPorts) {
     this.#ports = ports
+    this.#invitations = ports.invitationFileFor && new PersonalFiles(ports.invitationFileFor, ports)
     ports.links.serve((peer, stream) => this.#handleStream(peer, stream))
   }
 
@@ -297,7 +302,12 @@ export class Sends {
     using connected = new DisposableStack()
     connected.use(sending.onReceiverConnected(peer))
     try {
-      const item = await abortable(sending.prepareItem(), ended)
+      const item = await abortable(
+        this.#invitations?.itemFor(peer, sending.ended) ?? sending.prepareItem(),
+        ended
+      )
+      if (item === undefined) return await stream.write(stopMessage([]))
+
       await sending.files.findChanges()
       const reportChanges = this.#changeReporter(sending, receiver, stream, stopped)
       connected.use(sending.files.watchChanges(() => reportChanges().catch(this.#ports.onError)))

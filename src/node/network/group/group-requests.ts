@@ -204,7 +204,7 @@ export class GroupRequests implements GroupApi {
   invite(input: string): Promise<Invitation> {
     return this.#enqueue(async () => {
       const label = checked('label', groupLabelSchema.shape.label, input)
-      const { membership, secret, invitations } = this.#requireFounder('invite')
+      const { membership, secret, invitations } = requireFounder(this.#ports.membership, 'invite')
       if (invitations.some(each => each.label === label && !membership.removedInvitations.has(each.id)))
         throw conflictError(
           `${label} already has an invitation; choose another label, or revoke it with: p2pnode group remove ${/^[\w.-]+$/.test(label) ? label : 'LABEL'}`
@@ -342,7 +342,7 @@ export class GroupRequests implements GroupApi {
     return this.#enqueue(async () => {
       refuseInvitation('label', label)
       checked('label', groupMemberParamsSchema.shape.label, label)
-      const { membership, secret } = this.#requireFounder('remove')
+      const { membership, secret } = requireFounder(this.#ports.membership, 'remove')
       const member = resolveMember(await this.members(), label, this.#ports.self)
       if (member.id === membership.invitation)
         throw badInputError(
@@ -486,15 +486,7 @@ export class GroupRequests implements GroupApi {
   }
 
   #requireMembership(): Membership {
-    if (this.#ports.membership !== undefined) return this.#ports.membership
-    throw conflictError('this node is in the open network, not in a group; see: p2pnode group --help')
-  }
-
-  #requireFounder(verb: string): NonNullable<GroupState['founder']> & { membership: Membership } {
-    const membership = this.#requireMembership()
-    const { founder, name } = membership.state
-    if (founder !== undefined) return { ...founder, membership }
-    throw forbiddenError(`only the founder of ${name} can ${verb} members`)
+    return requireMembership(this.#ports.membership)
   }
 
   #refuseOtherGroup(id: PeerKey | undefined): void {
@@ -532,6 +524,19 @@ export class GroupRequests implements GroupApi {
         message: `switching networks would make the last copy of a file unreachable: ${reasons.join('; ')}; to proceed anyway, use --force`
       })
   }
+}
+
+function requireMembership(membership: Membership | undefined): Membership {
+  if (membership !== undefined) return membership
+  throw conflictError('this node is in the open network, not in a group; see: p2pnode group --help')
+}
+
+/** @throws NodeError `conflict` in the open network; `forbidden` on any member but the founder */
+export function requireFounder(given: Membership | undefined, verb: string): NonNullable<GroupState['founder']> & { membership: Membership } {
+  const membership = requireMembership(given)
+  const { founder, name } = membership.state
+  if (founder !== undefined) return { ...founder, membership }
+  throw forbiddenError(`only the founder of ${name} can ${verb} members`)
 }
 
 /**

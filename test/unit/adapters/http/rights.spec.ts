@@ -46,6 +46,7 @@ const MIN_ROLE: Record<string, (typeof ROLES)[number] | 'all'> = {
   'PATCH /api/v1/shares/:id': 'admin',
   'GET /api/v1/served': 'admin',
   'POST /api/v1/sends': 'admin',
+  'POST /api/v1/group/room': 'admin',
   'GET /api/v1/offers': 'admin',
   'POST /api/v1/offers/:id/accept': 'admin',
   'DELETE /api/v1/offers/:id': 'admin',
