@@ -10,6 +10,7 @@ export const REASONS = [
   'code-used',
   'code-expired',
   'invitation-code',
+  'file-code',
   'code-busy',
   'unknown-code',
   'sender-stopped',

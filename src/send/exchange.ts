@@ -33,9 +33,9 @@ export const MAX_RECEIVERS = 1_000
 
 /**
  * Why a key exchange is refused. `wrong`: wrong secret; `busy`: no attempt is available now; `used`: another peer has redeemed
- * the code; `over`: the code has expired or been invalidated.
+ * the code; `over`: the code has expired or been invalidated; `no-invitation`: the peer wants an invitation, but the code carries files.
  */
-export type ExchangeRefusal = 'wrong' | 'busy' | 'used' | 'over'
+export type ExchangeRefusal = 'wrong' | 'busy' | 'used' | 'over' | 'no-invitation'
 
 export interface ExchangeRequest {
   sid: Uint8Array
@@ -144,14 +144,17 @@ export class ExchangeResponder {
   /**
    * Verifies the initiator's confirmation tag. If it is correct, grants the peer access to the transfer and returns the sender's
    * tag.
+   *
+   * @param refusal - the response to a correct tag instead, which leaves the code unused
    */
-  onTag(initiator: PeerKey, tag: Uint8Array): Uint8Array | ExchangeRefusal {
+  onTag(initiator: PeerKey, tag: Uint8Array, refusal?: ExchangeRefusal): Uint8Array | ExchangeRefusal {
     const run = this.#runs.get(initiator)
     if (!this.#runs.delete(initiator) || run === undefined) return 'busy'
     if (!isSameTag(run.expected, tag)) {
       this.#wrongTags++
       return 'wrong'
     }
+    if (refusal !== undefined) return refusal
     // A concurrent key exchange by another peer finished first.
     if (!this.#options.keep && this.#receivers.size > 0 && !this.#receivers.has(initiator)) return 'used'
     this.#receivers.add(initiator)

@@ -41,9 +41,16 @@ export interface DeliveryReceipt {
 export type SendMessage =
   /**
    * Starts the key exchange. `address` is a cid derived from the public part of the transfer code. With `skipsChanged`, the
-   * requester understands `changed`.
+   * requester understands `changed`. With `wantsInvitation`, it accepts nothing but an invitation to a group.
    */
-  | { type: 'ask'; address: string; sid: Uint8Array; share: Uint8Array; skipsChanged?: true }
+  | {
+      type: 'ask'
+      address: string
+      sid: Uint8Array
+      share: Uint8Array
+      skipsChanged?: true
+      wantsInvitation?: true
+    }
   | { type: 'share'; share: Uint8Array }
   | { type: 'tag'; tag: Uint8Array }
   /** Describes the content being sent. If `acknowledges` is set, the sender echoes each delivery receipt that has an outcome. */
@@ -61,7 +68,7 @@ export type SendMessage =
  * The refusal reasons. Each is encoded on the wire as the 1-based position in the list. `unknown`: this node has no outgoing
  * transfer whose code has the requested address.
  */
-const REFUSALS = ['unknown', 'wrong', 'busy', 'used', 'over'] as const
+const REFUSALS = ['unknown', 'wrong', 'busy', 'used', 'over', 'no-invitation'] as const
 const OUTCOMES = ['saved', 'partial', 'failed', 'corrupt'] as const
 
 /** The space for changed paths in a frame, and the encoding overhead per path, in bytes. */
@@ -85,7 +92,8 @@ const MESSAGE = form.oneOf<SendMessage, pb.SendMessage>({
     address: form.cid,
     sid: form.fixedBytes(CPACE_SESSION_ID_BYTES),
     share,
-    skipsChanged: form.optionalFlag
+    skipsChanged: form.optionalFlag,
+    wantsInvitation: form.optionalFlag
   }),
   share: form.record({ share }),
   tag: form.record({ tag: form.fixedBytes(CPACE_TAG_BYTES) }),

@@ -10,7 +10,6 @@ import type { Group, GroupMember, Share } from '../../node/api/api.ts'
 import { parseYesNo } from '../../node/api/typed-values.ts'
 import { devicesRemovedWith, shortId } from '../../node/network/group/named-member.ts'
 import { MAX_WRONG_CODE_ATTEMPTS } from '../../send/index.ts'
-import { MAX_INVITATION_BYTES } from '../../typed/invitation-text.ts'
 import { parseQueryOrTarget } from '../../typed/parse-target.ts'
 import { peerName } from '../../typed/peer-name.ts'
 import type { ActionRunner, Context } from '../context.ts'
@@ -185,7 +184,11 @@ function internetText({ internet }: Group): string {
     : t`the group uses ${dht}, but this node does not; to let this node use it: p2pnode group internet on`
 }
 
-async function invite(context: Context, label: string | undefined, { room = false }: { room?: boolean }): Promise<void> {
+async function invite(
+  context: Context,
+  label: string | undefined,
+  { room = false }: { room?: boolean }
+): Promise<void> {
   if (room === (label !== undefined))
     throw new CliError('usage', t`specify either a label or --room`, { field: 'label' })
   if (label === undefined) return await inviteRoom(context)
@@ -228,7 +231,9 @@ async function inviteRoom({ client, out, proc, signal }: Context): Promise<void>
       out.event(event)
       if (event.type === 'code') {
         if (!out.json) proc.stdout.write(`p2pnode group join ${event.code}\n`)
-        out.note(t`anyone on this LAN who has the code can join for 30 minutes; press Ctrl-C when everyone has joined`)
+        out.note(
+          t`anyone on this LAN who has the code can join for 30 minutes; press Ctrl-C when everyone has joined`
+        )
         continue
       }
 
@@ -237,7 +242,8 @@ async function inviteRoom({ client, out, proc, signal }: Context): Promise<void>
         listed.add(label)
         out.note(t`${escapeForTerminal(label)} has joined (${listed.size})`)
       }
-      if (event.wrongCodes > wrongCodes) out.warn(t`someone has tried a wrong code (${event.wrongCodes} of ${MAX_WRONG_CODE_ATTEMPTS})`)
+      if (event.wrongCodes > wrongCodes)
+        out.warn(t`someone has tried a wrong code (${event.wrongCodes} of ${MAX_WRONG_CODE_ATTEMPTS})`)
       wrongCodes = event.wrongCodes
       if (event.type === 'done') return out.note(endings[event.reason])
     }
@@ -250,21 +256,8 @@ async function inviteRoom({ client, out, proc, signal }: Context): Promise<void>
 
 /** Reads the invitation that a founder sends with a short code. */
 async function receiveInvitation({ client }: Context, code: string): Promise<string> {
-  const chunks: Uint8Array[] = []
-  let size = 0
-  for await (const bytes of (await client()).bytes(
-    { params: { cid: parseQueryOrTarget(code).text } },
-    0,
-    () => {}
-  )) {
-    size += bytes.length
-    if (size > MAX_INVITATION_BYTES)
-      throw new CliError(
-        'bad-input',
-        'this code carries a file, not an invitation; use it with: p2pnode get CODE'
-      )
-    chunks.push(bytes)
-  }
+  const call = { params: { cid: parseQueryOrTarget(code).text }, query: { invitation: true } }
+  const chunks = await Array.fromAsync((await client()).bytes(call, 0, () => {}))
   return Buffer.concat(chunks).toString()
 }
 

@@ -3,7 +3,6 @@
  */
 
 import { signal } from '@preact/signals'
-import { MAX_INVITATION_BYTES } from '../../typed/invitation-text.ts'
 import { parseQueryOrTarget } from '../../typed/parse-target.ts'
 import { fetchContent } from '../api/client.ts'
 import { navigate } from './routes.ts'
@@ -19,8 +18,9 @@ export function openIfInvitation(typed: string): boolean {
   return true
 }
 
-/** Reads the invitation that a founder sends with a code, which uses the code up. */
+/** Reads the invitation that a founder sends with a code, which uses the code up. A file's code fails, and stays unused. */
 export async function receiveInvitation(code: string, signal: AbortSignal): Promise<string> {
-  const headers = { range: `bytes=0-${MAX_INVITATION_BYTES - 1}` }
-  return new TextDecoder().decode(await fetchContent({ params: { cid: code }, query: {}, headers, signal }))
+  return new TextDecoder().decode(
+    await fetchContent({ params: { cid: code }, query: { invitation: true }, signal })
+  )
 }

@@ -7,6 +7,7 @@ export const CAUSES: Readonly<Partial<Record<Reason, string>>> = {
   'unknown-code': 'This code is mistyped, used or cancelled. Check it, or ask for a new one',
   'sender-not-found':
     'The sender was not found. If they are on another network, ask for a code for “Anywhere”',
+  'file-code': 'This code carries a file, not an invitation. Type it into the search field',
   'misplaced-secret': 'This looks like a code, a key or an invitation, and others would see it here',
   'unknown-name': 'Nothing with this name was found',
   'ambiguous-name': 'Several things have this name',

@@ -9,6 +9,7 @@ const CAUSES: Readonly<Record<Reason, string>> = {
   'incomplete-code': 'Un código tiene cuatro cifras y tres palabras, o cuatro palabras si es para Internet',
   'code-used': 'Otra persona ya usó este código: pide uno nuevo',
   'code-expired': 'El código ya no sirve: hace falta uno nuevo',
+  'file-code': 'Este código contiene un archivo, no una invitación: escríbelo en el campo de búsqueda',
   'invitation-code': 'Este código contiene una invitación a un grupo',
   'code-busy': 'Otras personas están probando este código: inténtalo de nuevo',
   'unknown-code': 'Nadie está enviando con este código: revisa el número y las primeras palabras',

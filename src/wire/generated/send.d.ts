@@ -30,6 +30,10 @@ export declare namespace SendMessage {
         field: '$.ask.skipsChanged';
         value: boolean;
     }
+    interface SendMessageAskWantsInvitationFieldEvent {
+        field: '$.ask.wantsInvitation';
+        value: boolean;
+    }
     interface SendMessageShareShareFieldEvent {
         field: '$.share.share';
         value: Uint8Array<ArrayBuffer>;
@@ -106,13 +110,14 @@ export declare namespace SendMessage {
     }
     function encode(obj: Partial<SendMessage>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<SendMessage>): SendMessage;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<SendMessage>): Generator<SendMessageAskAddressFieldEvent | SendMessageAskSidFieldEvent | SendMessageAskShareFieldEvent | SendMessageAskSkipsChangedFieldEvent | SendMessageShareShareFieldEvent | SendMessageTagTagFieldEvent | SendMessageOfferCidFieldEvent | SendMessageOfferPathFieldEvent | SendMessageOfferSizeFieldEvent | SendMessageOfferAcknowledgesFieldEvent | SendMessageOfferIntroducesFieldEvent | SendMessageRefusedReasonFieldEvent | SendMessageRefusedChangedFieldEvent | SendMessageRefusedChangedTotalFieldEvent | SendMessageReceivedBytesFieldEvent | SendMessageReceivedAllFieldEvent | SendMessageReceivedOutcomeFieldEvent | SendMessageIntroducePeerFieldEvent | SendMessageIntroduceAddressesFieldEvent | SendMessageWithdrawPeerFieldEvent | SendMessageChangedPathFieldEvent | SendMessageChangedCidFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<SendMessage>): Generator<SendMessageAskAddressFieldEvent | SendMessageAskSidFieldEvent | SendMessageAskShareFieldEvent | SendMessageAskSkipsChangedFieldEvent | SendMessageAskWantsInvitationFieldEvent | SendMessageShareShareFieldEvent | SendMessageTagTagFieldEvent | SendMessageOfferCidFieldEvent | SendMessageOfferPathFieldEvent | SendMessageOfferSizeFieldEvent | SendMessageOfferAcknowledgesFieldEvent | SendMessageOfferIntroducesFieldEvent | SendMessageRefusedReasonFieldEvent | SendMessageRefusedChangedFieldEvent | SendMessageRefusedChangedTotalFieldEvent | SendMessageReceivedBytesFieldEvent | SendMessageReceivedAllFieldEvent | SendMessageReceivedOutcomeFieldEvent | SendMessageIntroducePeerFieldEvent | SendMessageIntroduceAddressesFieldEvent | SendMessageWithdrawPeerFieldEvent | SendMessageChangedPathFieldEvent | SendMessageChangedCidFieldEvent>;
 }
 export interface Ask {
     address: Uint8Array<ArrayBuffer>;
     sid: Uint8Array<ArrayBuffer>;
     share: Uint8Array<ArrayBuffer>;
     skipsChanged?: boolean;
+    wantsInvitation?: boolean;
 }
 export declare namespace Ask {
     const codec: () => Codec<Ask>;
@@ -132,9 +137,13 @@ export declare namespace Ask {
         field: '$.skipsChanged';
         value: boolean;
     }
+    interface AskWantsInvitationFieldEvent {
+        field: '$.wantsInvitation';
+        value: boolean;
+    }
     function encode(obj: Partial<Ask>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Ask>): Ask;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Ask>): Generator<AskAddressFieldEvent | AskSidFieldEvent | AskShareFieldEvent | AskSkipsChangedFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Ask>): Generator<AskAddressFieldEvent | AskSidFieldEvent | AskShareFieldEvent | AskSkipsChangedFieldEvent | AskWantsInvitationFieldEvent>;
 }
 export interface Share {
     share: Uint8Array<ArrayBuffer>;

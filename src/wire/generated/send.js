@@ -460,6 +460,10 @@ export var Ask;
                     w.uint32(32);
                     w.bool(obj.skipsChanged);
                 }
+                if (obj.wantsInvitation != null) {
+                    w.uint32(40);
+                    w.bool(obj.wantsInvitation);
+                }
                 if (opts.lengthDelimited !== false) {
                     w.ldelim();
                 }
@@ -487,6 +491,10 @@ export var Ask;
                         }
                         case 4: {
                             obj.skipsChanged = reader.bool();
+                            break;
+                        }
+                        case 5: {
+                            obj.wantsInvitation = reader.bool();
                             break;
                         }
                         default: {
@@ -525,6 +533,13 @@ export var Ask;
                         case 4: {
                             yield {
                                 field: `${prefix}.skipsChanged`,
+                                value: reader.bool()
+                            };
+                            break;
+                        }
+                        case 5: {
+                            yield {
+                                field: `${prefix}.wantsInvitation`,
                                 value: reader.bool()
                             };
                             break;

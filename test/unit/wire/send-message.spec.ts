@@ -42,7 +42,7 @@ const REFUSED: Array<[name: string, code: WireFault['code'], field: string, deco
   ['a name that is a path', 'malformed', 'name', () => named('a/b')],
   ['the name `..`', 'malformed', 'path', () => named('..')],
   ['a name of over 255 bytes', 'too-long', 'name', () => named('a'.repeat(256))],
-  ['an unknown refusal reason', 'out-of-range', 'reason', () => read({ refused: { changed: [], reason: 6 } })]
+  ['an unknown refusal reason', 'out-of-range', 'reason', () => read({ refused: { changed: [], reason: 7 } })]
 ]
 
 describe('send protocol messages', () => {

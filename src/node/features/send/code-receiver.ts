@@ -5,7 +5,7 @@
 import { join } from 'node:path'
 import type { Clock, PeerKey } from '../../../base/ports.ts'
 import { reasonOf } from '../../../base/reasons.ts'
-import { INVITATION_FILE_NAME } from '../../../typed/invitation-text.ts'
+import { INVITATION_FILE_NAME, MAX_INVITATION_BYTES } from '../../../typed/invitation-text.ts'
 import type { OfferProposal } from '../../../wire/offer-message.ts'
 import type { SentItem } from '../../../wire/send-message.ts'
 import type { Content, GetEvent, GetRequest } from '../../api/api.ts'
@@ -18,11 +18,11 @@ import { isLostFileError } from '../../files/download/jobs/folder-result.ts'
 import type { DataFolderGuard } from '../../files/placement/guard.ts'
 import { isInside } from '../../paths.ts'
 import { timeLimit } from '../../timing/time-limit.ts'
-import { invitationCodeError, senderStoppedError } from './errors.ts'
+import { fileCodeError, invitationCodeError, senderStoppedError } from './errors.ts'
 import { Receipts, receiptOf } from './receipts.ts'
 import type { SenderLink } from './sender-link.ts'
 import { type LinkLease, SenderLinks, type SenderLinksPorts } from './sender-links.ts'
-import { CODE_LIFETIME_MS } from './sends.ts'
+import { CODE_LIFETIME_MS, holdsInvitation } from './sends.ts'
 import { withWaitingReason } from './waiting-reason.ts'
 
 /** The default time to wait for a sender that has stopped responding, in ms. It covers a laptop that is briefly suspended. */
@@ -170,6 +170,9 @@ export class CodeReceiver {
     const { link } = opening
     const item = await link.waitForOffer(timeoutMs, signal)
     const { cid, name, size } = item
+    // An older sender does not refuse a request for an invitation, and must not be told that its file has arrived.
+    if (request.invitation && size > MAX_INVITATION_BYTES) throw fileCodeError()
+
     const lease = opening.renew()
     const closed = new AbortController()
     const reading = AbortSignal.any([signal, closed.signal, link.failureSignal])
@@ -194,6 +197,7 @@ export class CodeReceiver {
       confirm,
       async *read({ start = 0, end = size } = {}) {
         spooled ??= spool()
+        if (request.invitation && !(await holdsInvitation((await spooled).read()))) throw fileCodeError()
         yield* (await spooled).read({ start, end })
         if (start <= readBytes) readBytes = Math.max(readBytes, end)
         if (readBytes >= size && request.confirm !== false) await confirm()

@@ -25,3 +25,8 @@ export function invitationCodeError(): NodeError {
   const message = 'this code carries an invitation to a group; use it with: p2pnode group join CODE'
   return new NodeError({ code: 'conflict', reason: 'invitation-code', message })
 }
+
+export function fileCodeError(): NodeError {
+  const message = 'this code carries a file, not an invitation; use it with: p2pnode get CODE'
+  return new NodeError({ code: 'bad-input', field: 'target', reason: 'file-code', message })
+}

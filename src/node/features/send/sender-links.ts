@@ -31,6 +31,8 @@ export interface SenderLinkOptions {
   timeoutMs?: number | undefined
   /** The DHT bootstrap nodes, which override the configured ones. */
   rendezvous?: string[] | undefined
+  /** Whether only an invitation is wanted. */
+  invitation?: boolean | undefined
 }
 
 /** Keeps a connection to a sender open until the lease is disposed. */
@@ -73,7 +75,7 @@ export class SenderLinks {
   /** @throws NodeError `bad-input` for a misspelled code; `no-source` if no peer is sending with it */
   async open(
     text: string,
-    { timeoutMs, rendezvous }: SenderLinkOptions,
+    { timeoutMs, rendezvous, invitation }: SenderLinkOptions,
     signal: AbortSignal
   ): Promise<LinkLease> {
     const code = codeOf(text)
@@ -84,7 +86,11 @@ export class SenderLinks {
       await using opening = new AsyncDisposableStack()
       const codeRendezvous = opening.use(await this.#openRendezvous(code, rendezvous))
       await codeRendezvous?.check(searching)
-      const { peer, stream } = await this.#createSearch(codeRendezvous).find(code, withinMs, searching)
+      const { peer, stream } = await this.#createSearch(codeRendezvous, invitation).find(
+        code,
+        withinMs,
+        searching
+      )
       opening.move()
       codeRendezvous?.routeConnectionsTo(peer)
       return this.#lease(this.#add(code, peer, stream, codeRendezvous))
@@ -125,10 +131,11 @@ export class SenderLinks {
   }
 
   /** Creates the search for a sender. An Internet code is looked up only through its rendezvous, never among this node's peers. */
-  #createSearch(codeRendezvous: CodeRendezvous | undefined): SenderSearch {
-    if (codeRendezvous === undefined) return new SenderSearch(this.#ports)
+  #createSearch(codeRendezvous: CodeRendezvous | undefined, wantsInvitation = false): SenderSearch {
+    const ports = { ...this.#ports, wantsInvitation }
+    if (codeRendezvous === undefined) return new SenderSearch(ports)
     return new SenderSearch({
-      ...this.#ports,
+      ...ports,
       self: codeRendezvous.self,
       links: codeRendezvous.links,
       find: (_address, signal) => codeRendezvous.find(signal),

@@ -10,6 +10,7 @@ import type { SendRefusal } from '../../../wire/send-message.ts'
 import { NodeError } from '../../api/errors.ts'
 import type { ChangeSignal } from '../../timing/change-signal.ts'
 import { timeLimit } from '../../timing/time-limit.ts'
+import { fileCodeError } from './errors.ts'
 import type { SendLinks, SendStream } from './send-ports.ts'
 import { expectMessage, type Sends } from './sends.ts'
 
@@ -30,6 +31,8 @@ const MAX_BACKOFF_MS = 8_000
 
 export interface SenderSearchPorts {
   self: PeerKey
+  /** Whether a sender of anything but an invitation should refuse, so that its code stays unused. */
+  wantsInvitation?: boolean | undefined
   links: Pick<SendLinks, 'open'>
   sends: Pick<Sends, 'openLocalStream'>
   /** Finds the peers that may have a cid. */
@@ -97,6 +100,8 @@ export class SenderSearch {
       signal.throwIfAborted()
       if (!searchSignal.aborted) throw error
     }
+    if (refusal === 'no-invitation') throw fileCodeError()
+
     const obstacle = refusal === undefined ? this.#ports.connectionProblem?.() : undefined
     const { reason, message } =
       obstacle ?? describeFailure(refusal, connectedPeerCount(), this.#ports.unreachedBootstrapAddresses())
@@ -121,7 +126,13 @@ export class SenderSearch {
     try {
       stream = await links.open(peer, signal)
       const initiator = new ExchangeInitiator(code.secret, { initiator: self, sender: peer }, random)
-      await stream.write({ type: 'ask', address: addressCid(code), ...initiator.request, skipsChanged: true })
+      await stream.write({
+        type: 'ask',
+        address: addressCid(code),
+        ...initiator.request,
+        skipsChanged: true,
+        ...(this.#ports.wantsInvitation && { wantsInvitation: true })
+      })
       const response = await stream.read(readOptions)
       if (response?.type === 'refused') return response.reason
       const share = expectMessage('share', response)

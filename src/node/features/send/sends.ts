@@ -15,6 +15,7 @@ import {
   newCode,
   type SendCode
 } from '../../../send/index.ts'
+import { invitationIn, MAX_INVITATION_BYTES } from '../../../typed/invitation-text.ts'
 import { WireError } from '../../../wire/errors.ts'
 import type { WireHit } from '../../../wire/search-message.ts'
 import {
@@ -371,14 +372,25 @@ export class Sends {
     }
   }
 
+  async #carriesInvitation(sending: SendSession): Promise<boolean> {
+    const { files, ended } = sending
+    if (this.#invitations !== undefined) return true
+    if (files.size > MAX_INVITATION_BYTES || files.selection.items.length > 1) return false
+
+    await abortable(sending.prepareItem(), ended)
+    const content = files.webItems()[0]?.content
+    return content !== undefined && (await holdsInvitation(content.read()))
+  }
+
   /** Runs the handshake, and returns whether the peer has proved that it knows the code. */
   async #verifyPeer(
-    { guard, changes }: SendSession,
+    sending: SendSession,
     peer: PeerKey,
     ask: Extract<SendMessage, { type: 'ask' }>,
     stream: SendStream
   ): Promise<boolean> {
     const { signal } = this.#stopping
+    const { guard, changes } = sending
     const share = mapCpaceError(() => guard.onRequest(peer, ask, this.#ports.clock.now()))
     if (typeof share === 'string') {
       await stream.write({ type: 'refused', reason: share })
@@ -388,7 +400,8 @@ export class Sends {
       await stream.write({ type: 'share', share })
       const proof = expectMessage('tag', await stream.read({ signal, timeoutMs: HANDSHAKE_TIMEOUT_MS }))
       if (proof === undefined) return false
-      const tag = guard.onTag(peer, proof.tag)
+      const isUnwanted = ask.wantsInvitation && !(await this.#carriesInvitation(sending))
+      const tag = guard.onTag(peer, proof.tag, isUnwanted ? 'no-invitation' : undefined)
       const isProved = typeof tag !== 'string'
       await stream.write(isProved ? { type: 'tag', tag } : { type: 'refused', reason: tag })
       return isProved
@@ -397,6 +410,10 @@ export class Sends {
       changes.notify()
     }
   }
+}
+
+export async function holdsInvitation(bytes: AsyncIterable<Uint8Array>): Promise<boolean> {
+  return invitationIn(Buffer.concat(await Array.fromAsync(bytes)).toString()) !== undefined
 }
 
 /** Narrows a message to the expected type. @throws WireError for a message of another type */
