@@ -196,4 +196,15 @@ describe(`the web interface in a class${chromium === undefined ? ' [skipped: no 
     }, SOON)
     await inspect(page, 'class-absent')
   })
+
+  it('shows a room code, and says that a removal has ended it', async () => {
+    const founder = await pages.open(RIVERA)
+    await founder.getByRole('link', { name: 'Group: class' }).click()
+    await button(founder, 'Invite a room').click()
+    await founder.locator('[data-code]').waitFor()
+
+    await node(RIVERA).group.remove('ben')
+
+    await founder.getByText('The code has ended, because a member was removed.').waitFor()
+  })
 })
