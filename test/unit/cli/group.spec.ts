@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { Readable } from 'node:stream'
 import { inLanguage } from '../../../src/cli/language/language.ts'
 import { aTerminal } from '../../support/cli-context.ts'
 import { type CliNode, startCliNode } from '../../support/cli-node.ts'
@@ -116,6 +117,24 @@ describe('the `group` command', () => {
     )
     for (const line of ['group invite', 'group invite ana --room'])
       assert.equal((await cli.command(line)).code, 2)
+  })
+
+  it('asks in a terminal before it joins by code', async () => {
+    await using again = await startCliNode()
+    const openContent = async () => ({
+      cid: 'c',
+      name: 'link',
+      size: 4,
+      mime: '',
+      read: () => Readable.from([Buffer.from('LINK')]),
+      close() {}
+    })
+    Object.assign(again.node, { openContent })
+    const joinWith = (answer: string) =>
+      again.command('group join 4821-apricot-fox-violin', aTerminal(answer))
+
+    assert.equal((await joinWith('n')).out, '')
+    assert.equal((await joinWith('y')).out, 'joined the group family\n')
   })
 
   it('warns that a backup is unencrypted and omits some data, and lists the shares that a restore skipped', async () => {
