@@ -56,6 +56,16 @@ describe('the invitations of a room', () => {
     assert.partialDeepStrictEqual(await last, { reason: 'full' })
   })
 
+  it('refuse a 101st device while the others are still fetching theirs', async () => {
+    const { room } = openRoom()
+
+    const files = await Promise.all(
+      [...PEERS, 'late', 'peer0'].map(peer => room.fileFor(`other ${peer}`, 'ana'))
+    )
+
+    assert.deepEqual(files.slice(100), [undefined, files[0]])
+  })
+
   it('end with the error of an invitation that cannot be created', async () => {
     const { room, last } = openRoom(() => Promise.reject(new Error('the disk is full')))
 
