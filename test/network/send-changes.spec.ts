@@ -136,6 +136,7 @@ describe('A file that changes during a send', () => {
     await hashed(first)
     await writeFile(net.path('Trip/a.txt'), 'edited')
     await assert.rejects(get(first), /a.txt changed/)
+    assert.partialDeepStrictEqual(ben.node.downloads(), [{ state: 'failed', reason: 'sent-file-changed' }])
 
     originals.set('a.txt', Buffer.from('edited'))
     assert.equal((await get(await send(ana, [net.path('Trip')]))).path, join(saved('')).slice(0, -1))
