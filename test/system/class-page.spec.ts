@@ -205,6 +205,6 @@ describe(`the web interface in a class${chromium === undefined ? ' [skipped: no 
 
     await node(RIVERA).group.remove('ben')
 
-    await founder.getByText('The code has ended, because a member was removed.').waitFor()
+    await founder.getByText('The code has expired because a member was removed.').waitFor()
   })
 })

@@ -74,7 +74,10 @@ export function addGroupCommands(program: Command, run: ActionRunner): void {
   group
     .command('invite [label]')
     .description("create a secret invitation link for one person's devices")
-    .option('--room', 'instead, show one short code that gives each device on this LAN its own invitation')
+    .option(
+      '--room',
+      'instead of a link, show one short code that gives each device on this LAN its own invitation'
+    )
     .action(run(invite))
   group
     .command('join <link...>')
@@ -221,9 +224,9 @@ async function inviteRoom({ client, out, proc, signal }: Context): Promise<void>
   const listed = new Set<string>()
   let wrongCodes = 0
   const endings = {
-    expired: t`the code has ended, because 30 minutes have passed`,
-    full: t`the code has ended, because it has issued 100 invitations`,
-    removal: t`the code has ended, because a member was removed`
+    expired: t`the code has expired after 30 minutes`,
+    full: t`the code has expired after 100 invitations`,
+    removal: t`the code has expired because a member was removed`
   }
 
   try {
@@ -249,9 +252,9 @@ async function inviteRoom({ client, out, proc, signal }: Context): Promise<void>
     }
   } catch (error) {
     if (!signal.aborted) throw error
-    return out.note(t`the code has ended; to see who has joined, run: p2pnode group members`)
+    return out.note(t`the code has expired; to see who has joined, run: p2pnode group members`)
   }
-  throw new CliError('not-running', t`the node stopped, so the code has ended`)
+  throw new CliError('not-running', t`the node stopped, so the code has expired`)
 }
 
 /** Reads the invitation that a founder sends with a short code. */

@@ -621,14 +621,16 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'this replaces the service of the data folder {}, whose node will no longer start at login':
     'esto sustituye el servicio de la carpeta de datos {}, cuyo nodo ya no arrancará al iniciar sesión',
   'specify either a label or --room': 'indica una etiqueta o --room, pero no ambas',
-  'the code has ended, because 30 minutes have passed': 'el código ha caducado, porque han pasado 30 minutos',
-  'the code has ended, because it has issued 100 invitations': 'el código ha caducado, porque ya emitió 100 invitaciones',
-  'the code has ended, because a member was removed': 'el código ha caducado, porque se expulsó a un miembro',
-  'anyone on this LAN who has the code can join for 30 minutes; press Ctrl-C when everyone has joined': 'quien tenga el código en esta red local puede unirse durante 30 minutos; pulsa Ctrl-C cuando se hayan unido todos',
+  'the code has expired after 30 minutes': 'el código ha caducado tras 30 minutos',
+  'the code has expired after 100 invitations': 'el código ha caducado tras 100 invitaciones',
+  'the code has expired because a member was removed': 'el código ha caducado porque se expulsó a un miembro',
+  'anyone on this LAN who has the code can join for 30 minutes; press Ctrl-C when everyone has joined':
+    'cualquiera en esta red local que tenga el código puede unirse durante 30 minutos; pulsa Ctrl-C cuando se hayan unido todos',
   '{} has joined ({})': '{} se ha unido ({})',
   'someone has tried a wrong code ({} of {})': 'alguien probó un código incorrecto ({} de {})',
-  'the code has ended; to see who has joined, run: p2pnode group members': 'el código ha caducado; para ver quién se unió, ejecuta: p2pnode group members',
-  'the node stopped, so the code has ended': 'el nodo se detuvo, así que el código ha caducado',
+  'the code has expired; to see who has joined, run: p2pnode group members':
+    'el código ha caducado; para ver quién se unió, ejecuta: p2pnode group members',
+  'the node stopped, so the code has expired': 'el nodo se detuvo, así que el código ha caducado',
   'joined the group {}': 'este nodo se unió al grupo {}',
   "this link replaced this node's earlier invitation; revoking the earlier one no longer removes this node":
     'este enlace sustituyó la invitación anterior de este nodo; revocar la anterior ya no expulsa a este nodo',

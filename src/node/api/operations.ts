@@ -681,7 +681,7 @@ export const OPERATIONS = {
     output: group.invitationSchema
   },
   'POST /group/room': {
-    summary: 'give each device that presents a short code its own invitation; the client must stay connected',
+    summary: 'create a short code that gives each device its own invitation; the client must stay connected',
     call: ['stream, reveals', 'inviteRoom', 'options'],
     events: group.roomEventSchema
   },

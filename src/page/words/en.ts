@@ -126,9 +126,9 @@ export const en = {
       help: 'Anyone on this local network can join by typing this code into their search field. Each device gets its own invitation. The code works for 30 minutes, while this window is open.',
       joined: (n: number) => `Devices that have joined: ${f.number(n)}`,
       ended: {
-        expired: 'The code has ended, because 30 minutes have passed.',
-        full: 'The code has ended, because it has issued 100 invitations.',
-        removal: 'The code has ended, because a member was removed.'
+        expired: 'The code has expired after 30 minutes.',
+        full: 'The code has expired after 100 invitations.',
+        removal: 'The code has expired because a member was removed.'
       }
     },
     noCode: 'No short code is available.',
@@ -223,7 +223,7 @@ export const en = {
     removeNow: 'Remove from the group',
     removeHelp:
       'The invitation is permanently revoked, and all devices that use it are disconnected. They keep the files that they have downloaded. Members who are offline will still accept these devices until they learn of the removal.',
-    removesAll: (devices: string) => `This removes all of these devices: ${devices}.`,
+    removesAll: (devices: string) => `This removes the following devices: ${devices}.`,
     removeStrands: 'This member holds the last copy of one of your files.',
     confirmed: (n: number, all: number) =>
       `${f.number(n)} of ${f.number(all)} other members confirmed the removal.`,

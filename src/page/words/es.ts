@@ -117,13 +117,13 @@ export const es: UiStrings = {
 
   group: {
     room: {
-      title: 'Invitar a una sala',
+      title: 'Invitar a toda la sala',
       help: 'Cualquiera en esta red local puede unirse escribiendo este código en su campo de búsqueda. Cada dispositivo recibe su propia invitación. El código sirve durante 30 minutos, mientras esta ventana siga abierta.',
       joined: n => `Dispositivos que se han unido: ${f.number(n)}`,
       ended: {
-        expired: 'El código ha caducado, porque han pasado 30 minutos.',
-        full: 'El código ha caducado, porque ya emitió 100 invitaciones.',
-        removal: 'El código ha caducado, porque se expulsó a un miembro.'
+        expired: 'El código ha caducado tras 30 minutos.',
+        full: 'El código ha caducado tras 100 invitaciones.',
+        removal: 'El código ha caducado porque se expulsó a un miembro.'
       }
     },
     noCode: 'No hay código corto disponible.',
@@ -218,7 +218,7 @@ export const es: UiStrings = {
     removeNow: 'Expulsar del grupo',
     removeHelp:
       'La invitación se revoca para siempre y todos sus dispositivos se desconectan. Conservan los archivos que ya descargaron. Un miembro que ahora esté desconectado los seguirá admitiendo hasta que reciba la expulsión.',
-    removesAll: devices => `Se expulsará a todos estos dispositivos: ${devices}.`,
+    removesAll: devices => `Se expulsarán los siguientes dispositivos: ${devices}.`,
     removeStrands: 'Este miembro tiene la última copia de uno de tus archivos.',
     confirmed: (n: number, all: number) =>
       `${f.number(n)} de los otros ${f.number(all)} miembros confirmaron la expulsión.`,

@@ -113,7 +113,7 @@ describe('the `group` command', () => {
     assert.deepEqual([code, out], [0, 'p2pnode group join 4821-apricot-fox-violin\n'])
     assert.match(
       err,
-      /joined\nana~7f3k has joined \(1\)\nthe code has ended, because a member was removed\n$/
+      /joined\nana~7f3k has joined \(1\)\nthe code has expired because a member was removed\n$/
     )
     for (const line of ['group invite', 'group invite ana --room'])
       assert.equal((await cli.command(line)).code, 2)
