@@ -10,7 +10,7 @@
  */
 import type { PeerKey, Random } from '../base/ports.ts'
 import { type BucketRate, TokenBucket } from '../base/token-bucket.ts'
-import { CPACE_SESSION_ID_BYTES } from '../wire/limits.ts'
+import { CPACE_SESSION_ID_BYTES, MAX_WRONG_CODE_ATTEMPTS } from '../wire/limits.ts'
 import {
   type CpaceParty,
   confirmationTagOf,
@@ -20,11 +20,6 @@ import {
   sessionKey
 } from './cpace.ts'
 
-/**
- * The number of wrong key confirmation tags that invalidate a transfer code. An attacker can therefore test five of 1,680,000
- * secrets.
- */
-export const MAX_WRONG_CODE_ATTEMPTS = 5
 /** The rate limit for key exchange requests from all peers together. Each takes a few milliseconds of CPU time. */
 const REQUEST_RATE: Readonly<BucketRate> = { perSecond: 2, burst: 20 }
 

@@ -2,6 +2,7 @@
  * Sending files with a code: the code format, and the proof that both sides know the code.
  */
 
+export { MAX_WRONG_CODE_ATTEMPTS } from '../wire/limits.ts'
 export {
   addressCid,
   CodeError,
@@ -13,5 +14,5 @@ export {
   type SendCode
 } from './code.ts'
 export { CpaceError } from './cpace.ts'
-export { ExchangeInitiator, ExchangeResponder, MAX_WRONG_CODE_ATTEMPTS } from './exchange.ts'
+export { ExchangeInitiator, ExchangeResponder } from './exchange.ts'
 export { classifyReceipt, type DeliveryVerdict } from './receipt.ts'

@@ -187,6 +187,11 @@ export const MAX_OFFER_FILE_NAMES = 10
 export const CPACE_SESSION_ID_BYTES = 16
 export const CPACE_SHARE_BYTES = 32
 export const CPACE_TAG_BYTES = 64
+/**
+ * The number of wrong key confirmation tags that invalidate a transfer code. An attacker can therefore test five of 1,680,000
+ * secrets.
+ */
+export const MAX_WRONG_CODE_ATTEMPTS = 5
 
 // Dial-back
 /** The maximum number of addresses in one dial-back request. */

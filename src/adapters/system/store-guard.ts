@@ -5,7 +5,6 @@
  * The guard is an exclusive transaction on an empty SQLite file. SQLite tracks locks by inode for the whole process, across
  * threads and copies of this module, and keeps a refused opener's descriptor open until the lock is released.
  */
-import { randomUUID } from 'node:crypto'
 import {
   accessSync,
   constants,
@@ -108,7 +107,7 @@ function tryLock(path: string, mayRepair = true): DatabaseSync | undefined {
 
 /** Whether the file system supports locks. Needs a probe file, because SQLite also reports ENOLCK as busy. */
 function supportsLocks(path: string): boolean {
-  const probe = `${path}-${randomUUID()}`
+  const probe = `${path}-${crypto.randomUUID()}`
   try {
     using database = tryLock(probe)
     return database !== undefined
