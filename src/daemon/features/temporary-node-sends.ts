@@ -48,7 +48,11 @@ export class TemporaryNodeSends {
   }
 
   /** @throws the same errors as `Sends.send` */
-  async *send(request: SendRequest, given: AbortSignal, invitationFileFor?: PersonalFileSource): AsyncGenerator<SendEvent> {
+  async *send(
+    request: SendRequest,
+    given: AbortSignal,
+    invitationFileFor?: PersonalFileSource
+  ): AsyncGenerator<SendEvent> {
     if (request.internet === true && request.web === true)
       throw badInputError(
         'web',
@@ -79,7 +83,10 @@ export class TemporaryNodeSends {
     }
   }
 
-  async #start({ internet }: SendRequest, invitationFileFor: PersonalFileSource | undefined): Promise<Pick<RunningNode, 'node'> & AsyncDisposable> {
+  async #start(
+    { internet }: SendRequest,
+    invitationFileFor: PersonalFileSource | undefined
+  ): Promise<Pick<RunningNode, 'node'> & AsyncDisposable> {
     const { dataFolder, nickname } = this.#context
     const options = this.#context.settings.options()
     await using starting = new AsyncDisposableStack()

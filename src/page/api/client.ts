@@ -21,7 +21,12 @@ export const BASE_URL = new URL('.', location.href)
 const TOKEN_KEY = storageKey('token')
 const ROLE_KEY = storageKey('role')
 /** The streams that stay open for the duration of a transfer. */
-const LONG_LIVED_STREAMS: ReadonlySet<string> = new Set(['POST /sends', 'POST /drops', 'POST /receives', 'POST /group/room'])
+const LONG_LIVED_STREAMS: ReadonlySet<string> = new Set([
+  'POST /sends',
+  'POST /drops',
+  'POST /receives',
+  'POST /group/room'
+])
 /**
  * The limit on long-lived streams. All tabs share six connections per host; one carries the events, and one stays free for
  * requests.

@@ -532,7 +532,10 @@ function requireMembership(membership: Membership | undefined): Membership {
 }
 
 /** @throws NodeError `conflict` in the open network; `forbidden` on any member but the founder */
-export function requireFounder(given: Membership | undefined, verb: string): NonNullable<GroupState['founder']> & { membership: Membership } {
+export function requireFounder(
+  given: Membership | undefined,
+  verb: string
+): NonNullable<GroupState['founder']> & { membership: Membership } {
   const membership = requireMembership(given)
   const { founder, name } = membership.state
   if (founder !== undefined) return { ...founder, membership }
