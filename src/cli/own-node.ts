@@ -28,7 +28,10 @@ import { isNodeStoppedError, runningNode } from './node-process.ts'
 const HANDOVER_MS = 10_000
 const RETRY_MS = 100
 
-export type CommandNodeFlags = Pick<StartFlags, 'bootstrap' | 'lan' | 'listen' | 'relay' | 'rendezvous'> & {
+export type CommandNodeFlags = Pick<
+  StartFlags,
+  'bootstrap' | 'interface' | 'lan' | 'listen' | 'relay' | 'rendezvous'
+> & {
   outside?: boolean | undefined
   /** Whether the transfer code is an Internet code, which also works for a node in a group. */
   isInternet?: boolean
@@ -56,6 +59,11 @@ export function addCommandNodeOptions(command: Command): Command {
     .option(
       '--listen <addr>',
       'if no node is running, the address to listen on: HOST:PORT or a multiaddr (repeatable)',
+      collectRepeatedFlag
+    )
+    .option(
+      '--interface <name>',
+      'if no node is running, use only this network adapter (repeatable)',
       collectRepeatedFlag
     )
     .option(
@@ -244,6 +252,7 @@ async function applyFlags(
 ): Promise<void> {
   if (flags.lan === false || flags.listen !== undefined || flags.relay !== undefined)
     out.note(t`a node is already running, so --listen, --no-lan and --relay have no effect`)
+  if (flags.interface !== undefined) out.note(t`a node is already running, so --interface has no effect`)
   if (flags.bootstrap === undefined) return
   const { peerId } = await client.request('GET /status')
   for (const address of daemonOptions(flags, dataFolder, proc).bootstrap)

@@ -8,6 +8,7 @@ import { multiaddr } from '@multiformats/multiaddr'
 import { createLibp2p } from 'libp2p'
 import type { Host } from '../../src/adapters/libp2p/host/host.ts'
 import { lanTcp } from '../../src/adapters/libp2p/host/lan-tcp.ts'
+import { Machine } from '../../src/adapters/libp2p/host/machine.ts'
 import { OwnAddressMonitor } from '../../src/adapters/libp2p/host/own-address-monitor.ts'
 import { StaleConnectionPruner } from '../../src/adapters/libp2p/host/stale-connection-pruner.ts'
 import { directTls } from '../../src/adapters/tls/index.ts'
@@ -29,6 +30,7 @@ describe('a node whose machine moves from Wi-Fi to a cable', () => {
       connectionMonitor: { enabled: false },
       services: {
         ping: ping(),
+        machine: () => new Machine(),
         addressManager: (components: { addressManager: AddressManager }) => components.addressManager
       }
     })

@@ -147,7 +147,12 @@ it('a relay cannot read the data that it forwards, and a relayed peer does not c
   stream.send(Buffer.from(text))
   await eventually(() => seen.called === text, { within: 30_000 })
   assert.ok(seen.relay.length >= text.length && !seen.relay.includes('passport'))
-  const networks = new LocalNetworks({ connections: () => [], mayProbe: false, onError: assert.ifError })
+  const networks = new LocalNetworks({
+    machine: policy.machine,
+    connections: () => [],
+    mayProbe: false,
+    onError: assert.ifError
+  })
   assert.deepEqual(
     target.getConnections(dialler.peerId).map(each => networks.originOf(each).networks),
     [[]]

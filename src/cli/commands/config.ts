@@ -31,6 +31,7 @@ import { formatPairs, table } from '../render/table.ts'
 /** Formatters for the settings that are shown by their effective value instead of their raw value. */
 const EFFECTS: Partial<Record<SettingKey, (options: DaemonOptions) => unknown>> = {
   listen: ({ listen }) => listen ?? 'TCP 4801, or a free port',
+  interface: options => options.interface ?? 'all adapters',
   pledgeFor: ({ pledge }) => pledge && (pledge.forAll ? 'all' : ['lan', ...pledge.peers]),
   replicaTimes: ({ replicaTimes = {} }) => Object.entries(replicaTimes).map(pair => pair.join('=')),
   name: ({ name }) => nicknameOf(name),

@@ -94,6 +94,10 @@ function statusRows(nodeStatus: Status, now: number): [name: string, value: stri
     ['id', nodeStatus.peerId],
     ['network', networkName(nodeStatus.group)],
     ...nodeStatus.addresses.map(address => ['address', address] as [string, string]),
+    ...(nodeStatus.adapters ?? []).map(({ name, addresses, isUsed }): [string, string] => [
+      'adapter',
+      `${name} (${isUsed ? 'in use' : 'not used'}): ${addresses.join(', ')}`
+    ]),
     ['peers', t`${nodeStatus.peers} connected (${formatCount(nodeStatus.neighbours, 'neighbour')})`],
     ...reachRows(nodeStatus.reach),
     ['dht', t(nodeStatus.dht)],

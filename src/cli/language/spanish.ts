@@ -261,6 +261,8 @@ export const SPANISH: Readonly<Record<string, string>> = {
   '--with-secrets has no effect on an existing share': '--with-secrets no afecta a lo que ya se comparte',
 
   // Transfer codes
+  'a node is already running, so --interface has no effect':
+    'ya hay un nodo en marcha, así que --interface no tiene efecto',
   'a node is already running, so --listen, --no-lan and --relay have no effect':
     'ya hay un nodo en marcha: --listen, --no-lan y --relay no cambian nada',
   'code: ': 'código: ',

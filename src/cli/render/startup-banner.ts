@@ -88,7 +88,10 @@ export function startupBanner(
       stop
     ])
 
-  const lan: Row = ['LAN', options.lan ? lanAddresses(addresses) : ['discovery off (--no-lan)']]
+  const lan: Row = [
+    'LAN',
+    options.lan ? lanAddresses(addresses, options.interface) : ['discovery off (--no-lan)']
+  ]
   return formatRows([
     node,
     ['id', [peerId]],
@@ -140,12 +143,13 @@ function wrapParts(parts: readonly string[]): string[] {
 }
 
 /** Lists the LAN addresses in the order of the node's addresses, which begin with the interface that has the default route. */
-function lanAddresses(addresses: readonly string[]): string[] {
+function lanAddresses(addresses: readonly string[], chosen: readonly string[] | undefined): string[] {
   const rankOf = (ip: string): number => {
     const index = addresses.findIndex(address => address.startsWith(`/ip4/${ip}/`))
     return index < 0 ? addresses.length : index
   }
   const found = Object.entries(networkInterfaces())
+    .filter(([name]) => chosen?.includes(name) ?? true)
     .flatMap(([name, all = []]) => all.map(it => ({ ...it, name })))
     .filter(({ internal, family }) => !internal && family === 'IPv4')
     .sort((a, b) => rankOf(a.address) - rankOf(b.address))

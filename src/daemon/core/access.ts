@@ -8,6 +8,7 @@ import { BlocklistFile, TrustFile } from '../../adapters/files/index.ts'
 import { AccessEnforcer } from '../../adapters/libp2p/access/access-enforcer.ts'
 import { LocalNetworks } from '../../adapters/libp2p/access/local-networks.ts'
 import type { Host } from '../../adapters/libp2p/host/host.ts'
+import type { Machine } from '../../adapters/libp2p/host/machine.ts'
 import { AccessPolicy, type AccessPorts } from '../../node/network/peers/access.ts'
 import { Blocklist } from '../../node/network/peers/blocklist.ts'
 import { LanTrust } from '../../node/network/peers/lan-trust.ts'
@@ -24,10 +25,15 @@ export interface AccessControl {
 /** @param network - its `host` is a function because the libp2p host needs the policy and is therefore built later */
 export function createAccessControl(
   { options, clock, log, group }: HostContext,
-  network: Pick<AccessPorts, 'runsP2pnode' | 'now'> & { host(): Host; warn(message: string): void }
+  network: Pick<AccessPorts, 'runsP2pnode' | 'now'> & {
+    machine: Machine
+    host(): Host
+    warn(message: string): void
+  }
 ): AccessControl {
   const { host, runsP2pnode, now } = network
   const networks = new LocalNetworks({
+    machine: network.machine,
     connections: () => host().getConnections(),
     mayProbe: options.lan !== false,
     onError: err => log.debug({ err }, 'gateway lookup')

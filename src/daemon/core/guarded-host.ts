@@ -2,6 +2,7 @@ import type { Datastore } from 'interface-datastore'
 import { GroupAdmission } from '../../adapters/libp2p/group/admission.ts'
 import { DialPolicy } from '../../adapters/libp2p/host/dial-policy.ts'
 import { createHost, type Host } from '../../adapters/libp2p/host/host.ts'
+import { Machine } from '../../adapters/libp2p/host/machine.ts'
 import { TrafficMeter } from '../../adapters/libp2p/host/traffic-meter.ts'
 import { NatTraversal } from '../../adapters/libp2p/reach/nat-traversal.ts'
 import { setInterceptor } from '../../adapters/libp2p/streams.ts'
@@ -43,7 +44,9 @@ export async function createGuardedHost(
   const { dht = true, dial = true, interceptorFor } = options
 
   const traffic = new TrafficMeter()
+  const machine = new Machine(options.interface, options.hardware)
   const accessControl = createAccessControl(context, {
+    machine,
     host: () => host,
     runsP2pnode: ports.runsP2pnode,
     now: ports.now,
@@ -51,7 +54,7 @@ export async function createGuardedHost(
   })
 
   const access: AccessPolicy = accessControl.access
-  const policy = new DialPolicy({ dial, access })
+  const policy = new DialPolicy({ dial, access, machine })
   const admission = group && new GroupAdmission(group)
 
   const reach = new NatTraversal({

@@ -40,6 +40,7 @@ const OTHER_OPTIONS: Record<Exclude<keyof NodeOptions, keyof Settings>, true> = 
   temporary: true,
   fixedBy: true,
   memoryTransport: true,
+  hardware: true,
   libp2p: true,
   clock: true,
   random: true,

@@ -103,6 +103,7 @@ export function createNeighbourhood(
     self,
     service: mdnsServiceName(group?.view().id),
     random,
+    system: { ...policy.machine.hardware, interfaces: () => policy.machine.interfaces() },
     addresses: () => listenAddresses(host),
     hasLanNeighbour: () =>
       contacts.list().some(({ peer, path }) => path === 'lan' && links.isNeighbour(peer)),

@@ -98,6 +98,7 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
     contacts,
     clock,
     bootstrap: options.bootstrap ?? [],
+    discovers,
     onDebug: (err, label) => log.debug({ err }, label)
   })
   const ownAddresses = new OwnAddressMonitor({

@@ -3,18 +3,19 @@
  */
 
 import { hostname } from 'node:os'
-import type { PersonalFileSource } from '../../node/features/send/personal-files.ts'
 import type { Libp2p, ServiceMap } from '@libp2p/interface'
 import type { memory } from '@libp2p/memory'
 import type { ServiceFactoryMap } from 'libp2p'
 import type pino from 'pino'
 import type { Interceptor } from '../../adapters/libp2p/streams.ts'
+import type { Hardware } from '../../adapters/os/hardware.ts'
 import type { PartialClock, Random } from '../../base/ports.ts'
 import { MAX_RENDEZVOUS_NODES } from '../../base/rendezvous-nodes.ts'
 import type { NodeApi, TransferRates } from '../../node/api/api.ts'
 import type { NodeError } from '../../node/api/errors.ts'
 import { badInputError } from '../../node/api/errors.ts'
 import type { LoginApi } from '../../node/api/setting-shapes.ts'
+import type { PersonalFileSource } from '../../node/features/send/personal-files.ts'
 import type { StorageQuota } from '../../replicas/index.ts'
 import type { Forward } from '../../search/index.ts'
 import { MAX_NICKNAME_BYTES } from '../../wire/limits.ts'
@@ -57,6 +58,8 @@ export interface ProgrammaticOptions {
   fixedBy?: Partial<Record<SettingKey, string>> | undefined
   /** Replaces the transport for `/memory/` addresses. Test networks use it to emulate network connections. */
   memoryTransport?: ReturnType<typeof memory>
+  /** Replaces this computer's network adapters. Test networks use it to emulate LANs. */
+  hardware?: Hardware
   /** Services to add to the node's libp2p host. Their factories are called again at each restart. */
   libp2p?: { services?: ServiceFactoryMap | undefined } | undefined
   clock?: PartialClock

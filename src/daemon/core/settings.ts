@@ -4,7 +4,7 @@
  */
 
 import { isRendezvousNode } from '../../base/rendezvous-nodes.ts'
-import { badValueError } from '../../node/api/errors.ts'
+import { badInputError, badValueError } from '../../node/api/errors.ts'
 import type { SettingView } from '../../node/api/setting-shapes.ts'
 import {
   DEFAULT_PORT,
@@ -107,6 +107,17 @@ export const SETTINGS = {
     parse: parseListen,
     isList: true,
     default: undefined
+  },
+  interface: {
+    isList: true,
+    default: undefined,
+    argument: '<name>',
+    help: 'use only this network adapter, as named by the status command, and loopback',
+    defaultText: 'all adapters',
+    parse: (field, text) => {
+      if (text.trim() === '') throw badInputError(field, `${field} must name a network adapter, such as eth0`)
+      return text
+    }
   },
   announce: {
     ...LIST,

@@ -37,6 +37,10 @@ export const statusSchema = z
     version: z.string(),
     /** This node's dialable multiaddrs, including its PeerId. */
     addresses: z.array(z.string()),
+    /** The computer's network adapters that have an address, and whether `--interface` permits each. */
+    adapters: z
+      .array(z.object({ name: z.string(), addresses: z.array(z.string()), isUsed: z.boolean() }))
+      .optional(),
     data: z.string(),
     downloads: z.string(),
     /** Null in the open network. */

@@ -57,6 +57,7 @@ export class NodeSummary {
       nickname,
       version,
       addresses: [...addresses],
+      adapters: host.adapters(),
       data,
       downloads: downloadsFolder,
       group: this.#ports.group(),

@@ -17,6 +17,7 @@ export interface ContactView extends ConnectedPeer {
 export interface HostView {
   /** Returns the multiaddrs, including the PeerId, that other peers can dial. */
   addresses(): string[]
+  adapters(): Array<{ name: string; addresses: string[]; isUsed: boolean }>
   contacts(): ContactView[]
   dht(): 'off' | 'client' | 'server'
   isPublic(): boolean

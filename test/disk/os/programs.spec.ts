@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import childProcess, { execFileSync } from 'node:child_process'
 import { chmodSync, symlinkSync } from 'node:fs'
-import { readArpTable } from '../../../src/adapters/libp2p/access/arp-table.ts'
+import { readArpTable } from '../../../src/adapters/libp2p/host/arp-table.ts'
 import { defaultGateway } from '../../../src/adapters/libp2p/host/default-route.ts'
 import { programPath, run } from '../../../src/adapters/os/programs.ts'
 import { requires } from '../../support/platform.ts'

@@ -9,7 +9,6 @@ import { inSubnets, parseSubnet } from '../../../node/network/peers/subnet.ts'
 import {
   hidesPeerLocation,
   type InterfaceAddress,
-  interfaceAddresses,
   ipOf,
   isInNetworkOf,
   isLanInterface,
@@ -17,9 +16,9 @@ import {
   scopeOf,
   scopeOfIp
 } from '../host/addresses.ts'
-import { defaultGateway } from '../host/default-route.ts'
-import { socketOf } from '../host/own-address-monitor.ts'
-import { type ArpTable, readArpTable, solicitArp } from './arp-table.ts'
+import type { ArpTable } from '../host/arp-table.ts'
+import type { Machine } from '../host/machine.ts'
+import { localAddressOf } from '../host/own-address-monitor.ts'
 
 /**
  * The maximum expected gap between two checks of the network interfaces, in ms. After a longer gap, the machine may have slept
@@ -36,6 +35,7 @@ const FIRST_INTERVAL_MS = 5_000
 const MAX_INTERVAL_MS = 600_000
 
 export interface LocalNetworksOptions {
+  machine: Machine
   connections(): Connection[]
   /** Whether a packet may be sent to the gateway to learn its hardware address. */
   mayProbe: boolean
@@ -68,7 +68,7 @@ export class LocalNetworks {
   /** Detects interface changes and system sleep, without starting a process. Call it every few seconds. */
   detectChanges(): void {
     const before = this.#hasSlept() ? new Map<string, Attachment>() : this.#attachments
-    const keys = lanInterfaces().map(keyOf)
+    const keys = this.#lanInterfaces().map(keyOf)
     if (keys.length !== before.size || keys.some(key => !before.has(key))) this.#hasChanged = true
     this.#attachments = new Map(keys.map(key => [key, before.get(key) ?? { id: ++this.#lastId }]))
     this.#checkedAt = Date.now()
@@ -77,7 +77,8 @@ export class LocalNetworks {
   /** Whether to read the routing and ARP tables now. Except on Linux, that starts two processes. */
   isRefreshDue(): boolean {
     const intervalMs = backoffMs(this.#unchangedReadings, FIRST_INTERVAL_MS, MAX_INTERVAL_MS)
-    if (isReadingCheap() || this.#hasChanged || Math.abs(Date.now() - this.#readAt) >= intervalMs) return true
+    if (this.#isReadingCheap || this.#hasChanged || Math.abs(Date.now() - this.#readAt) >= intervalMs)
+      return true
     return this.#options
       .connections()
       .some(
@@ -91,14 +92,14 @@ export class LocalNetworks {
    * time.
    */
   isFreshForConnection(openedAt: number): boolean {
-    const maxAge = isReadingCheap() ? MAX_GAP_MS : MAX_READING_AGE_MS
+    const maxAge = this.#isReadingCheap ? MAX_GAP_MS : MAX_READING_AGE_MS
     return openedAt - this.#readAt <= maxAge && this.#readAt <= Date.now()
   }
 
   /** Whether the routing and ARP tables must be read again to classify a peer that connects from `ip` now. */
   needsRefreshFor(ip: string): boolean {
     this.detectChanges()
-    if (!isInNetworkOf(ip, lanInterfaces())) return false
+    if (!isInNetworkOf(ip, this.#lanInterfaces())) return false
     const isUnread = this.#attachments.values().some(({ network }) => network === undefined)
     // The routing and ARP tables must still be fresh when the connection's handshake ends, so the check uses a later time.
     return isUnread || !this.isFreshForConnection(Date.now() + MAX_READING_AGE_MS / 2)
@@ -107,7 +108,7 @@ export class LocalNetworks {
   async refresh(): Promise<void> {
     this.detectChanges()
     const startedAt = Date.now()
-    const [own, attachments] = [lanInterfaces(), this.#attachments]
+    const [own, attachments] = [this.#lanInterfaces(), this.#attachments]
     this.#unchangedReadings = this.#hasChanged ? 0 : this.#unchangedReadings + 1
     this.#hasChanged = false
     const { gateway, table } = await this.#readTables(own)
@@ -135,19 +136,31 @@ export class LocalNetworks {
   /** Reads the default gateway and the ARP table. `gateway` is empty if there is none, and undefined if the routes cannot be read. */
   async #readTables(own: InterfaceAddress[]): Promise<{ gateway: string | undefined; table: ArpTable }> {
     const { mayProbe, onError } = this.#options
-    const gateway = await defaultGateway().then(
+    const { hardware } = this.#options.machine
+    const gateway = await hardware.defaultGateway().then(
       ip => ip ?? '',
       error => void onError(error)
     )
     let table: ArpTable = new Map()
     try {
-      table = await readArpTable()
+      table = await hardware.readArpTable()
       if (mayProbe && gateway && !table.has(gateway) && isInNetworkOf(gateway, own))
-        table = await solicitArp(gateway)
+        table = await hardware.solicitArp(gateway)
     } catch (error) {
       onError(error)
     }
     return { gateway, table }
+  }
+
+  /** Whether the routing and ARP tables can be read without starting a process. Linux has both in /proc. */
+  get #isReadingCheap(): boolean {
+    return this.#options.machine.hardware.platform === 'linux'
+  }
+
+  #lanInterfaces(): InterfaceAddress[] {
+    return this.#options.machine
+      .interfaces()
+      .filter(own => !own.internal && own.cidr !== null && isLanInterface(own))
   }
 
   #hasSlept(): boolean {
@@ -155,11 +168,11 @@ export class LocalNetworks {
   }
 
   list(): LocalNetwork[] {
-    return this.#networksOf(lanInterfaces())
+    return this.#networksOf(this.#lanInterfaces())
   }
 
   subnets(): string[] {
-    return lanInterfaces().map(own => unidentifiedNetwork(own).subnet)
+    return this.#lanInterfaces().map(own => unidentifiedNetwork(own).subnet)
   }
 
   hasPeers({ subnet }: LocalNetwork): boolean {
@@ -178,11 +191,11 @@ export class LocalNetworks {
       return { ip, networks: scopeOf(connection.remoteAddr) === 'memory' ? 'this-machine' : [] }
     if (hidesPeerLocation(connection.remoteAddr)) return { ip, networks: [] }
     // Excludes 0.0.0.0, which represents the unknown address of a WebRTC peer.
-    if (ip.startsWith('127.') || interfaceAddresses().some(({ address }) => address === ip))
+    if (ip.startsWith('127.') || this.#options.machine.interfaces().some(({ address }) => address === ip))
       return { ip, networks: 'this-machine' }
-    const matching = lanInterfaces().filter(own => isInNetworkOf(ip, [own]))
+    const matching = this.#lanInterfaces().filter(own => isInNetworkOf(ip, [own]))
     // An IPv6 link-local address matches every interface, so the socket's local address decides.
-    const localIp = socketOf(connection)?.localAddress?.split('%')[0]
+    const localIp = localAddressOf(connection)
     const used = matching.filter(({ address }) => address === localIp)
     return {
       ip,
@@ -196,33 +209,24 @@ export class LocalNetworks {
   #networksOf(own: readonly InterfaceAddress[], isCovered = true): LocalNetwork[] {
     const isFresh = isCovered && !this.#hasSlept()
     const all = own
-      .flatMap(identifyingInterfaces)
+      .flatMap(each => identifyingInterfaces(each, this.#options.machine.interfaces()))
       .map(each => (isFresh && this.#attachments.get(keyOf(each))?.network) || unidentifiedNetwork(each))
     return [...new Map(all.map(network => [network.subnet, network])).values()]
   }
-}
-
-/** Whether the routing and ARP tables can be read without starting a process. Linux has both in /proc. */
-function isReadingCheap(): boolean {
-  return process.platform === 'linux'
 }
 
 function keyOf({ name, mac, cidr }: InterfaceAddress): string {
   return `${name} ${mac} ${cidr}`
 }
 
-function lanInterfaces(): InterfaceAddress[] {
-  return interfaceAddresses().filter(own => !own.internal && own.cidr !== null && isLanInterface(own))
-}
-
 /**
  * Returns the interfaces that identify the network of `own`. Global IPv6 prefixes change, and link-local prefixes are the same on
  * every network, so such addresses are identified by their interface's IPv4 subnet, if it has one.
  */
-function identifyingInterfaces(own: InterfaceAddress): InterfaceAddress[] {
+function identifyingInterfaces(own: InterfaceAddress, all: readonly InterfaceAddress[]): InterfaceAddress[] {
   const rank = ({ address, family }: InterfaceAddress): number =>
     2 * Number(isLinkLocal(address)) + Number(family === 'IPv6')
-  const link = interfaceAddresses().filter(({ name, cidr }) => name === own.name && cidr !== null)
+  const link = all.filter(({ name, cidr }) => name === own.name && cidr !== null)
   const best = Math.min(rank(own), ...link.map(rank))
   return rank(own) === best ? [own] : link.filter(each => rank(each) === best)
 }

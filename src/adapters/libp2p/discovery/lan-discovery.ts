@@ -5,7 +5,7 @@
  * interface with the default route, so it fails behind a VPN and on a LAN without a default route.
  */
 import { createHash, randomBytes } from 'node:crypto'
-import { createSocket, type RemoteInfo, type Socket, type SocketOptions } from 'node:dgram'
+import type { RemoteInfo } from 'node:dgram'
 import { type Multiaddr, multiaddr } from '@multiformats/multiaddr'
 import makeMdns, {
   type MulticastDNS,
@@ -15,10 +15,10 @@ import makeMdns, {
 } from 'multicast-dns'
 import type { PeerKey, Random } from '../../../base/ports.ts'
 import { TokenBucket } from '../../../base/token-bucket.ts'
+import type { Hardware } from '../../os/hardware.ts'
 import {
   hasIpv6Zone,
   type InterfaceAddress,
-  interfaceAddresses,
   ipOf,
   isInNetworkOf,
   isLanInterface,
@@ -69,15 +69,11 @@ export interface LanDiscoveryOptions {
   hasLanNeighbour: () => boolean
   onPeer: (peer: PeerKey, addresses: Multiaddr[]) => void
   onDebug: (error: unknown, what: string) => void
-  /** Default: this machine. */
-  system?: LanDiscoveryPorts
+  system: LanDiscoveryPorts
 }
 
-export interface LanDiscoveryPorts {
-  platform: NodeJS.Platform
-  interfaces(): InterfaceAddress[]
-  createSocket(options: SocketOptions): Socket
-}
+/** `interfaces` returns only the permitted adapters. */
+export type LanDiscoveryPorts = Pick<Hardware, 'platform' | 'interfaces' | 'createSocket'>
 
 /** A local interface address, and the mDNS socket that sends from it. */
 interface Link {
@@ -104,11 +100,7 @@ export class LanDiscovery {
 
   constructor(options: LanDiscoveryOptions) {
     this.#options = options
-    this.#system = options.system ?? {
-      platform: process.platform,
-      interfaces: interfaceAddresses,
-      createSocket
-    }
+    this.#system = options.system
     this.#name = `${randomBytes(16).toString('hex')}.${options.service}`
   }
 
@@ -188,13 +180,29 @@ export class LanDiscovery {
 
   #createSocket(own: InterfaceAddress): MulticastDNS {
     const isV6 = own.family === 'IPv6'
-    return makeMdns({
-      socket: this.#system.createSocket({ type: isV6 ? 'udp6' : 'udp4', reuseAddr: true, ipv6Only: isV6 }),
+    const from = isV6 ? `::%${zoneOf(own)}` : own.address
+    const socket = this.#system.createSocket({
+      type: isV6 ? 'udp6' : 'udp4',
+      reuseAddr: true,
+      ipv6Only: isV6
+    })
+    const mdns = makeMdns({
+      socket,
       ip: MULTICAST_ADDRESS[own.family],
-      interface: isV6 ? `::%${zoneOf(own)}` : own.address,
+      interface: from,
       bind: isV6 ? '::' : '0.0.0.0',
       port: MDNS_PORT
     })
+
+    // If the address has just disappeared, the library would send on the default route, which may be another adapter.
+    socket.once('listening', () => {
+      try {
+        socket.setMulticastInterface(from)
+      } catch (error) {
+        mdns.emit('error', error)
+      }
+    })
+    return mdns
   }
 
   /** A socket stays bound to its adapter, so it is dead if the adapter was recreated, even with the same name and address. */
@@ -329,7 +337,8 @@ export class LanDiscovery {
   }
 
   #report({ own }: Link, texts: readonly string[]): void {
-    const addresses = texts.slice(0, MAX_ADDRESSES).flatMap(text => parseDnsaddr(text, own))
+    const linkInterfaces = this.#system.interfaces().filter(({ name }) => name === own.name)
+    const addresses = texts.slice(0, MAX_ADDRESSES).flatMap(text => parseDnsaddr(text, own, linkInterfaces))
     const peer = addresses[0] && trailingPeerId(addresses[0])
     if (peer === undefined || peer === this.#options.self) return
 
@@ -382,13 +391,16 @@ export function isOnLink(
  * Parses an address announced on the interface `own`. Drops a non-public address outside that interface's subnets, so that the
  * sender cannot direct this node to other private networks.
  */
-function parseDnsaddr(text: string, own: InterfaceAddress): Multiaddr[] {
+function parseDnsaddr(
+  text: string,
+  own: InterfaceAddress,
+  linkInterfaces: readonly InterfaceAddress[]
+): Multiaddr[] {
   if (!text.startsWith('dnsaddr=')) return []
   try {
     const address = multiaddr(text.slice('dnsaddr='.length))
     const ip = ipOf(address)
     if (ip === undefined || hasIpv6Zone(address)) return []
-    const linkInterfaces = interfaceAddresses().filter(({ name }) => name === own.name)
     if (scopeOf(address) !== 'public' && !isInNetworkOf(ip, linkInterfaces)) return []
     if (!ip.includes(':') || !isLinkLocal(ip)) return [address]
     return own.family === 'IPv6' ? [multiaddr(`/ip6zone/${zoneOf(own)}${address}`)] : []

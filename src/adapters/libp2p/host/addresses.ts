@@ -3,12 +3,13 @@
  */
 
 import { BlockList, isIPv4 } from 'node:net'
-import { type NetworkInterfaceInfo, networkInterfaces } from 'node:os'
+import { networkInterfaces } from 'node:os'
 import { type Multiaddr, multiaddr, registry } from '@multiformats/multiaddr'
 import { setMostRecent } from '../../../base/set-most-recent.ts'
 import type { AddressScope } from '../../../node/network/peers/address-scope.ts'
 import { brieflyCached } from '../../../node/timing/briefly-cached.ts'
 import { systemClock } from '../../../node/timing/system-clock.ts'
+import type { InterfaceAddress } from '../../os/hardware.ts'
 
 // Project-specific multiaddr suffixes, from the private range of the multicodec table. They mark the remote end of an open
 // connection, and are sent only to that peer, as its observed address.
@@ -152,7 +153,7 @@ export function subnetPrefixOf(ip: string): string {
     .join(':')
 }
 
-export type InterfaceAddress = NetworkInterfaceInfo & { name: string }
+export type { InterfaceAddress }
 
 /** Whether an interface leads to a local network. Peers behind a tunnel are remote, whatever their address range. */
 export function isLanInterface({ address, internal, mac }: InterfaceAddress): boolean {
@@ -202,15 +203,21 @@ export function isInNetworkOf(ip: string, own: readonly InterfaceAddress[]): boo
 }
 
 /** Whether the address is on this machine or on an attached LAN. */
-export function isLocalAddress(address: Multiaddr): boolean {
+export function isLocalAddress(
+  address: Multiaddr,
+  own: readonly InterfaceAddress[] = interfaceAddresses()
+): boolean {
   if (scopeOf(address) === 'memory') return true
   const ip = ipOf(address)
-  return ip !== undefined && !hidesPeerLocation(address) && isOnOurLan(ip)
+  return ip !== undefined && !hidesPeerLocation(address) && isOnOurLan(ip, own)
 }
 
 /** Whether the address is public, in this process, or in the subnet of one of this machine's interfaces. */
-export function isPublicOrAttached(address: Multiaddr): boolean {
+export function isPublicOrAttached(
+  address: Multiaddr,
+  own: readonly InterfaceAddress[] = interfaceAddresses()
+): boolean {
   const scope = scopeOf(address)
   if (scope === 'public' || scope === 'memory') return true
-  return isInNetworkOf(dialledIp(address) as string, interfaceAddresses())
+  return isInNetworkOf(dialledIp(address) as string, own)
 }

@@ -257,7 +257,11 @@ export class HostContacts extends HostService<HostContactsOptions> implements Co
     const { remoteAddr } = connection
     const endpoint = this.#endpoints.get(connection) ?? {
       address: withPeer(remoteAddr, peer),
-      path: isCircuit(remoteAddr) ? 'relayed' : isLocalAddress(remoteAddr) ? 'lan' : 'direct'
+      path: isCircuit(remoteAddr)
+        ? 'relayed'
+        : isLocalAddress(remoteAddr, this.options.policy.machine.interfaces())
+          ? 'lan'
+          : 'direct'
     }
     this.#endpoints.set(connection, endpoint)
     return {

@@ -21,13 +21,13 @@ const DIAL_TIMEOUT_MS = 10_000
 const MAX_PEERS = 256
 
 export class DialOrder {
-  readonly #policy: Pick<DialPolicy, 'compareRoutes'>
+  readonly #policy: Pick<DialPolicy, 'compareRoutes' | 'machine'>
   /** For each peer, the start time of the last dial of several addresses. */
   readonly #severalAt = new Map<PeerKey, number>()
   /** For each peer, the start time of the last such dial that included a WebSocket address. */
   readonly #webSocketAt = new Map<PeerKey, number>()
 
-  constructor(policy: Pick<DialPolicy, 'compareRoutes'>) {
+  constructor(policy: Pick<DialPolicy, 'compareRoutes' | 'machine'>) {
     this.#policy = policy
   }
 
@@ -63,7 +63,9 @@ export class DialOrder {
     if (ageMs < DIAL_TIMEOUT_MS) return Math.max(MIN_CONNECT_MS, HEAD_START_MS - ageMs)
 
     const hasAlternatives = ageIn(this.#severalAt) < DIAL_TIMEOUT_MS
-    return hasAlternatives && !isPublicOrAttached(address) ? ROUTED_CONNECT_MS : undefined
+    return hasAlternatives && !isPublicOrAttached(address, this.#policy.machine.interfaces())
+      ? ROUTED_CONNECT_MS
+      : undefined
   }
 
   /** Wraps the TCP transport with the shorter timeouts. They apply only to the TCP handshake. */

@@ -19,11 +19,13 @@ import {
   isPublicOrAttached,
   scopeOfIp
 } from './addresses.ts'
+import { Machine } from './machine.ts'
 
 /** The maximum number of explicitly allowed addresses; more than a user would enter. */
 const MAX_EXPLICIT = 1_000
 
 export class DialPolicy {
+  readonly machine: Machine
   readonly #dial: boolean
   readonly #access: AccessPolicy | undefined
   readonly #explicit = new Map<string, true>()
@@ -31,7 +33,8 @@ export class DialPolicy {
   readonly #relayed = new Set<{ peer: PeerKey }>()
 
   /** @param options.dial - if false, every libp2p module may dial only explicitly allowed addresses */
-  constructor(options: { dial: boolean; access?: AccessPolicy }) {
+  constructor(options: { dial: boolean; access?: AccessPolicy; machine?: Machine }) {
+    this.machine = options.machine ?? new Machine()
     this.#dial = options.dial
     this.#access = options.access
   }
@@ -43,7 +46,10 @@ export class DialPolicy {
 
   /** Whether the address is public, in one of this machine's subnets, or a routed private address with evidence. */
   isDialable(address: Multiaddr): boolean {
-    return isPublicOrAttached(address) || this.#routed.evidenceFor(endpointOf(address)) !== undefined
+    return (
+      isPublicOrAttached(address, this.machine.interfaces()) ||
+      this.#routed.evidenceFor(endpointOf(address)) !== undefined
+    )
   }
 
   /** Whether the address is private, and a dial to it has succeeded or its owner has connected from its IP. */
@@ -58,7 +64,7 @@ export class DialPolicy {
   readonly compareRoutes = (a: Multiaddr, b: Multiaddr): number => this.#rankOf(a) - this.#rankOf(b)
 
   #rankOf(address: Multiaddr): number {
-    if (isPublicOrAttached(address)) return 0
+    if (isPublicOrAttached(address, this.machine.interfaces())) return 0
     return this.isProven(address) ? 1 : 2
   }
 

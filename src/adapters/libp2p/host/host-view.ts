@@ -2,7 +2,7 @@
  * Reports this node's network status: its addresses, its connected peers and its DHT role.
  */
 
-import { multiaddr } from '@multiformats/multiaddr'
+import { type Multiaddr, multiaddr } from '@multiformats/multiaddr'
 import type { Clock } from '../../../base/ports.ts'
 import type { Problem, Reason } from '../../../base/reasons.ts'
 import type { ContactView, HostView } from '../../../node/network/node-ports.ts'
@@ -13,12 +13,13 @@ import {
   ROLE_CHECK_INTERVAL_MS
 } from '../../../node/network/word-index/dht-role.ts'
 import { HostService } from '../host-service.ts'
-import { interfaceAddresses, ipOf, isLinkLocal, isPublicDirectAddress, scopeOf } from './addresses.ts'
+import { ipOf, isLinkLocal, isPublicDirectAddress, scopeOf } from './addresses.ts'
 import type { HostContacts } from './contacts.ts'
-import { defaultGateway, sortDefaultRouteFirst } from './default-route.ts'
+import { sortDefaultRouteFirst } from './default-route.ts'
 import { ActionableDialError, isNetworkMismatch } from './dial-failure.ts'
 import { trailingPeerId } from './dial-policy.ts'
 import { type Host, listenAddresses } from './host.ts'
+import type { Machine } from './machine.ts'
 import { recentPeers } from './recent-peers.ts'
 
 /** The number of peers from earlier runs that are checked to predict whether this node is on the Internet. */
@@ -32,6 +33,8 @@ interface HostViewOptions {
   clock: Pick<Clock, 'now'>
   /** The addresses that are dialled at startup. */
   bootstrap: readonly string[]
+  /** Whether LAN discovery is on. */
+  discovers?: boolean
   onDebug?: (error: unknown, what: string) => void
 }
 
@@ -42,6 +45,10 @@ export class Libp2pHostView extends HostService<HostViewOptions> implements Host
   readonly #warnings = new Map<string, Problem & { isOver?: (() => boolean) | undefined }>()
   #roleFailure: string | undefined
   #gateway: string | undefined
+
+  get #machine(): Machine {
+    return this.options.host.services.machine
+  }
 
   /** Registers a listener that receives the DHT role every minute, whether or not it changed. */
   onDhtRole(listener: (role: DhtRole) => Promise<void>): void {
@@ -63,27 +70,34 @@ export class Libp2pHostView extends HostService<HostViewOptions> implements Host
   /** Reads the default route, which determines the order of `addresses`. Never rejects. */
   async readDefaultRoute(): Promise<void> {
     if (!listenAddresses(this.options.host).some(address => scopeOf(address) === 'private')) return
-    this.#gateway = await defaultGateway().catch(
-      error => void this.options.onDebug?.(error, 'default gateway')
-    )
+    this.#gateway = await this.#machine.hardware
+      .defaultGateway()
+      .catch(error => void this.options.onDebug?.(error, 'default gateway'))
   }
 
   /** Returns this node's addresses, starting with those of the interface that has the default route. */
   addresses(): string[] {
-    return sortDefaultRouteFirst(this.options.host.getMultiaddrs(), this.#gateway, interfaceAddresses()).map(
-      String
-    )
+    return sortDefaultRouteFirst(
+      this.options.host.getMultiaddrs(),
+      this.#gateway,
+      this.#machine.interfaces()
+    ).map(String)
+  }
+
+  adapters(): ReturnType<HostView['adapters']> {
+    return this.#machine.adapters()
   }
 
   /** @param failures - the dial error of each bootstrap or group member address that could not be reached */
   status(failures: ReadonlyMap<string, Error> = new Map()): HostStatus {
     const own = listenAddresses(this.options.host)
-    const external = interfaceAddresses().filter(
-      ({ internal, address }) => !internal && !isLinkLocal(address)
-    )
+    const external = this.#machine
+      .interfaces()
+      .filter(({ internal, address }) => !internal && !isLinkLocal(address))
     return {
       isIPv6Only: external.length > 0 && external.every(({ family }) => family === 'IPv6'),
       isLoopbackOnly: own.length > 0 && own.every(address => scopeOf(address) === 'loopback'),
+      unlistenedAdapters: this.#unlistenedAdapters(own),
       bootstrap: this.options.bootstrap
         .filter(address => !address.endsWith(this.options.host.peerId.toString()))
         .map(address => {
@@ -118,6 +132,7 @@ export class Libp2pHostView extends HostService<HostViewOptions> implements Host
     for (const [message, { isOver }] of this.#warnings) if (isOver?.()) this.#warnings.delete(message)
     const more = this.#warnings.size - MAX_WARNINGS
     return [
+      ...this.#adapterWarnings(),
       ...(this.#roleFailure === undefined ? [] : [{ message: this.#roleFailure }]),
       ...this.#warnings
         .values()
@@ -143,6 +158,29 @@ export class Libp2pHostView extends HostService<HostViewOptions> implements Host
     const topics = pubsub.getTopics()
     const subscribers = topics.reduce((sum, topic) => sum + pubsub.getSubscribers(topic).length, 0)
     return { gossip: { topics: topics.length, subscribers } }
+  }
+
+  /** Returns the adapters on which LAN discovery runs although the node listens only on another. */
+  #unlistenedAdapters(listening: readonly Multiaddr[]): HostStatus['unlistenedAdapters'] {
+    if (!this.options.discovers) return undefined
+
+    const external = this.#machine.interfaces().filter(({ internal }) => !internal)
+    const ips = new Set(listening.map(ipOf))
+    const listened = new Set(external.flatMap(({ name, address }) => (ips.has(address) ? name : [])))
+    const others = new Set(
+      external.flatMap(({ name, family }) => (family === 'IPv4' ? name : []))
+    ).difference(listened)
+    return listened.size > 0 && others.size > 0 ? { listened: [...listened], others: [...others] } : undefined
+  }
+
+  #adapterWarnings(): Problem[] {
+    const { chosen } = this.#machine
+    if (chosen.length === 0) return []
+
+    const present = this.adapters().map(({ name }) => name)
+    if (chosen.some(name => present.includes(name))) return []
+    const message = `no connected network adapter is named ${chosen.join(' or ')}, so this node uses only loopback; for --interface, choose from: ${present.join(', ')}`
+    return [{ message }]
   }
 
   #isConnected(text: string, hasFailed: boolean): boolean {

@@ -39,6 +39,7 @@ import { composeGaters } from './gaters.ts'
 import { identifyServices } from './identify.ts'
 import { ignoreUnhandleErrors } from './ignore-unhandle-errors.ts'
 import { lanTcp } from './lan-tcp.ts'
+import type { Machine } from './machine.ts'
 import { cacheReads } from './peer-store-cache.ts'
 import { skipRedundantWrites } from './peer-store-writes.ts'
 import { hostLogger } from './quiet-logger.ts'
@@ -87,6 +88,7 @@ export interface UpgradeComponents {
 
 export interface HostServices extends Record<string, unknown> {
   upgrading: UpgradeComponents
+  machine: Machine
   /** libp2p's address manager. It withholds public addresses until they are confirmed. */
   addressManager: AddressManager
   identify: Identify
@@ -163,6 +165,7 @@ export async function createHost(options: HostOptions): Promise<Host> {
   const inMemory = options.listen.some(isMemoryAddress)
   const onlyInMemory = inMemory && options.listen.every(isMemoryAddress)
   const { admission } = options
+  const { machine } = options.policy
   const withAdmission = <Components>(encrypter: EncrypterFactory<Components>): EncrypterFactory<Components> =>
     admission?.wrap(encrypter) ?? encrypter
   const dialOrder = new DialOrder(options.policy)
@@ -178,7 +181,7 @@ export async function createHost(options: HostOptions): Promise<Host> {
       appendAnnounce: options.announce ?? [],
       // An IPv6 zone names a local interface, so it is meaningless to peers.
       announceFilter: addresses => [
-        ...addresses.filter(address => !hasIpv6Zone(address)),
+        ...addresses.filter(address => !hasIpv6Zone(address) && !machine.isExcluded(address)),
         ...(options.reach?.addresses() ?? [])
       ]
     },
@@ -226,9 +229,15 @@ export async function createHost(options: HostOptions): Promise<Host> {
     // libp2p's monitor aborts a connection whose ping is queued behind data. ConnectionMonitor replaces it.
     connectionMonitor: { enabled: false },
     peerStore: { maxAddressAge: PEER_AGE_MS, maxPeerAge: PEER_AGE_MS },
-    connectionGater: composeGaters(options.gater ?? {}, options.policy.gater(), options.reach?.gater() ?? {}),
+    connectionGater: composeGaters(
+      machine.gater(),
+      options.gater ?? {},
+      options.policy.gater(),
+      options.reach?.gater() ?? {}
+    ),
     services: {
       upgrading,
+      machine: () => machine,
       addressManager: (components: { addressManager: AddressManager }) => components.addressManager,
       ...(options.reach === undefined ? {} : { relay: options.reach.service }),
       tolerantUnhandle: ignoreUnhandleErrors,
@@ -300,7 +309,7 @@ function muxer(): ReturnType<typeof withPacing> {
 }
 
 /**
- * Returns the host's TCP listen addresses, one per local IP address and without the PeerId. Link-local IPv6 addresses include
+ * Returns the host's TCP listen addresses, one per IP address of a permitted adapter and without the PeerId. Link-local IPv6 addresses include
  * their zone.
  */
 export function listenAddresses(host: Host): Multiaddr[] {
@@ -308,4 +317,5 @@ export function listenAddresses(host: Host): Multiaddr[] {
   return all
     .filter(({ type, multiaddr }) => type === 'transport' && !isWebSocket(multiaddr))
     .map(({ multiaddr }) => multiaddr)
+    .filter(address => !host.services.machine.isExcluded(address))
 }

@@ -6,10 +6,10 @@
  */
 
 import { Socket } from 'node:net'
-import type { Connection } from '@libp2p/interface'
+import type { Connection, MultiaddrConnection } from '@libp2p/interface'
 import { HostService } from '../host-service.ts'
-import { interfaceAddresses } from './addresses.ts'
 import type { Host } from './host.ts'
+import { localIpOf } from './machine.ts'
 import { withoutPeerId } from './reported-addresses.ts'
 
 /** The polling interval, in ms. Node.js has no event for address changes. */
@@ -20,7 +20,7 @@ export interface OwnAddressMonitorOptions {
   /** Called when a new address appears, because more peers may now be reachable. */
   onAddressAdded: () => void
   onError: (error: Error) => void
-  /** Default: the addresses of the system's interfaces. */
+  /** Default: the addresses of the permitted adapters. */
   current?: () => ReadonlySet<string>
 }
 
@@ -29,25 +29,44 @@ export class OwnAddressMonitor extends HostService<OwnAddressMonitorOptions> {
 
   /** Must be called after the host has started. */
   async start(): Promise<void> {
-    this.#known = (this.options.current ?? currentAddresses)()
+    this.#known = this.#currentAddresses()
     await this.#announce()
     this.runEvery(POLL_INTERVAL_MS, () => this.#poll().catch(this.options.onError))
   }
 
   async #poll(): Promise<void> {
     const before = this.#known
-    const current = (this.options.current ?? currentAddresses)()
+    const current = this.#currentAddresses()
     const removed = before.difference(current)
     const isNew = !current.isSubsetOf(before)
-    if (removed.size === 0 && !isNew) return
     this.#known = current
+
+    this.#abortRefusedConnections()
+    if (removed.size === 0 && !isNew) return
+
     for (const connection of this.options.host.getConnections()) {
-      const address = socketOf(connection)?.localAddress?.split('%')[0]
+      const address = localAddressOf(connection)
       if (address !== undefined && removed.has(address))
         connection.abort(new Error(`this machine is no longer ${address}`))
     }
     await this.#announce()
     if (isNew) this.options.onAddressAdded()
+  }
+
+  /** An excluded adapter may have joined the subnet of a peer that is already connected. */
+  #abortRefusedConnections(): void {
+    const { host } = this.options
+    const { machine } = host.services
+    if (machine.chosen.length === 0) return
+
+    for (const connection of host.getConnections())
+      if (machine.refuses(transportOf(connection)))
+        connection.abort(new Error('the adapter is not permitted'))
+  }
+
+  #currentAddresses(): ReadonlySet<string> {
+    const { current, host } = this.options
+    return current?.() ?? new Set(host.services.machine.interfaces().map(({ address }) => address))
   }
 
   async #announce(): Promise<void> {
@@ -67,8 +86,15 @@ export async function announceAddresses(host: Host): Promise<void> {
   await host.peerStore.patch(host.peerId, { multiaddrs: host.getMultiaddrs().map(withoutPeerId) })
 }
 
-function currentAddresses(): ReadonlySet<string> {
-  return new Set(interfaceAddresses().map(({ address }) => address))
+function transportOf(connection: Connection): MultiaddrConnection {
+  return (
+    (connection as { maConn?: MultiaddrConnection }).maConn ?? (connection as unknown as MultiaddrConnection)
+  )
+}
+
+/** Returns the local IP address of a direct connection, without an IPv6 zone. */
+export function localAddressOf(connection: Connection): string | undefined {
+  return localIpOf(transportOf(connection))
 }
 
 /** Returns the TCP socket of a connection, or undefined for other transports. */

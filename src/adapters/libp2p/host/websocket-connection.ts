@@ -23,12 +23,18 @@ const MAX_UNSENT_BYTES = 256 * 1024
 export class WebSocketConnection extends AbstractMultiaddrConnection {
   /** The total bytes received, like `Socket.bytesRead`. */
   bytesRead = 0
+  /** The local address of the socket. */
+  readonly localIp: string | undefined
   readonly #websocket: WebSocket
   #isFull = false
 
   /** @param websocket - an open WebSocket */
-  constructor(websocket: WebSocket, init: AbstractMultiaddrConnectionInit) {
+  constructor(
+    websocket: WebSocket,
+    { localIp, ...init }: AbstractMultiaddrConnectionInit & { localIp?: string | undefined }
+  ) {
     super({ ...init, maxMessageSize: SENT_MESSAGE_BYTES })
+    this.localIp = localIp
     this.#websocket = websocket
     websocket
       .on('message', (data: Buffer) => {

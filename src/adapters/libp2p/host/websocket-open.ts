@@ -30,7 +30,7 @@ export async function openWebSocket(
   address: Multiaddr,
   isExplicit: boolean,
   signal: AbortSignal
-): Promise<WebSocket> {
+): Promise<{ websocket: WebSocket; localIp: string | undefined }> {
   using limit = timeLimit(systemClock, OPEN_TIMEOUT_MS, signal)
   const [host, port] = address.getComponents()
   const to = { host: host?.value ?? '', port: Number(port?.value) }
@@ -41,11 +41,8 @@ export async function openWebSocket(
   try {
     if (socket.connecting) await waitForConnect(socket, to, limit.signal)
     if (isSecureWebSocket(address)) socket = await secure(socket, to, limit.signal)
-    return await upgrade(
-      socket,
-      `${isSecureWebSocket(address) ? 'wss' : 'ws'}://${authorityOf(to)}`,
-      limit.signal
-    )
+    const url = `${isSecureWebSocket(address) ? 'wss' : 'ws'}://${authorityOf(to)}`
+    return { websocket: await upgrade(socket, url, limit.signal), localIp: socket.localAddress }
   } catch (error) {
     socket.destroy()
     throw error

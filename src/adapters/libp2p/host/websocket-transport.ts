@@ -52,8 +52,17 @@ export function webSocketTransport({
         log
       )
     transport.dial = async (remoteAddr, options) => {
-      const websocket = await openWebSocket(remoteAddr, isUserSpecified(remoteAddr), options.signal)
-      const connection = new WebSocketConnection(websocket, { remoteAddr, direction: 'outbound', log })
+      const { websocket, localIp } = await openWebSocket(
+        remoteAddr,
+        isUserSpecified(remoteAddr),
+        options.signal
+      )
+      const connection = new WebSocketConnection(websocket, {
+        remoteAddr,
+        localIp,
+        direction: 'outbound',
+        log
+      })
       return await options.upgrader.upgradeOutbound(connection, options).catch(error => {
         connection.abort(error)
         throw error
@@ -86,7 +95,12 @@ function withLimits(
   listener.onWsServerConnection = (websocket, request) => {
     clearTimeout(timeouts.get(request.socket))
     const remoteAddr = clientAddress(request, isProxy)
-    const connection = new WebSocketConnection(websocket, { remoteAddr, direction: 'inbound', log })
+    const connection = new WebSocketConnection(websocket, {
+      remoteAddr,
+      localIp: request.socket.localAddress,
+      direction: 'inbound',
+      log
+    })
     upgrader.upgradeInbound(connection, { signal }).catch(error => connection.abort(error))
   }
   return listener

@@ -51,6 +51,7 @@ export function networkChecks(
       ok: addresses.length > 0 && !isIsolated,
       ...described(listening, '. To accept connections from other machines, ', isIsolated && LISTEN_ADVICE)
     },
+    ...adapterChecks(reachStatus),
     {
       name: 'neighbours',
       ok: neighbours > 0,
@@ -76,6 +77,17 @@ export function networkChecks(
       detail: message,
       ...withReason(reason)
     }))
+  ]
+}
+
+function adapterChecks({ unlistenedAdapters }: ReachabilityStatus): DoctorCheck[] {
+  if (unlistenedAdapters === undefined) return []
+
+  const { listened, others } = unlistenedAdapters
+  const cause = `this node listens on ${listened.join(', ')}, but also discovers and dials peers on ${others.join(', ')}`
+  const flags = listened.map(name => `--interface ${name.includes(' ') ? `"${name}"` : name}`).join(' ')
+  return [
+    { name: 'adapters', ok: true, ...described(cause, '. To prevent that, ', `start it with ${flags}`) }
   ]
 }
 

@@ -21,6 +21,8 @@ export interface SymmetricNatPeer {
 
 export interface HostStatus {
   isLoopbackOnly?: boolean
+  /** Set if the node listens on some adapters, while LAN discovery also uses others. */
+  unlistenedAdapters?: { listened: string[]; others: string[] } | undefined
   /** Whether the machine is on a network, but has no IPv4 address. */
   isIPv6Only?: boolean
   /** The bootstrap addresses. `refusal` is set if the node at an address responded, but belongs to another network. */

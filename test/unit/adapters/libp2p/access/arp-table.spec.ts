@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { parseArpTable } from '../../../../../src/adapters/libp2p/access/arp-table.ts'
+import { parseArpTable } from '../../../../../src/adapters/libp2p/host/arp-table.ts'
 
 const TABLES = {
   Linux: '10.0.0.7  0x1  0x0  02:00:00:00:00:07  *  eth0\n10.0.0.1  0x1  0x2  02:0a:bc:00:00:01  *  eth0\n',

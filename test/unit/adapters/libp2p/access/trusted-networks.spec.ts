@@ -12,6 +12,7 @@ import { multiaddr } from '@multiformats/multiaddr'
 import { AccessEnforcer } from '../../../../../src/adapters/libp2p/access/access-enforcer.ts'
 import { LocalNetworks } from '../../../../../src/adapters/libp2p/access/local-networks.ts'
 import { interfaceAddresses } from '../../../../../src/adapters/libp2p/host/addresses.ts'
+import { Machine } from '../../../../../src/adapters/libp2p/host/machine.ts'
 import { AccessPolicy } from '../../../../../src/node/network/peers/access.ts'
 import { Blocklist } from '../../../../../src/node/network/peers/blocklist.ts'
 import { LanTrust, type SavedTrust } from '../../../../../src/node/network/peers/lan-trust.ts'
@@ -76,6 +77,7 @@ class Laptop {
   async start(configured: string[] = []): Promise<this> {
     await this.watch?.stop()
     const networks = new LocalNetworks({
+      machine: new Machine(),
       connections: () => this.#connections,
       mayProbe: false,
       onError: assert.ifError
