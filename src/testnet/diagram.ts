@@ -1,16 +1,18 @@
 /**
  * Draws traced messages as a Mermaid sequence diagram.
  */
+import { MDNS_PROTOCOL } from './links/lans.ts'
 import type { TracedMessage } from './links/trace.ts'
 
 /** As in the log. */
 const QUERY_ID_DIGITS = 4
 
-/** @param types - by default, all decoded messages except the periodic `ping` and `pong` */
+/** @param types - by default, mDNS packets and all decoded messages except the periodic `ping` and `pong` */
 export function sequenceDiagram(trace: readonly TracedMessage[], types?: readonly string[]): string {
   const shown = trace.filter(
-    ({ type, message }) =>
-      types?.includes(type) ?? (message !== undefined && type !== 'ping' && type !== 'pong')
+    ({ protocol, type, message }) =>
+      types?.includes(type) ??
+      (protocol === MDNS_PROTOCOL || (message !== undefined && type !== 'ping' && type !== 'pong'))
   )
   const nodes = [...new Set(shown.flatMap(({ from, to }) => [from, to]))].sort((a, b) => a - b)
 

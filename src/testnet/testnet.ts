@@ -22,6 +22,7 @@ import {
   Interceptors,
   type MessageType
 } from './interceptors.ts'
+import { Lans } from './links/lans.ts'
 import { type LinkOptions, Links } from './links/links.ts'
 import type { TracedMessage } from './links/trace.ts'
 import { type StartOptions, startMemoryNode } from './memory-node.ts'
@@ -56,6 +57,11 @@ export interface TestnetOptions {
   time?: 'real' | 'virtual'
   /** Conditions of every link between in-memory nodes. Default: no delay, and no limit on the rate. */
   link?: LinkOptions
+  /**
+   * The indexes of the nodes on each in-memory LAN. They discover one another, so the default topology has no links. A node
+   * that is listed twice has two adapters.
+   */
+  lans?: readonly (readonly number[])[]
   /** Options for every node, or for each index. Default: no LAN discovery, no DHT, and dialling only along the topology. */
   node?: TestNodeOptions | ((index: number) => TestNodeOptions | undefined)
   /** Folder for the nodes, which is kept afterwards. By default a temporary one, which is deleted. */
@@ -82,6 +88,7 @@ const OPTION_NAMES: ReadonlyArray<keyof TestnetOptions> = [
   'isolation',
   'time',
   'link',
+  'lans',
   'node',
   'folder',
   'signal'
@@ -103,6 +110,7 @@ export class Testnet implements AsyncDisposable {
   readonly #edges: Edge[]
   readonly #partition = new Partition()
   readonly #links: Links
+  readonly #lans: Lans | undefined
   readonly #interceptors = new Interceptors()
   /** Nodes that the test has stopped or killed. */
   readonly #stopped = new Set<number>()
@@ -122,15 +130,21 @@ export class Testnet implements AsyncDisposable {
   #disposal: Promise<void> | undefined
 
   private constructor(options: TestnetOptions) {
-    const { nodes, topology = complete, seed = 1 } = options
+    const { nodes, lans, topology = lans ? () => [] : complete, seed = 1 } = options
     this.#options = options
     if (!(nodes >= 0)) throw new TypeError('Testnet.start needs the number of nodes, as in { nodes: 3 }')
     if (typeof topology !== 'function')
       throw new TypeError('the option "topology" must be a function, such as the exported `ring`')
     if (options.link !== undefined && this.#usesSockets) throw needsMemoryError('link')
+    if (lans !== undefined && this.#usesSockets) throw needsMemoryError('lans')
 
     this.#links = new Links(options.link, options.time === 'virtual' ? 1 : 0)
     this.#edges = orderedEdges(topology(nodes, seededRandom(seed)), nodes)
+    this.#lans = lans && new Lans(lans, nodes, this.#links)
+    for (const [a, b] of this.#edges)
+      if (this.#lans?.areNeighbours(a, b) === false)
+        throw new RangeError(`the topology links nodes ${a} and ${b}, which are not on the same LAN`)
+
     this.folder = resolve(options.folder ?? mkdtempSync(join(tmpdir(), 'p2pnode-net-')))
     setMaxListeners(0, this.#stopping.signal)
   }
@@ -200,25 +214,30 @@ export class Testnet implements AsyncDisposable {
     return await this.#launches.run(index, async () => {
       const before = this.node(index)
       await before.kill()
-      const listen = sameListen(before.address, this.#optionsOf(index).listen)
-      const restarted = await this.#launch(index, { listen, ...node }).catch((error: Error) => {
-        if (node.listen !== undefined || !/EADDRINUSE|in use/.test(error.message)) throw error
-        debug('node %d gets a new port, because another program took its own: %s', index, error.message)
-        return this.#launch(index, node)
-      })
+      const listen = this.#lans ? undefined : sameListen(before.address, this.#optionsOf(index).listen)
+      const restarted = await this.#launch(index, { ...(listen && { listen }), ...node }).catch(
+        (error: Error) => {
+          if (node.listen !== undefined || !/EADDRINUSE|in use/.test(error.message)) throw error
+          debug('node %d gets a new port, because another program took its own: %s', index, error.message)
+          return this.#launch(index, node)
+        }
+      )
       this.nodes[index] = restarted
       await this.#applyPartition([restarted])
       return restarted
     })
   }
 
-  /** Adds a node that dials `neighbours`, including those that are stopped. Does not wait for the links. */
+  /** Adds a node that dials `neighbours`, including those that are stopped. Does not wait for the links. With `lans`, it joins the LAN of the first. */
   async add(neighbours: readonly number[], node: TestNodeOptions = {}): Promise<TestNode> {
     if (this.#partition.isActive) throw new Error('cannot add a node during a partition; call heal() first')
 
     return await this.#launches.run('new', async () => {
       const index = this.nodes.length
-      const bootstrap = neighbours.map(each => this.node(each).address)
+      const [lan] = this.#lans?.lansOf(neighbours[0] ?? -1) ?? []
+      if (lan !== undefined) this.#lans?.attach(index, lan, 0)
+
+      const bootstrap = neighbours.map(each => this.#addressOf(this.node(each), index))
       const isLinked = node.bootstrap === undefined && node.maxNeighbours !== 0
       const edges = isLinked ? neighbours.map((each): Edge => [each, index]) : []
 
@@ -299,10 +318,21 @@ export class Testnet implements AsyncDisposable {
     for (const pair of this.#pairsBetween('restore', a, b)) this.#links.restore(...pair)
   }
 
+  /** Moves a node's first adapter to another LAN, where it gets a new address. Its old peers are not notified. */
+  move(index: number, lan: number): void {
+    this.#checkRunning()
+    const node = this.node(index)
+    if (this.#lans === undefined)
+      throw new Error('move needs a network that was started with the option "lans"')
+
+    this.#lans.attach(index, lan, 0)
+    Object.assign(node, { address: this.#addressOf(node, index) })
+  }
+
   /** Makes a node undialable, like one behind a home router, until the result is disposed. Its connections stay open, and it can dial. */
   refuseInbound(index: number): Disposable {
     this.#checkRunning()
-    if (!isInMemory(this.node(index).address)) throw needsMemoryError('refuseInbound')
+    if (!this.#isInMemory(index)) throw needsMemoryError('refuseInbound')
 
     return this.#links.refuseInbound(index)
   }
@@ -372,6 +402,7 @@ export class Testnet implements AsyncDisposable {
     for (const [a, b] of this.edges) {
       if (this.#stopped.has(a) || this.#stopped.has(b)) continue
       if (this.#partition.separates(a, b) || this.#links.isCut(a, b)) continue
+      if (this.#lans?.areNeighbours(a, b) === false) continue
       const what = `a link between nodes ${a} and ${b}`
       await eventually(() => Promise.all([isLinked(b, a), isLinked(a, b)]), { ...options, within, what })
     }
@@ -485,7 +516,17 @@ export class Testnet implements AsyncDisposable {
     this.#checkRunning()
     if (!Number.isInteger(a) || !Number.isInteger(b) || a === b)
       throw new RangeError(`${method} needs the indexes of two different nodes, such as 0 and 1`)
-    if (![a, b].every(index => isInMemory(this.node(index).address))) throw needsMemoryError(method)
+    if (![a, b].every(index => this.#isInMemory(index))) throw needsMemoryError(method)
+  }
+
+  #isInMemory(index: number): boolean {
+    return isInMemory(this.node(index).address) || this.#lans !== undefined
+  }
+
+  /** Returns the address at which the node `from` can dial a node. */
+  #addressOf({ index, peerId, address }: TestNode, from: number): string {
+    const onLan = this.#lans?.addressOf(index, from)
+    return onLan === undefined ? address : `${onLan}/p2p/${peerId}`
   }
 
   async #applyPartition(nodes: readonly TestNode[]): Promise<void> {
@@ -524,12 +565,15 @@ export class Testnet implements AsyncDisposable {
     await mkdir(folder, { recursive: true })
 
     const dialled = this.edges.filter(([, dialler]) => dialler === index)
-    const bootstrap = dialled.flatMap(([listener]) => this.nodes[listener]?.address ?? [])
+    const bootstrap = dialled.flatMap(([listener]) =>
+      this.nodes[listener] ? this.#addressOf(this.node(listener), index) : []
+    )
     const defaults = {
       lan: false,
       dht: false,
       dial: false,
       bootstrap,
+      ...(this.#lans && { lan: true, dial: true, portMapping: false }),
       ...neighbourLimitFor(index, this.edges)
     }
     const options = { index, folder, node: { ...defaults, ...this.#optionsOf(index), ...more } }
@@ -554,17 +598,20 @@ export class Testnet implements AsyncDisposable {
   }
 
   async #startInMemory({ index, folder, node }: StartOptions): Promise<TestNode> {
-    const socketOption = socketOptionOf(node)
+    if (this.#lans && node.portMapping) throw new RangeError('in-memory LANs have no port mapping')
+    const socketOption = socketOptionOf(this.#lans ? { ...node, lan: false, bootstrap: [] } : node)
     if (socketOption !== undefined) refuseInVirtualTime(`the node option "${socketOption}"`)
 
     const run = this.#runCounts.get(index) ?? 0
     this.#runCounts.set(index, run + 1)
 
     const killed = new AbortController()
+    const transport = this.#links.transport(index, killed.signal)
     const started = await startMemoryNode(
       { index, folder, node },
       {
-        memoryTransport: this.#links.transport(index, killed.signal),
+        memoryTransport: this.#lans?.transport(index, transport) ?? transport,
+        ...(this.#lans && { hardware: this.#lans.hardware(index, killed.signal) }),
         interceptorFor: (protocol, peerId) =>
           this.#interceptors.forStream(protocol, index, this.#links.indexOf(peerId)),
         isLinkedTo: peerId => this.#hasEdge(index, peerId),

@@ -13,6 +13,8 @@ const END = new Uint8Array(0)
 const MAX_JOINED_BYTES = 4_096
 
 export class LinkedConnection extends AbstractMultiaddrConnection {
+  /** Once this returns false, nothing arrives any more. */
+  hasRoute: (() => boolean) | undefined
   readonly #inner: MultiaddrConnection
   readonly #reader: MessageReader
   #wasReset = false
@@ -39,6 +41,7 @@ export class LinkedConnection extends AbstractMultiaddrConnection {
 
   deliver(bytes: Uint8Array): void {
     if (this.status !== 'open' && this.status !== 'closing') return
+    if (this.hasRoute?.() === false) return
     if (bytes.length > 0) {
       this.#reader.push(bytes)
       this.onData(bytes)

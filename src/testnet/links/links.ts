@@ -73,6 +73,13 @@ export class Links implements Disposable {
     }
   }
 
+  /** Delivers a datagram after the link's delay. A cut link loses it. */
+  sendDatagram(from: number, to: number, deliver: () => void): void {
+    const pipe = this.#directions.get(`${from}>${to}`)?.pipe
+    if (!pipe?.isCut)
+      setTimeout(deliver, from === to ? 0 : (pipe?.conditions ?? this.#default).delayMs).unref()
+  }
+
   refuseInbound(index: number): Disposable {
     const refusal = { index }
     this.#refusals.add(refusal)

@@ -37,6 +37,10 @@ export class Pipe<Target> {
     this.#conditions = conditions
   }
 
+  get conditions(): LinkConditions {
+    return this.#conditions
+  }
+
   get isCut(): boolean {
     return this.#isCut
   }
