@@ -38,6 +38,29 @@ async function invitationBy({ node }: RunningNode, target: string): Promise<stri
 }
 
 describe('a room code', () => {
+  it('is refused at once by a member, and admits a removed member again', async () => {
+    await using net = await LocalNodes.inMemory()
+    const hub = await net.join('hub', { dial: true })
+    const options = { bootstrap: [hub.address], dial: true }
+    const [teacher, ben] = [await net.start('teacher', [], options), await net.join('ben', options)]
+    await teacher.node.group.create('class')
+    await ben.cli('group', 'join', (await teacher.node.group.invite('ben')).link)
+
+    const refused = await ben.cli('group', 'join', '4821-apricot-fox-violin')
+    assert.match(refused.err, /already in the group class; leave it first/)
+
+    await teacher.node.group.remove('ben')
+    await eventually(async () => (await ben.status()).group?.isRemoved === true)
+    const stopping = new AbortController()
+    using _stop = { [Symbol.dispose]: () => stopping.abort() }
+    const events = teacher.node.inviteRoom({ signal: stopping.signal })[Symbol.asyncIterator]()
+    const { code } = (await events.next()).value as Extract<RoomEvent, { type: 'code' }>
+    void Array.fromAsync({ [Symbol.asyncIterator]: () => events }).catch(() => undefined)
+    const joined = await ben.cli('group', 'join', code)
+
+    assert.deepEqual([joined.code, (await ben.status()).group?.isRemoved], [0, false], joined.err)
+  })
+
   for (const size of [3, 30])
     it(`admits ${size} devices within a minute, each with its own invitation${size > 3 ? ' @long' : ''}`, async function () {
       this.timeout(300_000)

@@ -15,8 +15,9 @@ import {
 import { SendStreams } from '../../adapters/libp2p/send/send-streams.ts'
 import { scratchFolder } from '../../adapters/os/scratch-folder.ts'
 import { ActiveSends } from '../../node/features/active-sends.ts'
-import { CodeReceiver } from '../../node/features/send/code-receiver.ts'
+import { CodeReceiver, needsOpenNetwork } from '../../node/features/send/code-receiver.ts'
 import { Sends } from '../../node/features/send/sends.ts'
+import { leaveFirstError } from '../../node/network/group/group-requests.ts'
 import { isLocalOnly, unconnectedBootstrapAddresses } from '../../node/network/reach/reachability-view.ts'
 import { browserUploadMeter } from '../../node/network/upload/browser-upload-meter.ts'
 import { ChangeSignal } from '../../node/timing/change-signal.ts'
@@ -103,7 +104,17 @@ export function createSendFeature(base: FeatureBase): Feature & { open: ActiveSe
     clock,
     random
   })
-  fetching.codes = receiving
+  fetching.codes = {
+    get: (request, options) => receiving.get(request, options),
+    reconnect: id => receiving.reconnect(id),
+    async open(request, signal) {
+      const group = context.group?.view()
+      if (group === undefined || !needsOpenNetwork(request)) return await receiving.open(request, signal)
+
+      if (!group.isRemoved) throw leaveFirstError(group)
+      return await outside.open(request, signal)
+    }
+  }
   const { incoming, protocol } = createIncomingOffers(base, receiving)
   contentSources.add({ publicRootCids: () => sends.addresses, respond: text => sends.hitFor(text) })
   const open = new ActiveSends(() => context.events.emit({ type: 'sends:changed' }))

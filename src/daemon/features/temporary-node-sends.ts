@@ -1,8 +1,8 @@
 /**
- * Sends over the Internet or outside a group, through a temporary node that has a fresh identity and serves nothing else.
+ * Uses codes over the Internet or outside a group, through a temporary node that has a fresh identity and serves nothing else.
  */
 import { scratchFolder } from '../../adapters/os/scratch-folder.ts'
-import type { SendEvent, SendRequest } from '../../node/api/api.ts'
+import type { Content, ContentRequest, SendEvent, SendRequest } from '../../node/api/api.ts'
 import { badInputError, stoppingError } from '../../node/api/errors.ts'
 import type { PersonalFileSource } from '../../node/features/send/personal-files.ts'
 import type { Network } from '../core/network.ts'
@@ -60,31 +60,64 @@ export class TemporaryNodeSends {
       )
     const signal = AbortSignal.any([given, this.#stopping.signal])
     signal.throwIfAborted()
-    const starting = this.#start(request, invitationFileFor)
-    let closing: Promise<void> | undefined
-    const close = (): Promise<void> => {
-      closing ??= starting
-        .then(started => started[Symbol.asyncDispose]())
-        .catch(err => this.#context.log.debug({ err }, 'temporary node'))
-        .finally(() => this.#closers.delete(close))
-      return closing
-    }
-    this.#closers.add(close)
-    // A caller that aborts may never resume the generator, and the temporary node must not outlive the transfer.
-    signal.addEventListener('abort', close)
+    const { starting, close } = this.#startUntil(signal, request, invitationFileFor)
     try {
       yield* (await starting).node.send(request, { signal })
     } catch (error) {
       signal.throwIfAborted()
       throw error
     } finally {
-      signal.removeEventListener('abort', close)
       await close()
     }
   }
 
+  /** Opens a file that is sent with a code outside the group. @throws the same errors as `CodeReceiver.open` */
+  async open(request: ContentRequest, given: AbortSignal): Promise<Content> {
+    const signal = AbortSignal.any([given, this.#stopping.signal])
+    signal.throwIfAborted()
+
+    const { starting, close } = this.#startUntil(signal, {})
+    try {
+      const content = await (await starting).node.openContent(request, { signal })
+      return {
+        ...content,
+        close() {
+          content.close()
+          void close()
+        }
+      }
+    } catch (error) {
+      await close()
+      signal.throwIfAborted()
+      throw error
+    }
+  }
+
+  /** Starts a temporary node that runs until `close` is called or `signal` aborts. */
+  #startUntil(
+    signal: AbortSignal,
+    request: Pick<SendRequest, 'internet'>,
+    invitationFileFor?: PersonalFileSource
+  ) {
+    const starting = this.#start(request, invitationFileFor)
+    let closing: Promise<void> | undefined
+    const close = (): Promise<void> => {
+      signal.removeEventListener('abort', close)
+      closing ??= starting
+        .then(started => started[Symbol.asyncDispose]())
+        .catch(err => this.#context.log.debug({ err }, 'temporary node'))
+        .finally(() => this.#closers.delete(close))
+      return closing
+    }
+
+    this.#closers.add(close)
+    // A caller that aborts may never resume the generator, and the temporary node must not outlive the transfer.
+    signal.addEventListener('abort', close)
+    return { starting, close }
+  }
+
   async #start(
-    { internet }: SendRequest,
+    { internet }: Pick<SendRequest, 'internet'>,
     invitationFileFor: PersonalFileSource | undefined
   ): Promise<Pick<RunningNode, 'node'> & AsyncDisposable> {
     const { dataFolder, nickname } = this.#context

@@ -5,6 +5,7 @@
 import { join } from 'node:path'
 import type { Clock, PeerKey } from '../../../base/ports.ts'
 import { reasonOf } from '../../../base/reasons.ts'
+import { isInternetCode } from '../../../typed/code-text.ts'
 import { INVITATION_FILE_NAME, MAX_INVITATION_BYTES } from '../../../typed/invitation-text.ts'
 import type { OfferProposal } from '../../../wire/offer-message.ts'
 import type { SentItem } from '../../../wire/send-message.ts'
@@ -64,6 +65,11 @@ export interface SentContent extends Content {
 
 export function isSentContent(content: Content): content is SentContent {
   return 'confirm' in content
+}
+
+/** Whether a request is for an invitation that is sent in the open network, which a node in a group does not reach. */
+export function needsOpenNetwork({ invitation, target }: ReadRequest): boolean {
+  return invitation === true && !isInternetCode(target)
 }
 
 export class CodeReceiver {

@@ -491,12 +491,7 @@ export class GroupRequests implements GroupApi {
 
   #refuseOtherGroup(id: PeerKey | undefined): void {
     const group = this.current()
-    if (group === null || group.id === id) return
-    const what =
-      id === undefined ? 'this node is already' : 'this invitation is for another group, and this node is'
-    throw conflictError(
-      `${what} in the group ${group.name}; leave it first (p2pnode group leave), or use another data folder (--data)`
-    )
+    if (group !== null && group.id !== id) throw leaveFirstError(group, id)
   }
 
   async #findReplicasAtRisk(): Promise<Replica[]> {
@@ -524,6 +519,15 @@ export class GroupRequests implements GroupApi {
         message: `switching networks would make the last copy of a file unreachable: ${reasons.join('; ')}; to proceed anyway, use --force`
       })
   }
+}
+
+/** @param invited - the id of the group that an invitation is for, if it is known */
+export function leaveFirstError({ name }: Group, invited?: PeerKey): NodeError {
+  const what =
+    invited === undefined ? 'this node is already' : 'this invitation is for another group, and this node is'
+  return conflictError(
+    `${what} in the group ${name}; leave it first (p2pnode group leave), or use another data folder (--data)`
+  )
 }
 
 function requireMembership(membership: Membership | undefined): Membership {
