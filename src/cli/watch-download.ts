@@ -9,6 +9,7 @@ import { CliError } from '../client/errors.ts'
 import { EXIT_CODES } from '../client/exit-codes.ts'
 import type { Download, GetEvent, GetRequest } from '../node/api/api.ts'
 import { matchingFolderLines, type NameSearch } from '../node/api/errors.ts'
+import { parseTarget } from '../typed/parse-target.ts'
 import { peerName } from '../typed/peer-name.ts'
 import { SENDER_IDLE_NOTICE_MS } from './commands/cat.ts'
 import type { Context } from './context.ts'
@@ -231,7 +232,11 @@ function noteDestination(out: Output, body: GetRequest, result: Download): void 
     each => each.reason === 'exists' && NUMBERED_NAME.test(basename(each.path))
   )
   if (hasNumberedFiles)
-    out.note(t`to replace the files of an earlier download of this folder, get it with --update`)
+    out.note(
+      parseTarget(body.target).kind === 'code'
+        ? t`to replace the files of an earlier download of this folder, get the next code with --update`
+        : t`to replace the files of an earlier download of this folder, get it with --update`
+    )
 }
 
 /** Whether a download is still active after its `get` command has given up. */

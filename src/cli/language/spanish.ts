@@ -44,6 +44,8 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'saved into the existing folder {}': 'guardada en la carpeta existente {}',
   'to replace the files of an earlier download of this folder, get it with --update':
     'para reemplazar los archivos de una descarga anterior de esta carpeta, descárgala con --update',
+  'to replace the files of an earlier download of this folder, get the next code with --update':
+    'para reemplazar los archivos de una descarga anterior de esta carpeta, descarga el próximo código con --update',
   'changed since you saved it; to update: {}': 'cambió desde que la guardaste; para actualizarla: {}',
   'saved as {}, to keep it separate from other folders named {}':
     'guardada como {}, para separarla de otras carpetas llamadas {}',
