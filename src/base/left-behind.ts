@@ -23,6 +23,9 @@ const NAMES = {
     // Snapshots, and files that a disk check has recovered.
     /(?:[#~]snapshot|@sharesnap|@recently-snapshot|system volume information|lost\+found)\/?/,
     /(?:found\.\d{3}|lost\.dir)\//,
+    /\.(?:snapshots?|zfs)\//,
+    // Document versions, search indexes, journals and temporary items that macOS and Netatalk keep on a disk.
+    /\.(?:documentrevisions-v100(?:-bad-\d+)?|spotlight-v100|temporaryitems|fseventsd|mobilebackups|appledb)\/?/,
     // Copies of the computer's memory.
     /(?:pagefile|swapfile|hiberfil)\.sys|swapfile\d*|swap\.img|sleepimage/
   ),

@@ -55,6 +55,20 @@ describe('Deleted and system data', () => {
     })
   })
 
+  it('includes the document versions, indexes and journals of a disk', async () => {
+    await using net = await ShareFixture.start()
+    const names = [
+      '.DocumentRevisions-V100',
+      '.Spotlight-V100',
+      '.TemporaryItems',
+      '.fseventsd',
+      '.snapshots'
+    ]
+    for (const name of [...names, 'own']) await net.folder.write(`USB/${name}/a`, name)
+
+    assert.deepEqual((await sent(net.folder.join('USB'))).files, ['USB/own/a'])
+  })
+
   it('leaves if it is the argument', async () => {
     await using net = await ShareFixture.start()
     await net.folder.write('RECYCLER/a', 'a')
@@ -93,6 +107,15 @@ describe("Another node's state", () => {
       assert.deepEqual(net.paths, own)
       assert.deepEqual((await sent(net.folder.join('s'))).files, own)
     })
+
+  it('is reported by the name of the folder if that is the share', async () => {
+    await using net = await ShareFixture.start()
+    await net.folder.write('s/key', await aKey())
+
+    await share(net)
+
+    assert.match(onlyShare(net).remarks.join(), /the node's state in s$/)
+  })
 
   it("is not confused with a user's files of the same names", async () => {
     await using net = await ShareFixture.start()
