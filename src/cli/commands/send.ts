@@ -31,6 +31,7 @@ import {
   rendezvousOptionsOf
 } from '../own-node.ts'
 import { bootstrapWarning } from '../reach-notes.ts'
+import { mergeStateFiles } from '../render/left-out.ts'
 import { commandProgress, type DescribedItem, hashProgressText } from '../render/progress.ts'
 import { qrCode } from '../render/qr-code.ts'
 import { escapeForTerminal } from '../render/safe-text.ts'
@@ -194,8 +195,8 @@ function showSkippedAndRenamed(
   { errors = [], renamed = [] }: Extract<SendEvent, { type: 'code' }>
 ): void {
   const lines = [
-    ...errors.map(
-      ({ path, message }) => t`not sent: ${escapeForTerminal(path)}: ${escapeForTerminal(message)}`
+    ...mergeStateFiles(errors.map(({ path, message }) => ({ path, reason: message }))).map(
+      ({ path, reason }) => t`not sent: ${escapeForTerminal(path)}: ${escapeForTerminal(reason)}`
     ),
     ...renamed.map(({ path, name }) => t`${escapeForTerminal(path)} is sent as ${escapeForTerminal(name)}`)
   ]
@@ -265,7 +266,7 @@ class SendNotes {
   report({ name, errors, receivers, wrongCodes, offer, obstacle, changed = [] }: SendProgress): void {
     for (const path of changed)
       this.#printOnce(
-        t`${escapeForTerminal(path)} has changed and must be sent again; the other files are still being sent`
+        t`${escapeForTerminal(path)} has changed or disappeared, so it was not sent; the other files are still being sent`
       )
     if (obstacle !== undefined) this.#printOnce(escapeForTerminal(obstacle.message))
     if (offer?.state === 'needs-code')

@@ -319,9 +319,10 @@ export const SPANISH: Readonly<Record<string, string>> = {
     'los archivos se guardan en {} y no se comparten; pulsa Ctrl-C para terminar',
   'the transfer is not encrypted: anyone on this network can intercept it':
     'no va cifrado: otros en esta red podrían leerlo',
+  "the node's state in this folder": 'el estado del nodo en esta carpeta',
   'not sent: {}: {}': 'sin enviar: {}: {}',
-  '{} has changed and must be sent again; the other files are still being sent':
-    '{} ha cambiado y hay que enviarlo de nuevo; los demás archivos se siguen enviando',
+  '{} has changed or disappeared, so it was not sent; the other files are still being sent':
+    '{} ha cambiado o desaparecido, así que no se envió; los demás archivos se siguen enviando',
   'wrong codes tried: {}; the code expires after 5 wrong attempts':
     'códigos erróneos probados: {}; con el quinto este deja de valer',
   'partial download kept; run the same command to resume':

@@ -72,6 +72,28 @@ describe('the send command', () => {
     assert.doesNotMatch(err, /arrived/)
   })
 
+  it('lists a data folder in one line, and allows that a changed file was deleted', async () => {
+    const errors = ['app/a/key', 'app/a/peers', 'app/b/key'].map(path => ({
+      path,
+      message: "ignored (a node's state)"
+    }))
+    const { send } = cli.node
+    cli.node.send = async function* (request, options) {
+      for await (const event of send.call(cli.node, request, options)) {
+        if (event.type === 'code') yield { ...event, errors }
+        if (event.type === 'done') yield { ...event, changed: ['app/c'] }
+      }
+    }
+
+    const { err } = await cli.command('send app')
+
+    assert.deepEqual(err.match(/^not sent.*/gm), [
+      "not sent: app/a: the node's state in this folder",
+      "not sent: app/b: the node's state in this folder"
+    ])
+    assert.match(err, /app\/c has changed or disappeared/)
+  })
+
   it('exits on an interrupt with 0 if --keep was given, and with 130 if it was not', async () => {
     cli.node.endless = true
     for (const [line, expected] of [
