@@ -131,7 +131,7 @@ describe('A node with two adapters', () => {
     const since = performance.now()
     await expectNeighbours(net, 0, [1])
     await assert.rejects(net.node(2).connect(`/ip4/10.1.1.1/tcp/4801/p2p/${node.peerId}`))
-    await assert.rejects(node.connect(net.node(2).address))
+    await assert.rejects(node.connect(net.node(2).address), /--interface excludes/)
     await assert.rejects(net.node(2).get({ target: cid, timeoutMs: 5_000 }), { code: 'no-source' })
 
     const { adapters, addresses } = await node.status()

@@ -144,6 +144,8 @@ export class HostContacts extends HostService<HostContactsOptions> implements Co
   async #dialAddress(address: Multiaddr, isConcurrent: boolean, signal: AbortSignal): Promise<Connection> {
     const { host, policy } = this.options
     if (policy.isBlocked(address)) throw new Error('it is blocked; see: p2pnode blocks')
+    if (policy.machine.isExcluded(address))
+      throw new Error('it is on a network adapter that --interface excludes')
 
     const peer = trailingPeerId(address)
     if (address.getComponents()[0]?.name === 'p2p')
