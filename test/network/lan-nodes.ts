@@ -22,8 +22,6 @@ import type { CrowdCost } from './lan-crowd.ts'
 
 /** The time allowed for two nodes to become neighbours once the network is up, in ms. */
 const DISCOVERY_TIMEOUT_MS = 30_000
-/** The time allowed for both nodes to detect a lost connection, in ms. It covers the idle ping interval plus the ping timeout. */
-export const LOSS_DETECTION_MS = 60_000
 
 /** The reason why this machine cannot create network namespaces. Undefined if it can. */
 const whyNoLan = await whyNoNamespaces()
@@ -111,12 +109,6 @@ export function joinedAt(node: ProcessNode, { peerId }: ProcessNode): number | u
 export async function untilNeighbours(a: ProcessNode, b: ProcessNode): Promise<void> {
   const areNeighbours = (): boolean => joinedAt(a, b) !== undefined && joinedAt(b, a) !== undefined
   await eventually(areNeighbours, { within: DISCOVERY_TIMEOUT_MS, what: 'neighbours' })
-}
-
-/** Waits until both nodes have detected that the other is unreachable. */
-export async function untilDisconnected(a: ProcessNode, b: ProcessNode): Promise<void> {
-  const areDisconnected = (): boolean => joinedAt(a, b) === undefined && joinedAt(b, a) === undefined
-  await eventually(areDisconnected, { within: LOSS_DETECTION_MS, what: 'the loss' })
 }
 
 /** Asserts that `requester` finds and downloads the file of `owner`. */

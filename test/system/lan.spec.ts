@@ -18,6 +18,10 @@ describe(`two nodes on a LAN without bootstrap peers${ifLan}`, function () {
 
   skipWithoutLan()
 
+  it('discover each other and find each other’s files', async () => {
+    await assertDiscovery(test.use(await LanNodes.create()), /^\/ip4\/10\.77\.0\.1\/tcp\//)
+  })
+
   it('discover each other with only link-local addresses @long', async () => {
     const net = test.use(await LanNodes.create({ addresses: () => [] }))
     await assertDiscovery(net, /^\/ip6(zone\/eth0\/ip6)?\/fe80:/)
