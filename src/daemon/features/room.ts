@@ -17,9 +17,9 @@ export function createRoomFeature({ context, network }: FeatureBase): Feature {
   async function* inviteRoom({ signal }: { signal: AbortSignal }): AsyncGenerator<RoomEvent> {
     const { membership } = requireFounder(context.group, 'invite')
 
-    await using folder = await scratchFolder()
+    await using scratch = await scratchFolder()
     const store = async (name: string, text: string): Promise<string> => {
-      const path = join(await mkdtemp(join(folder.path, 'device-')), name)
+      const path = join(await mkdtemp(join(scratch.path, 'device-')), name)
       await writeFile(path, text, { mode: 0o600 })
       return path
     }

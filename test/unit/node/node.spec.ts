@@ -43,6 +43,7 @@ function nodeWith({ shares }: ShareFixture) {
       contacts: () => [],
       dht: () => 'off',
       isPublic: () => false,
+      adapters: () => [],
       warnings: () => []
     },
     links: { neighbours: () => [] },
