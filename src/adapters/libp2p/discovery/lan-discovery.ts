@@ -7,12 +7,7 @@
 import { createHash, randomBytes } from 'node:crypto'
 import type { RemoteInfo } from 'node:dgram'
 import { type Multiaddr, multiaddr } from '@multiformats/multiaddr'
-import makeMdns, {
-  type MulticastDNS,
-  type QueryPacket,
-  type ResponseOutgoingPacket,
-  type ResponsePacket
-} from 'multicast-dns'
+import makeMdns, { type MulticastDNS, type QueryPacket, type ResponsePacket } from 'multicast-dns'
 import type { PeerKey, Random } from '../../../base/ports.ts'
 import { TokenBucket } from '../../../base/token-bucket.ts'
 import type { Hardware } from '../../os/hardware.ts'
@@ -30,6 +25,7 @@ import { LOCAL_NETWORK_HINT } from '../host/dial-failure.ts'
 import { trailingPeerId } from '../host/dial-policy.ts'
 import { withoutPeerId } from '../host/reported-addresses.ts'
 import { MdnsCache } from './mdns-cache.ts'
+import { MAX_ADDRESSES, queryPackets, responsePacket, TRUNCATED_FLAG } from './mdns-packets.ts'
 import { MdnsSchedule } from './mdns-schedule.ts'
 
 export const MDNS_SERVICE_NAME = '_p2pnode._udp.local'
@@ -44,20 +40,12 @@ const MDNS_PORT = 5353
 const MULTICAST_ADDRESS = { IPv4: '224.0.0.251', IPv6: 'ff02::fb' }
 /** The record TTL, in seconds: 75 minutes, as recommended for records that contain no host name (section 10). */
 const TTL_S = 75 * 60
-/** The number of known answers per packet. Each takes 85 bytes, and an Ethernet frame holds 1,440 over IPv6 (section 17). */
-const KNOWN_PER_PACKET = 16
-/** The DNS TC flag: more known answers follow in the next packet (section 18.5). */
-const TRUNCATED_FLAG = 1 << 9
 /**
  * The rate limit for accepting new nodes, across all network interfaces. The burst allows a classroom to start at the same time.
  */
 const NEW_NODE_RATE = { burst: 100, perSecond: 1 }
 /** The interval between checks for added or removed interface addresses, in ms. */
 const INTERFACE_INTERVAL_MS = 1_000
-/** The maximum number of addresses in one response, sent or received. */
-const MAX_ADDRESSES = 16
-/** Longest string in a TXT record (RFC 1035, section 3.3). */
-const MAX_TXT_BYTES = 255
 
 export interface LanDiscoveryOptions {
   self: PeerKey
@@ -259,25 +247,9 @@ export class LanDiscovery {
     return !this.#options.hasLanNeighbour() || (failure !== undefined && isLanInterface(own))
   }
 
-  /**
-   * Sends a query that lists the known nodes, to suppress their responses (section 7.1). A long list spans several packets
-   * (section 7.2).
-   */
   #query(link: Link, now: number): void {
-    const { socket, cache } = link
-    const name = this.#options.service
-    const known = cache.knownAnswers(now)
-    for (let i = 0; i === 0 || i < known.length; i += KNOWN_PER_PACKET) {
-      const part = known.slice(i, i + KNOWN_PER_PACKET)
-      socket.query(
-        {
-          questions: i === 0 ? [{ name, type: 'PTR' }] : [],
-          answers: part.map(({ name: data, ttl }) => ({ name, type: 'PTR', class: 'IN', ttl, data })),
-          flags: i + KNOWN_PER_PACKET < known.length ? TRUNCATED_FLAG : 0
-        },
-        error => this.#onSent(link, error)
-      )
-    }
+    for (const packet of queryPackets(this.#options.service, link.cache.knownAnswers(now)))
+      link.socket.query(packet, error => this.#onSent(link, error))
   }
 
   /** Sends this node's record, and resolves once it is sent. */
@@ -285,20 +257,16 @@ export class LanDiscovery {
     const { own, socket } = link
     const linkInterfaces = this.#system.interfaces().filter(({ name }) => name === own.name)
     const isOfLink = (address: Multiaddr): boolean => linkInterfaces.some(it => it.address === ipOf(address))
-    const data = this.#options
+    const texts = this.#options
       .addresses()
       .filter(address => isReachableOnLink(address, own))
       // Lists this interface's addresses first, because a machine with many networks, e.g. for containers, has more than fit in a
       // response.
       .sort((a, b) => Number(isOfLink(b)) - Number(isOfLink(a)))
       .map(address => `dnsaddr=${withoutZone(withoutPeerId(address))}/p2p/${this.#options.self}`)
-      .filter(text => text.length <= MAX_TXT_BYTES)
-      .slice(0, MAX_ADDRESSES)
-    if (data.length === 0) return
-    const packet: ResponseOutgoingPacket = {
-      answers: [{ name: this.#options.service, type: 'PTR', class: 'IN', ttl, data: this.#name }],
-      additionals: [{ name: this.#name, type: 'TXT', class: 'IN', ttl, data }]
-    }
+
+    const packet = responsePacket(this.#options.service, { name: this.#name, ttl }, texts)
+    if (packet === undefined) return
     this.#onSent(link, await new Promise(resolve => socket.respond(packet, undefined, resolve)))
   }
 
@@ -326,11 +294,11 @@ export class LanDiscovery {
       if (pointer.type !== 'PTR' || pointer.name !== this.#options.service) continue
       const name = pointer.data
       if (name === this.#name) continue
-      const txtRecord = [...additionals, ...answers].find(
-        record => record.type === 'TXT' && record.name === name
-      )
-      const data = txtRecord?.type === 'TXT' && Array.isArray(txtRecord.data) ? txtRecord.data : []
-      const texts = data.slice(0, MAX_ADDRESSES).map(String)
+
+      const texts = [...additionals, ...answers]
+        .flatMap(record => (record.type === 'TXT' && record.name === name ? record.data : []))
+        .slice(0, MAX_ADDRESSES)
+        .map(String)
       if (cache.onResponse({ name, ttl: pointer.ttl ?? 0, text: texts.join() }, performance.now()))
         this.#report(link, texts)
     }

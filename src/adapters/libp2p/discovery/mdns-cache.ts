@@ -4,7 +4,7 @@
 import { setMostRecent } from '../../../base/set-most-recent.ts'
 import type { TokenBucket } from '../../../base/token-bucket.ts'
 
-/** The cache size; the least recently seen node is evicted. A query lists the cached nodes, 16 per packet. */
+/** The cache size; the least recently seen node is evicted. A query lists the cached nodes. */
 const MAX_NODES = 512
 /** An unchanged record is reported again after this many ms, because the node may have become reachable again. */
 const REPEAT_MS = 60_000
@@ -17,7 +17,7 @@ export interface MdnsRecord {
   name: string
   /** The TTL in seconds; 0 if the node is stopping. */
   ttl: number
-  /** The contents of the TXT record. */
+  /** The contents of its TXT records. */
   text: string
 }
 
