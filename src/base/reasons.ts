@@ -110,6 +110,7 @@ export const REASONS = [
   'temporary-trust',
   'public-network-trusted',
   'lan-blocked',
+  'address-gone',
   'duplicate-identity',
   'internet-consent',
   'removed-from-group',

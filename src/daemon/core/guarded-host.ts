@@ -3,6 +3,7 @@ import { GroupAdmission } from '../../adapters/libp2p/group/admission.ts'
 import { DialPolicy } from '../../adapters/libp2p/host/dial-policy.ts'
 import { createHost, type Host } from '../../adapters/libp2p/host/host.ts'
 import { Machine } from '../../adapters/libp2p/host/machine.ts'
+import { OwnKeyWatch } from '../../adapters/libp2p/host/own-key-watch.ts'
 import { TrafficMeter } from '../../adapters/libp2p/host/traffic-meter.ts'
 import { NatTraversal } from '../../adapters/libp2p/reach/nat-traversal.ts'
 import { setInterceptor } from '../../adapters/libp2p/streams.ts'
@@ -30,6 +31,7 @@ export interface GuardedHost {
   host: Host
   accessControl: AccessControl
   admission: GroupAdmission | undefined
+  ownKey: OwnKeyWatch
   policy: DialPolicy
   reach: NatTraversal
   traffic: TrafficMeter
@@ -57,6 +59,8 @@ export async function createGuardedHost(
   const policy = new DialPolicy({ dial, access, machine })
   const admission = group && new GroupAdmission(group)
 
+  const ownKey = new OwnKeyWatch({ host: () => host, onDebug: (err, label) => log.debug({ err }, label) })
+
   const reach = new NatTraversal({
     clock,
     dial,
@@ -74,6 +78,7 @@ export async function createGuardedHost(
   const host: Host = await createHost({
     reach: reach.relayModules(),
     admission,
+    ownKey,
     privateKey,
     traffic,
     tls: directTls({ onSocketDetached: socket => traffic.trackSocket(socket) }),
@@ -100,5 +105,5 @@ export async function createGuardedHost(
       next(stream, connection)
     })
 
-  return { host, accessControl, admission, policy, reach, traffic }
+  return { host, accessControl, admission, ownKey, policy, reach, traffic }
 }

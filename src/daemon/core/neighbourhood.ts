@@ -26,7 +26,7 @@ export interface Neighbourhood {
 
 export function createNeighbourhood(
   { options, nickname, events, clock, random, log, group }: HostContext,
-  { host, accessControl: { access }, policy, reach }: GuardedHost,
+  { host, accessControl: { access }, policy, reach, ownKey }: GuardedHost,
   ports: Pick<GuardedHostPorts, 'now' | 'rendezvous'>
 ): Neighbourhood {
   const { dial = true, maxNeighbours } = options
@@ -108,6 +108,8 @@ export function createNeighbourhood(
     hasLanNeighbour: () =>
       contacts.list().some(({ peer, path }) => path === 'lan' && links.isNeighbour(peer)),
     onPeer: (peer, addresses) => {
+      if (peer === self) return void ownKey.check(addresses)
+
       supervisor
         .onDiscovered(peer, addresses.map(String), 'lan')
         .catch(err => log.debug({ err }, 'discovery'))

@@ -14,6 +14,7 @@ import { GossipResumer } from '../../adapters/libp2p/host/gossip-resumer.ts'
 import type { Host } from '../../adapters/libp2p/host/host.ts'
 import { Libp2pHostView } from '../../adapters/libp2p/host/host-view.ts'
 import { OwnAddressMonitor } from '../../adapters/libp2p/host/own-address-monitor.ts'
+import type { OwnKeyWatch } from '../../adapters/libp2p/host/own-key-watch.ts'
 import { StaleConnectionPruner } from '../../adapters/libp2p/host/stale-connection-pruner.ts'
 import { Protocols } from '../../adapters/libp2p/protocols.ts'
 import type { PeerDialer } from '../../adapters/libp2p/reach/peer-dialer.ts'
@@ -47,6 +48,7 @@ export interface Network extends Feature {
   /** Dials peers over the best available route. */
   dialer: PeerDialer
   policy: DialPolicy
+  ownKey: OwnKeyWatch
   access: AccessPolicy
   protocols: Protocols
   /** The persistent store of the libp2p host and its services. */
@@ -78,7 +80,7 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
     warn: message => view.warn(message)
   }
   const guarded = await createGuardedHost(context, datastore, ports)
-  const { host, accessControl, admission, policy, reach, traffic } = guarded
+  const { host, accessControl, admission, ownKey, policy, reach, traffic } = guarded
   const { access } = accessControl
   const { links, contacts, supervisor, discovery, discovers } = createNeighbourhood(context, guarded, ports)
 
@@ -122,6 +124,7 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
     host,
     dialer,
     policy,
+    ownKey,
     access,
     protocols,
     datastore,
@@ -159,6 +162,7 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
         contacts,
         guard,
         movedPeers,
+        ownKey,
         new GossipResumer({ host, onDebug: (err, label) => log.debug({ err }, label) }),
         new ConnectionMonitor({ host, onDebug: (err, label) => log.debug({ err }, label) }),
         reach,

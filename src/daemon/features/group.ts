@@ -127,7 +127,8 @@ export function createGroupFeature(base: FeatureBase): Feature & { isChanging():
     context.warn(message)
   }
   const twin = twinWarning(context.dataPath('key'), membership)
-  const { host, protocols } = network
+  const { host, protocols, ownKey } = network
+  ownKey.onDuplicateDetected = () => log.warn(twin.message)
   const twins = new DuplicateIdentityDetector({
     host,
     protocols,
@@ -241,7 +242,7 @@ export function createGroupFeature(base: FeatureBase): Feature & { isChanging():
     warnings: () => [
       ...switching(),
       ...removal().map(message => ({ message, reason: 'removed-from-group' as const })),
-      ...(twins.hasDuplicate ? [twin] : [])
+      ...(twins.hasDuplicate || ownKey.hasDuplicate ? [twin] : [])
     ],
     isChanging: () => requests.isSwitchingNetwork
   }

@@ -23,6 +23,8 @@ const reachSchema = z.object({
   test: z.object({ peerId, at: time, succeeded: z.boolean() }).nullable(),
   /** Advice for improving reachability; null if there is none. */
   advice: z.string().nullable(),
+  /** True if `by` is `lan`, but peers in other private networks are connected too, through a router or VPN. */
+  hasRoutedPeers: z.boolean().optional(),
   /** The public address that the router forwards to this node, by UPnP or NAT-PMP. */
   mappedPort: z.object({ ip: z.string(), port: z.number() }).optional(),
   /** Bootstrap addresses that this node is not connected to; absent if there are none. */

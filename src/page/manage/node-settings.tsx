@@ -148,7 +148,7 @@ function Doctor() {
   )
   const resultOf = (name: string, ok: boolean): string | undefined =>
     name === 'reachable' && ok && status.value !== undefined
-      ? w.reach[status.value.reach.by].replace(/\.$/, '')
+      ? w.reach[status.value.reach.hasRoutedPeers ? 'routed' : status.value.reach.by].replace(/\.$/, '')
       : w.manage.checkResults[name]?.[ok ? 0 : 1]
   const listOf = (checks: typeof failed) => (
     <ul class="checks">

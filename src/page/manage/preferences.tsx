@@ -59,7 +59,7 @@ export function About() {
   if (status.value === undefined) return null
 
   const { nickname, version, downloads, peerId, addresses, reach } = status.value
-  const { by, test } = reach
+  const { by, test, hasRoutedPeers } = reach
   return (
     <details>
       <summary>{w.settings}</summary>
@@ -67,7 +67,8 @@ export function About() {
         <bdi>{nickname}</bdi> · {w.version} {version}
       </p>
       <p>
-        {w.reach[by]} {test !== null && w.tested(peerNameOf(test.peerId), w.f.time(test.at), test.succeeded)}
+        {w.reach[hasRoutedPeers ? 'routed' : by]}{' '}
+        {test !== null && w.tested(peerNameOf(test.peerId), w.f.time(test.at), test.succeeded)}
       </p>
       <p>
         {w.downloadsFolder} <bdi class="code">{downloads}</bdi>

@@ -54,6 +54,7 @@ export const en = {
 
   settings: 'About this computer',
   reach: {
+    routed: 'Others can reach this node from this network. It is also connected to other private networks.',
     lan: 'Others can reach this node only from this network. To reach other networks, send with a code for “Anywhere”, use a group with the Internet option, or connect to a node with a public address.',
     relay:
       'Others can reach this node from the Internet through a relay. Enable UPnP on your router to connect directly.',

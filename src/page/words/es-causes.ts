@@ -115,6 +115,7 @@ const CAUSES: Readonly<Record<Reason, string>> = {
   'temporary-trust': 'Esta red es de confianza solo hasta que el equipo salga de ella o se suspenda',
   'lan-blocked': 'El sistema o un cortafuegos impide buscar otros nodos en la red local',
   'public-network-trusted': 'Una red pública figura como de confianza, y puede haber desconocidos en ella',
+  'address-gone': 'Este equipo ya no tiene la dirección en la que escucha el nodo: vuelve a conectar esa red',
   'duplicate-identity':
     'Otro nodo en marcha tiene la misma identidad que este. Detén uno de los dos. Para conservar ambos, saca el archivo key de la carpeta de datos del que hayas detenido; si es miembro de un grupo, tendrá que salir de él y volver a unirse',
   'removed-from-group': 'Este nodo ya no es miembro del grupo: únete con una invitación nueva o sal de él',

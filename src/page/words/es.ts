@@ -51,6 +51,7 @@ export const es: UiStrings = {
 
   settings: 'Acerca de este equipo',
   reach: {
+    routed: 'Es accesible desde esta red. También está conectado a otras redes privadas.',
     lan: 'Solo es accesible desde esta red. Para llegar a otras redes, envía con un código para «Cualquier lugar», usa un grupo con la opción de Internet o conéctate a un nodo con dirección pública.',
     relay:
       'Es accesible desde Internet a través de un relé. Activa UPnP en tu router para conectar directamente.',

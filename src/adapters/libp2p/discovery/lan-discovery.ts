@@ -55,6 +55,7 @@ export interface LanDiscoveryOptions {
   /** Returns this node's listen addresses. Link-local IPv6 addresses include their zone. */
   addresses: () => Multiaddr[]
   hasLanNeighbour: () => boolean
+  /** Also called if another node claims this node's PeerId. */
   onPeer: (peer: PeerKey, addresses: Multiaddr[]) => void
   onDebug: (error: unknown, what: string) => void
   system: LanDiscoveryPorts
@@ -308,7 +309,7 @@ export class LanDiscovery {
     const linkInterfaces = this.#system.interfaces().filter(({ name }) => name === own.name)
     const addresses = texts.slice(0, MAX_ADDRESSES).flatMap(text => parseDnsaddr(text, own, linkInterfaces))
     const peer = addresses[0] && trailingPeerId(addresses[0])
-    if (peer === undefined || peer === this.#options.self) return
+    if (peer === undefined) return
 
     this.#options.onPeer(
       peer,

@@ -13,7 +13,16 @@ import {
   ROLE_CHECK_INTERVAL_MS
 } from '../../../node/network/word-index/dht-role.ts'
 import { HostService } from '../host-service.ts'
-import { ipOf, isLinkLocal, isPublicDirectAddress, scopeOf } from './addresses.ts'
+import {
+  hidesPeerLocation,
+  ipOf,
+  isCircuit,
+  isHolePunched,
+  isLinkLocal,
+  isLocalAddress,
+  isPublicDirectAddress,
+  scopeOf
+} from './addresses.ts'
 import type { HostContacts } from './contacts.ts'
 import { sortDefaultRouteFirst } from './default-route.ts'
 import { ActionableDialError, isNetworkMismatch } from './dial-failure.ts'
@@ -97,6 +106,7 @@ export class Libp2pHostView extends HostService<HostViewOptions> implements Host
     return {
       isIPv6Only: external.length > 0 && external.every(({ family }) => family === 'IPv6'),
       isLoopbackOnly: own.length > 0 && own.every(address => scopeOf(address) === 'loopback'),
+      hasRoutedPeers: this.options.host.getConnections().some(({ remoteAddr }) => this.#isRouted(remoteAddr)),
       unlistenedAdapters: this.#unlistenedAdapters(own),
       bootstrap: this.options.bootstrap
         .filter(address => !address.endsWith(this.options.host.peerId.toString()))
@@ -133,6 +143,7 @@ export class Libp2pHostView extends HostService<HostViewOptions> implements Host
     const more = this.#warnings.size - MAX_WARNINGS
     return [
       ...this.#adapterWarnings(),
+      ...this.#goneAddressWarnings(),
       ...(this.#roleFailure === undefined ? [] : [{ message: this.#roleFailure }]),
       ...this.#warnings
         .values()
@@ -181,6 +192,25 @@ export class Libp2pHostView extends HostService<HostViewOptions> implements Host
     if (chosen.some(name => present.includes(name))) return []
     const message = `no connected network adapter is named ${chosen.join(' or ')}, so this node uses only loopback; for --interface, choose from: ${present.join(', ')}`
     return [{ message }]
+  }
+
+  #goneAddressWarnings(): Problem[] {
+    // Decoding an address gives IPv6 the spelling that the system uses.
+    const listened = this.options.host.services.addressManager
+      .getListenAddrs()
+      .map(({ bytes }) => multiaddr(bytes))
+    const gone = new Set(listened.filter(address => this.#machine.lacks(address)).map(ipOf))
+
+    return Array.from(gone, ip => ({
+      reason: 'address-gone',
+      message: `this machine no longer has the listen address ${ip}, so peers cannot connect there; reconnect that network, or start the node with --interface NAME instead of this address, to follow an adapter's changes`
+    }))
+  }
+
+  /** Whether the address is a direct connection's, in a private network that this machine reaches through a router or VPN. */
+  #isRouted(address: Multiaddr): boolean {
+    if (isCircuit(address) || isHolePunched(address) || hidesPeerLocation(address)) return false
+    return scopeOf(address) === 'private' && !isLocalAddress(address, this.#machine.interfaces())
   }
 
   #isConnected(text: string, hasFailed: boolean): boolean {

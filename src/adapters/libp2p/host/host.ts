@@ -22,7 +22,7 @@ import { type Ping, ping } from '@libp2p/ping'
 import { plaintext } from '@libp2p/plaintext'
 import { tls } from '@libp2p/tls'
 import { yamux } from '@libp2p/yamux'
-import type { Multiaddr } from '@multiformats/multiaddr'
+import { type Multiaddr, multiaddr } from '@multiformats/multiaddr'
 import type { Datastore } from 'interface-datastore'
 import { createLibp2p, type Libp2pOptions, type ServiceFactoryMap } from 'libp2p'
 import { MAX_ANNOUNCEMENT_BYTES } from '../../../wire/limits.ts'
@@ -32,7 +32,7 @@ import { type EncrypterFactory, type GroupAdmission, networkMismatchEncrypter } 
 import { withPacing } from '../pacing/paced-connection.ts'
 import { checkedServices } from './added-services.ts'
 import { type AddressLookup, addressFilteringDht } from './address-filtering-dht.ts'
-import { hasIpv6Zone, isWebSocket } from './addresses.ts'
+import { hasIpv6Zone, ipOf, isWebSocket } from './addresses.ts'
 import { DialOrder } from './dial-order.ts'
 import type { DialPolicy } from './dial-policy.ts'
 import { composeGaters } from './gaters.ts'
@@ -40,6 +40,7 @@ import { identifyServices } from './identify.ts'
 import { ignoreUnhandleErrors } from './ignore-unhandle-errors.ts'
 import { lanTcp } from './lan-tcp.ts'
 import type { Machine } from './machine.ts'
+import type { OwnKeyWatch } from './own-key-watch.ts'
 import { cacheReads } from './peer-store-cache.ts'
 import { skipRedundantWrites } from './peer-store-writes.ts'
 import { hostLogger } from './quiet-logger.ts'
@@ -148,6 +149,7 @@ export interface HostOptions {
   tls?: ReturnType<typeof tls>
   /** The group admission check that every connection must pass. Undefined outside a group. */
   admission?: GroupAdmission | undefined
+  ownKey?: OwnKeyWatch
   /** The traffic counters for all connections. */
   traffic: Metrics
   /** Name and version of the program, as peers see it. */
@@ -166,8 +168,12 @@ export async function createHost(options: HostOptions): Promise<Host> {
   const onlyInMemory = inMemory && options.listen.every(isMemoryAddress)
   const { admission } = options
   const { machine } = options.policy
-  const withAdmission = <Components>(encrypter: EncrypterFactory<Components>): EncrypterFactory<Components> =>
-    admission?.wrap(encrypter) ?? encrypter
+  const guarded = <Components>(encrypter: EncrypterFactory<Components>): EncrypterFactory<Components> => {
+    const watched = options.ownKey?.wrap(encrypter) ?? encrypter
+    return admission?.wrap(watched) ?? watched
+  }
+  const listenIps = new Set(options.listen.map(text => ipOf(multiaddr(multiaddr(text).bytes))))
+  const isGone = (address: Multiaddr): boolean => listenIps.has(ipOf(address)) && machine.lacks(address)
   const dialOrder = new DialOrder(options.policy)
   const host = await createLibp2p({
     start: false,
@@ -181,7 +187,9 @@ export async function createHost(options: HostOptions): Promise<Host> {
       appendAnnounce: options.announce ?? [],
       // An IPv6 zone names a local interface, so it is meaningless to peers.
       announceFilter: addresses => [
-        ...addresses.filter(address => !hasIpv6Zone(address) && !machine.isExcluded(address)),
+        ...addresses.filter(
+          address => !hasIpv6Zone(address) && !machine.isExcluded(address) && !isGone(address)
+        ),
         ...(options.reach?.addresses() ?? [])
       ]
     },
@@ -207,9 +215,9 @@ export async function createHost(options: HostOptions): Promise<Host> {
     // In-process connections cannot be intercepted, and with a hundred nodes in one process TLS would take more than half of the
     // CPU time.
     connectionEncrypters: [
-      ...(onlyInMemory ? [withAdmission(plaintext())] : []),
-      withAdmission(options.tls ?? tls()),
-      withAdmission(noise()),
+      ...(onlyInMemory ? [guarded(plaintext())] : []),
+      guarded(options.tls ?? tls()),
+      guarded(noise()),
       networkMismatchEncrypter(admission !== undefined)
     ],
     streamMuxers: [muxer()],
@@ -313,9 +321,10 @@ function muxer(): ReturnType<typeof withPacing> {
  * their zone.
  */
 export function listenAddresses(host: Host): Multiaddr[] {
-  const all = host.services.addressManager.getAddressesWithMetadata()
+  const { addressManager, machine } = host.services
+  const all = addressManager.getAddressesWithMetadata()
   return all
     .filter(({ type, multiaddr }) => type === 'transport' && !isWebSocket(multiaddr))
     .map(({ multiaddr }) => multiaddr)
-    .filter(address => !host.services.machine.isExcluded(address))
+    .filter(address => !machine.isExcluded(address) && !machine.lacks(address))
 }

@@ -49,6 +49,13 @@ export class Machine {
     )
   }
 
+  /** Whether the address names an IP that no adapter has at present. Loopback and wildcard addresses always exist. */
+  lacks(address: Multiaddr): boolean {
+    const ip = ipOf(address)
+    if (ip === undefined || this.hardware.interfaces().some(own => own.address === ip)) return false
+    return scopeOfIp(ip) !== 'loopback'
+  }
+
   /** Whether the address is an excluded adapter's own, or only in the subnet of such an adapter. */
   isExcluded(address: Multiaddr): boolean {
     const ip = ipOf(address)

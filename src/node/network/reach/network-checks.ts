@@ -33,7 +33,10 @@ export function networkChecks(
   const firewall = mayBeFirewalled(reachStatus)
     ? `; if other nodes cannot join this one, ${firewallAdvice(reachStatus)}`
     : ''
-  const lan = reachStatus.internet?.state === 'removed' ? '' : lanAdvice(addresses, reachStatus)
+  const isExplained =
+    reachStatus.internet?.state === 'removed' ||
+    warningDetails.some(({ reason }) => reason === 'duplicate-identity')
+  const lan = isExplained ? '' : lanAdvice(addresses, reachStatus)
   const noNeighbourReason =
     (reachStatus.bootstrap ?? []).length === 0 && unreached === undefined
       ? NO_NEIGHBOUR_ADVICE[reachStatus.internet?.state ?? 'open'] + firewall

@@ -21,6 +21,8 @@ export interface SymmetricNatPeer {
 
 export interface HostStatus {
   isLoopbackOnly?: boolean
+  /** Whether a peer in another private network is connected, through a router or VPN. */
+  hasRoutedPeers?: boolean
   /** Set if the node listens on some adapters, while LAN discovery also uses others. */
   unlistenedAdapters?: { listened: string[]; others: string[] } | undefined
   /** Whether the machine is on a network, but has no IPv4 address. */
@@ -95,6 +97,10 @@ export function reachabilityView(
   const relayOff = isReachableWithRelayOff(status)
     ? '; relaying is off, so peers behind routers cannot connect to each other through this node'
     : ''
+  const isRouted = by === 'lan' && status.hasRoutedPeers === true && !isLoopbackOnly
+  const nearby = isRouted
+    ? 'from this LAN; also connected to peers in other private networks'
+    : `from this ${isLoopbackOnly ? 'machine' : 'LAN'} only`
   const details = {
     address:
       (test === undefined
@@ -102,7 +108,7 @@ export function reachabilityView(
         : `from anywhere (confirmed by ${tester} ${when})`) + relayOff,
     relay: `from anywhere, directly or through the ${relays.length === 1 ? 'relay' : 'relays'} ${relays.map(nameOf).join(' and ')}, within a daily quota${failed}${randomPortsNote(randomPorts, nameOf)}`,
     rendezvous: `from anywhere, by members, through ${dht}`,
-    lan: `from this ${isLoopbackOnly ? 'machine' : 'LAN'} only${failed}`
+    lan: nearby + failed
   }
   const missing = unconnectedBootstrapAddresses(status)
   return {
@@ -110,6 +116,7 @@ export function reachabilityView(
     detail: details[by],
     test: tried ?? null,
     advice: adviceFor(status, by),
+    ...(isRouted && { hasRoutedPeers: true }),
     ...(status.mappedPort && { mappedPort: status.mappedPort }),
     ...(missing.length > 0 && { unreachedBootstrap: missing })
   }
