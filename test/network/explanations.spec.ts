@@ -2,7 +2,7 @@
  * What a node reports about its network: copies of its key, lost addresses and peers behind routers.
  */
 import assert from 'node:assert/strict'
-import { execFileSync } from 'node:child_process'
+import { execFileSync, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { cp } from 'node:fs/promises'
 import { type AddressInfo, connect, createServer } from 'node:net'
@@ -92,6 +92,31 @@ describe(`A node on real adapters${ifLan}`, function () {
     change('add')
     await eventually(async () => assert.deepEqual(await seen(), ['/ip4/172.20.0.5/tcp/4801', []]), WITHIN)
   })
+
+  for (const flag of ['--listen', '--api'])
+    it(`is retried as a service if the name for ${flag} does not resolve yet`, async () => {
+      await using net = await LanNodes.create({ hosts: 1 })
+      await using folders = await LocalNodes.inMemory()
+      const { status, stderr } = spawnSync(
+        'ip',
+        [
+          'netns',
+          'exec',
+          net.lan.hosts[0]?.namespace ?? '',
+          process.execPath,
+          'bin/p2pnode',
+          'start',
+          '--as-service',
+          `${flag}=nas.invalid:4801`,
+          `--data=${folders.path('data')}`,
+          `--downloads=${folders.path('got')}`
+        ],
+        { encoding: 'utf8', timeout: 100_000 }
+      )
+
+      assert.match(stderr, /cannot be resolved.*the service will retry/s)
+      assert.equal(status, 4)
+    })
 
   it('does not call a peer in a routed subnet "this LAN only"', async () => {
     await using net = await LanNodes.create({ hosts: 2 })

@@ -2,7 +2,7 @@
  * Starts the API server on the given port or, if that is in use and was not set explicitly, on a nearby one.
  */
 import type { AddressInfo } from 'node:net'
-import { badInputError } from '../../node/api/errors.ts'
+import { badInputError, MISSING_ADDRESS_CAUSES } from '../../node/api/errors.ts'
 import { type ApiOptions, buildApi } from './app.ts'
 import { CLOSE_GRACE_MS, PORTS_TO_TRY } from './constants.ts'
 import type { Api } from './operations.ts'
@@ -60,7 +60,8 @@ function listenErrorMessage(code: string | undefined, host: string, port: number
   }
   if (code === 'EACCES')
     return `the API cannot listen on ${address}: ports below 1024 need administrator privileges`
-  return `the API cannot listen on ${address}: ${(error as Error).message}; set --api to an address of this machine, for example: 127.0.0.1:4800`
+  const cause = MISSING_ADDRESS_CAUSES[code ?? ''] ?? (error as Error).message
+  return `the API cannot listen on ${address}: ${cause}; set --api to an address of this machine, for example: 127.0.0.1:4800`
 }
 
 function portsFrom(port: number): number[] {

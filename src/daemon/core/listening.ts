@@ -3,7 +3,7 @@
  */
 import { isWebSocket, parseAddress } from '../../adapters/libp2p/host/addresses.ts'
 import type { Host } from '../../adapters/libp2p/host/host.ts'
-import { badInputError, MISSING_ADDRESS_MESSAGE } from '../../node/api/errors.ts'
+import { badInputError, MISSING_ADDRESS_CAUSES } from '../../node/api/errors.ts'
 import { DEFAULT_PORT } from '../../node/api/typed-values.ts'
 import type { ParsedOptions } from './options.ts'
 
@@ -15,7 +15,7 @@ const EXAMPLES = {
 
 const LISTEN_ERRORS: Readonly<Record<string, string>> = {
   EADDRINUSE: 'the port is in use; port 0 picks a free one',
-  EADDRNOTAVAIL: MISSING_ADDRESS_MESSAGE,
+  ...MISSING_ADDRESS_CAUSES,
   UnsupportedListenAddressError: `unsupported address type; a node listens on TCP, as in ${EXAMPLES.listen}, or on WebSockets without TLS, as in /ip4/127.0.0.1/tcp/4802/ws`
 }
 

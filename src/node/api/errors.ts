@@ -152,11 +152,18 @@ const SOURCE_REASONS = {
 export const RANDOM_PORTS_MESSAGE =
   'both sides are behind routers that use random ports, which prevents a direct connection; move one side to another network, or connect both to a node with a public address'
 
-export const MISSING_ADDRESS_MESSAGE = 'this machine has no such address'
+const UNRESOLVED_MESSAGE = 'the host name cannot be resolved'
+/** The causes of a failure to listen that a VPN, DHCP or DNS may yet remove, by system error code. */
+export const MISSING_ADDRESS_CAUSES: Readonly<Record<string, string>> = {
+  EADDRNOTAVAIL: 'this machine has no such address',
+  EAI_AGAIN: UNRESOLVED_MESSAGE,
+  ENOTFOUND: UNRESOLVED_MESSAGE
+}
 
-/** Whether a node failed to start because it lacks its listen address, which a VPN or DHCP may yet provide. */
+/** Whether a node failed to start because the address or name of its peer or API listener is not there yet. */
 export function isMissingAddress({ message }: { message: string }): boolean {
-  return message.startsWith('cannot listen on') && message.includes(MISSING_ADDRESS_MESSAGE)
+  const isListening = /^(the API )?cannot listen on/.test(message)
+  return isListening && Object.values(MISSING_ADDRESS_CAUSES).some(cause => message.includes(cause))
 }
 
 /** Explains why a peer in another private network is not dialled. */

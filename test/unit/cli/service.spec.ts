@@ -64,6 +64,19 @@ describe('the service command', function () {
     assert.equal(parseUnitFile(released).isOutdated, true)
   })
 
+  it('is also retried if its API address is missing', async () => {
+    const args = [
+      `--data=${join(folder, 'data')}`,
+      '--listen=127.0.0.1:0',
+      '--api=192.0.2.1:4800',
+      '--no-lan'
+    ]
+    const exitCode = (...flags: string[]) =>
+      run(['start', ...flags, ...args], aProcessContext({ home: folder }))
+
+    assert.deepEqual([await exitCode(), await exitCode('--as-service')], [2, 4])
+  })
+
   it("writes a systemd unit that limits V8's young generation with --max-semi-space-size", () => {
     assert.match(
       unitText(aProcessContext(), [], '/node'),
