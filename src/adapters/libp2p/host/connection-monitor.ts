@@ -11,6 +11,7 @@ import { HostService } from '../host-service.ts'
 import { type PacedConnection, pacedConnectionOf } from '../pacing/paced-connection.ts'
 import { isCircuit, isHolePunched, isWebSocket } from './addresses.ts'
 import { socketOf } from './own-address-monitor.ts'
+import { closeIfUnresponsive } from './stale-connection-pruner.ts'
 
 const CHECK_INTERVAL_MS = 1_000
 /** The timeout of one redial, in ms. It is short because the kernel also doubles the interval between SYN retransmissions. */
@@ -56,7 +57,7 @@ export class ConnectionMonitor extends HostService<ConnectionMonitorOptions> {
 
   /** Replaces a stalled connection. Never rejects. */
   async #replace(stalled: Connection, paced: PacedConnection): Promise<void> {
-    if (this.#hasNewerConnection(stalled, paced)) return this.#close(stalled, 'replaced after a stall')
+    if (this.#hasNewerConnection(stalled, paced)) return this.#closeReplaced(stalled, paced)
     const redial = redials.get(stalled) ?? this.#redialOf(stalled)
     if (redial === undefined || this.#redialing.has(stalled)) return
     this.#redialing.add(stalled)
@@ -64,7 +65,7 @@ export class ConnectionMonitor extends HostService<ConnectionMonitorOptions> {
     try {
       using limit = timeLimit(systemClock, REDIAL_TIMEOUT_MS + 4 * (paced.rttMs ?? 0), this.stopped)
       await redial(limit.signal)
-      if (paced.bytesRead === bytesRead) this.#close(stalled, 'replaced after a stall')
+      if (paced.bytesRead === bytesRead) this.#closeReplaced(stalled, paced)
     } catch (error) {
       this.options.onDebug(error, `redialing ${stalled.remotePeer}`)
     } finally {
@@ -93,6 +94,18 @@ export class ConnectionMonitor extends HostService<ConnectionMonitorOptions> {
           !isCircuit(other.remoteAddr) &&
           (pacedConnectionOf(other)?.openedAt ?? 0) > probedAt
       )
+  }
+
+  /**
+   * Also probes the peer's other connections from before the outage. An idle one never counts as stalled, yet new streams would
+   * wait on it. Nodes that discover each other often have two connections.
+   */
+  #closeReplaced(stalled: Connection, { probedAt = 0 }: PacedConnection): void {
+    this.#close(stalled, 'replaced after a stall')
+
+    for (const other of this.options.host.getConnections(stalled.remotePeer))
+      if (other.status === 'open' && (pacedConnectionOf(other)?.openedAt ?? Infinity) < probedAt)
+        void closeIfUnresponsive(other)
   }
 
   #close(connection: Connection, reason: string): void {
