@@ -70,7 +70,9 @@ function portsFrom(port: number): number[] {
 }
 
 /** Closes a server: gives responses a grace period, then closes all connections. */
-export async function closeServer(app: Pick<Api, 'server' | 'close'>): Promise<void> {
+export async function closeServer(
+  app: Pick<Api, 'server'> & { close(): PromiseLike<unknown> }
+): Promise<void> {
   using _graceTimer = setTimeout(() => app.server.closeAllConnections(), CLOSE_GRACE_MS)
   await app.close()
 }

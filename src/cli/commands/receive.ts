@@ -110,11 +110,11 @@ async function receiveUploads(
 
 async function showReady(
   context: Context,
-  { url, folder }: Extract<ReceiveEvent, { type: 'ready' }>,
+  { url, otherUrls, folder }: Extract<ReceiveEvent, { type: 'ready' }>,
   shares: readonly Share[]
 ) {
   const isShared = shares.some(({ path, includeReceived }) => includeReceived && isInside(path, folder))
-  await printUrlWithQrCode(context, url)
+  await printUrlWithQrCode(context, { url, otherUrls })
   if (isLoopback(new URL(url).hostname))
     context.out.warn(t`this node is not listening on a LAN address, so only this machine can open the page`)
   context.out.note(

@@ -15,6 +15,7 @@ import { describeDht } from '../../base/rendezvous-nodes.ts'
 import { CliError, errorReport } from '../../client/errors.ts'
 import { EXIT_CODES } from '../../client/exit-codes.ts'
 import type { SendEvent, SendProgress } from '../../node/api/api.ts'
+import type { PhoneUrls } from '../../node/api/shapes.ts'
 import { FilesChangedError } from '../../node/features/send/errors.ts'
 import { peerName } from '../../typed/peer-name.ts'
 import type { ActionRunner, Context } from '../context.ts'
@@ -141,7 +142,7 @@ async function send(context: Context, typed: string[], flags: SendFlags) {
         continue
       }
       if (event.type === 'web') {
-        await printUrlWithQrCode(context, event.url)
+        await printUrlWithQrCode(context, event)
         continue
       }
       notes.report(event)
@@ -203,12 +204,17 @@ function showSkippedAndRenamed(
   if (!out.json && lines.length > 0) proc.stderr.write(out.rewriteCommandHints(`${lines.join('\n')}\n`))
 }
 
-export async function printUrlWithQrCode({ out, proc }: Context, url: string): Promise<void> {
+export async function printUrlWithQrCode(
+  { out, proc }: Context,
+  { url, otherUrls = [] }: PhoneUrls
+): Promise<void> {
   if (out.json) return
   proc.stdout.write(`${escapeForTerminal(url)}\n`)
   const code = proc.stdout.isTTY === true && !out.quiet ? await qrCode([url], proc.stdout) : undefined
   if (code !== undefined) proc.stdout.write(code)
   out.note(t`open this address on a phone on the same network; no app is needed`)
+  for (const other of otherUrls)
+    out.note(t`on another network of this computer, open ${escapeForTerminal(other)}`)
   out.note(t`the transfer is not encrypted: anyone on this network can intercept it`)
 }
 

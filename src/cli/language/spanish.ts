@@ -305,6 +305,7 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'a browser at {}': 'un navegador en {}',
   'open this address on a phone on the same network; no app is needed':
     'escanéalo o escríbelo en un móvil de la misma red: no necesita ningún programa',
+  'on another network of this computer, open {}': 'en otra red de este equipo, abre {}',
   'files received: {} ({})': 'archivos recibidos: {} ({})',
   '{} already exists': '{} ya está aquí',
   'connection lost at {}; waiting for the phone': 'conexión perdida en {}; esperando al móvil',

@@ -19,12 +19,12 @@ import { IncomingFiles } from '../../node/features/receive/incoming-files.ts'
 import { WebInboxes } from '../../node/features/receive/web-inboxes.ts'
 import type { Feature } from '../core/feature.ts'
 import type { FeatureBase } from './downloads.ts'
-import { lanAddress } from './send.ts'
+import { lanAddresses } from './send.ts'
 
 export function createReceiveFeature(
   {
     context,
-    network: { view },
+    network,
     destinations: { guard },
     disks,
     files: disk,
@@ -51,7 +51,7 @@ export function createReceiveFeature(
   const staging = join(options.downloads, `.p2pnode-drops-${self.slice(-8)}`)
   const guestItems = new GuestItems(new JsonGuestItemStore(dataPath('account-items.json'), { onCorrupt }))
   const drops = new BrowserUploads({ ...ports, incoming, staging, holdings, guestItems, random })
-  const listener = inboxListener(() => lanAddress(view.addresses()))
+  const listener = inboxListener({ addresses: () => lanAddresses(network), onError })
   const groupName = (): string | undefined => context.group?.view().name
   const receives = new WebInboxes({ ...ports, incoming, nickname, guard, listener, groupName })
   return {

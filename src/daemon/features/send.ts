@@ -6,12 +6,7 @@ import { rm } from 'node:fs/promises'
 import { basename } from 'node:path'
 import { mimeType, Scanner } from '../../adapters/files/index.ts'
 import { webSendServer } from '../../adapters/http/index.ts'
-import {
-  interfaceAddresses,
-  ipOf,
-  isLanInterface,
-  parseAddress
-} from '../../adapters/libp2p/host/addresses.ts'
+import { phoneAddresses } from '../../adapters/libp2p/host/phone-addresses.ts'
 import { SendStreams } from '../../adapters/libp2p/send/send-streams.ts'
 import { scratchFolder } from '../../adapters/os/scratch-folder.ts'
 import { ActiveSends } from '../../node/features/active-sends.ts'
@@ -60,7 +55,7 @@ export function createSendFeature(base: FeatureBase): Feature & { open: ActiveSe
       peer !== self && options.invitationFileFor === undefined && access.allowsIntroductions(peer),
     addressesFor: (receiver, peer) => contacts.addressesFor(receiver, peer),
     web: webSendServer(
-      () => lanAddress(view.addresses()),
+      { addresses: () => lanAddresses(network), onError },
       browserUploadMeter(transfer.uploads, transfer.uploadLog, clock)
     ),
     openAnnouncer: (nodes, signal) => internet.openAnnouncer(nodes, signal),
@@ -143,11 +138,6 @@ export function createSendFeature(base: FeatureBase): Feature & { open: ActiveSe
   }
 }
 
-/** Returns the node's first IPv4 address on a LAN, or the loopback address if it has none. */
-export function lanAddress(addresses: readonly string[]): string {
-  const listening = addresses.map(parseAddress).map(ipOf)
-  const own = interfaceAddresses().filter(
-    one => one.family === 'IPv4' && !one.internal && isLanInterface(one)
-  )
-  return listening.find(ip => own.some(({ address }) => address === ip)) ?? '127.0.0.1'
+export function lanAddresses({ view, host }: FeatureBase['network']): string[] {
+  return phoneAddresses(view.addresses(), host.services.machine.interfaces())
 }

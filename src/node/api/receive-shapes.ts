@@ -5,6 +5,7 @@
 import * as z from 'zod'
 import { reasonSchema } from './reason-shapes.ts'
 import { absolutePath } from './requests.ts'
+import { phoneUrlsSchema } from './shapes.ts'
 
 const WEEK_MS = 7 * 24 * 60 * 60 * 1_000
 
@@ -30,7 +31,7 @@ export type ReceiveRequest = z.infer<typeof receiveBodySchema>
 export const receiveEventSchema = z.discriminatedUnion('type', [
   z.object({
     type: z.literal('ready'),
-    url: z.string(),
+    ...phoneUrlsSchema.shape,
     folder: z.string(),
     expiresAt: z.number().optional()
   }),

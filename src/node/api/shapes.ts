@@ -32,6 +32,10 @@ const reachSchema = z.object({
 })
 export type ReachView = z.infer<typeof reachSchema>
 
+/** The addresses to open in a browser, e.g. on a phone. `otherUrls` are those on further network adapters, if there are any. */
+export const phoneUrlsSchema = z.object({ url: z.string(), otherUrls: z.array(z.string()).optional() })
+export type PhoneUrls = z.infer<typeof phoneUrlsSchema>
+
 export const statusSchema = z
   .object({
     peerId,
@@ -494,8 +498,8 @@ export const sendEventSchema = z.discriminatedUnion('type', [
     /** Paths that are sent under a numbered name, because another sent path has the same name. */
     renamed: z.array(z.object({ path: z.string(), name: z.string() })).optional()
   }),
-  /** Emitted only if `web` was requested. `url` is the address to open in a browser, e.g. on a phone. */
-  z.object({ type: z.literal('web'), url: z.string() }),
+  /** Emitted only if `web` was requested. */
+  z.object({ type: z.literal('web'), ...phoneUrlsSchema.shape }),
   sendProgressSchema.extend({ type: z.literal('progress') }),
   sendProgressSchema.extend({ type: z.literal('done') })
 ])

@@ -12,6 +12,7 @@ import { ActivityIndicator, Dialog, ProgressStrip } from '../ui/parts.tsx'
 import { Qr } from '../ui/qr.tsx'
 import { pieceStatesFromFraction } from '../ui/shapes.ts'
 import { uiStrings } from '../words/ui-strings.ts'
+import { OtherUrls } from './other-urls.tsx'
 
 type Event<Type> = Extract<EventOf<'POST /receives'>, { type: Type }>
 
@@ -113,6 +114,7 @@ export function ReceiveDialog({
             <div>
               <p>{w.receive.scan}</p>
               <p class="code">{ready.url}</p>
+              <OtherUrls urls={ready.otherUrls} />
               {ready.expiresAt !== undefined && <p>{w.receive.expires(w.f.time(ready.expiresAt))}</p>}
             </div>
           </div>

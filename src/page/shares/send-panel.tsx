@@ -11,6 +11,7 @@ import { Qr } from '../ui/qr.tsx'
 import { pieceStatesFromFraction } from '../ui/shapes.ts'
 import { uiStrings } from '../words/ui-strings.ts'
 import { exclusionText } from './exclusion-text.ts'
+import { OtherUrls } from './other-urls.tsx'
 import { currentSend, resend, type SendState, stopSending } from './sending.ts'
 
 export function SendPanel() {
@@ -25,7 +26,7 @@ export function SendPanel() {
   }, [value?.code])
   if (value === undefined) return null
 
-  const { name, code, command, url, leftOut, progress, isOver, failure } = value
+  const { name, code, command, url, otherUrls, leftOut, progress, isOver, failure } = value
   // With a private DHT the recipient needs the full download command, because the transfer code does not identify the DHT.
   const needsCommand = Boolean(value.rendezvous?.length)
   const isOffer = typeof value.to === 'object' && progress?.offer?.state !== 'needs-code'
@@ -87,6 +88,7 @@ export function SendPanel() {
           <div>
             <h3>{w.scanTitle}</h3>
             <p>{w.scanHelp}</p>
+            <OtherUrls urls={otherUrls} />
           </div>
         </div>
       )}

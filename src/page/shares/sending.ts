@@ -32,6 +32,7 @@ export interface SendState {
   command?: string
   /** The download URL for a phone without p2pnode. Undefined if a phone could not reach this node. */
   url?: string
+  otherUrls?: string[] | undefined
   leftOut?: ShareError[] | undefined
   progress?: SendProgress
   isOver?: boolean
@@ -121,7 +122,8 @@ async function runSend(
           isLocalOnly: data.isLocalOnly === true,
           rendezvous: data.rendezvous
         })
-      else if (data.type === 'web') update(/\/\/127\./.test(data.url) ? {} : { url: data.url })
+      else if (data.type === 'web')
+        update(/\/\/127\./.test(data.url) ? {} : { url: data.url, otherUrls: data.otherUrls })
       else update({ progress: data, isOver: data.type === 'done' })
     }
     // A node that stops may close the stream before it has reported why.

@@ -763,6 +763,7 @@ export const en = {
     expired: 'This address has expired.',
     title: 'Receive from a phone',
     scan: 'Scan this code with a phone on the same Wi-Fi, or open:',
+    otherUrls: 'On another network of this computer, open:',
     noNetwork: 'This computer is not on a local network, so a phone cannot reach this address.',
     unencrypted: 'The upload is not encrypted: others on this Wi-Fi could read it.',
     savedIn: (folder: string) => `Files are saved in ${folder}.`,

@@ -764,6 +764,7 @@ export const es: UiStrings = {
     expired: 'Esta dirección ha caducado.',
     title: 'Recibir de un móvil',
     scan: 'Escanea este código con un móvil en la misma Wi-Fi, o abre:',
+    otherUrls: 'En otra red de este equipo, abre:',
     noNetwork: 'Este equipo no está en una red local, así que un móvil no puede llegar a esta dirección.',
     unencrypted: 'La subida no está cifrada: otros en esta Wi-Fi podrían leerla.',
     savedIn: folder => `Los archivos se guardan en ${folder}.`,

@@ -14,7 +14,7 @@ import { REQUEST_TIMEOUT_MS } from '../constants.ts'
 import { HttpError } from '../errors.ts'
 import { destroyIfIncomplete, eagerlyFreedChunks } from '../page/file-routes.ts'
 import { languageOf } from './mobile-page.ts'
-import { listenOnSecretPath } from './secret-listener.ts'
+import { listenOnSecretPath, type PhoneNetwork } from './secret-listener.ts'
 import { uploadPage } from './upload-page.ts'
 
 const MAX_CONNECTIONS = 128
@@ -59,9 +59,8 @@ const STATUS: Record<UploadFailure, number> = {
   full: 507
 }
 
-/** @param address - returns this machine's LAN address */
-export function inboxListener(address: () => string): InboxListener {
-  return { open: async inbox => await listenOnSecretPath(address(), app => addRoutes(app, inbox)) }
+export function inboxListener(network: PhoneNetwork): InboxListener {
+  return { open: async inbox => await listenOnSecretPath(network, app => addRoutes(app, inbox)) }
 }
 
 function addRoutes(app: FastifyInstance, inbox: WebInbox): void {

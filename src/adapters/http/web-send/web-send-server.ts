@@ -6,7 +6,7 @@ import type { WebSend, WebSendContent, WebSendServer } from '../../../node/featu
 import type { BrowserUploadMeter } from '../../../node/network/upload/browser-upload-meter.ts'
 import { sendContent } from '../content.ts'
 import { LANDING_PAGE_CSP, landingPage } from './landing-page.ts'
-import { listenOnSecretPath } from './secret-listener.ts'
+import { listenOnSecretPath, type PhoneNetwork } from './secret-listener.ts'
 import { SentRanges } from './sent-ranges.ts'
 import { zipOf } from './zip.ts'
 
@@ -18,10 +18,9 @@ const MAX_BROWSERS = 64
 /** A response that the browser stops reading is aborted after this many ms, because it would keep the `send` command from finishing. */
 const STALLED_MS = 120_000
 
-/** @param address - returns this machine's LAN address */
-export function webSendServer(address: () => string, meter: BrowserUploadMeter): WebSendServer {
+export function webSendServer(network: PhoneNetwork, meter: BrowserUploadMeter): WebSendServer {
   return {
-    open: async send => await listenOnSecretPath(address(), (app, path) => addRoutes(app, send, path, meter))
+    open: async send => await listenOnSecretPath(network, (app, path) => addRoutes(app, send, path, meter))
   }
 }
 

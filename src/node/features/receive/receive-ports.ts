@@ -3,6 +3,7 @@
  */
 
 import type { FileToAdd } from '../../api/api.ts'
+import type { PhoneUrls } from '../../api/shapes.ts'
 import type { UploadFailure } from '../../api/upload-strings.ts'
 import type { ResumableUploads, UploadBytes } from './resumable-uploads.ts'
 
@@ -48,7 +49,7 @@ export interface WebInbox {
 
 export interface InboxListener {
   /** Accepts uploads at a secret URL until the result is disposed of. */
-  open(inbox: WebInbox): Promise<{ url: string } & AsyncDisposable>
+  open(inbox: WebInbox): Promise<{ urls: PhoneUrls } & AsyncDisposable>
 }
 
 export interface ReceivedFile extends Omit<FileToAdd, 'path'> {

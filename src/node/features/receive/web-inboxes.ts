@@ -10,6 +10,7 @@ import type { ReceiveEvent, ReceiveRequest } from '../../api/api.ts'
 import { badInputError, NodeError, stoppingError } from '../../api/errors.ts'
 import type { GroupFolder } from '../../api/group-folder-shapes.ts'
 import { receiveBodySchema } from '../../api/receive-shapes.ts'
+import type { PhoneUrls } from '../../api/shapes.ts'
 import type { DataFolderGuard } from '../../files/placement/guard.ts'
 import { realPathAllowingMissing } from '../../files/placement/real-path.ts'
 import type { ShareScanner } from '../../files/share/share-ports.ts'
@@ -99,7 +100,7 @@ export class WebInboxes {
     this.#open.add(inbox)
     void inbox.closed.then(() => this.#open.delete(inbox))
     try {
-      yield { type: 'ready', url: await inbox.url, folder, ...(expiresAt !== undefined && { expiresAt }) }
+      yield { type: 'ready', ...(await inbox.urls), folder, ...(expiresAt !== undefined && { expiresAt }) }
       yield* inbox.events()
     } finally {
       ended.abort()
@@ -125,7 +126,7 @@ export class WebInboxes {
 
 /** One upload page. It closes when `signal` aborts or it has expired, whether or not its events are being read. */
 class Inbox {
-  readonly url: Promise<string>
+  readonly urls: Promise<PhoneUrls>
   /** Resolves when the inbox has closed. Never rejects. */
   readonly closed: Promise<void>
   readonly #ports: WebInboxesPorts
@@ -156,7 +157,7 @@ class Inbox {
       save: (file, bytes) => this.#save(file, bytes),
       uploads: this.#uploads
     })
-    this.url = opening.then(({ url }) => url)
+    this.urls = opening.then(({ urls }) => urls)
     this.closed = this.#closeAtEnd(opening)
       .catch(ports.onError)
       .then(() => {

@@ -1,8 +1,10 @@
 /** The interfaces to the disk, the network and browsers that are needed to send files with a transfer code. */
+
 import type { PeerKey } from '../../../base/ports.ts'
 import type { Problem } from '../../../base/reasons.ts'
 import type { SendMessage } from '../../../wire/send-message.ts'
 import type { Content } from '../../api/api.ts'
+import type { PhoneUrls } from '../../api/shapes.ts'
 import type {
   IgnoredItem,
   InventoryItem,
@@ -97,5 +99,5 @@ export interface WebSend {
 
 export interface WebSendServer {
   /** Serves the send to any client that knows the returned URL, until the result is disposed of. */
-  open(send: WebSend): Promise<{ url: string } & AsyncDisposable>
+  open(send: WebSend): Promise<{ urls: PhoneUrls } & AsyncDisposable>
 }

@@ -139,8 +139,8 @@ export class Sends {
       ...(renamed.length > 0 && { renamed })
     }
     if (request.web === true) {
-      const { url } = closing.use(await this.#ports.web.open(this.#createWebSend(sending)))
-      yield { type: 'web', url }
+      const { urls } = closing.use(await this.#ports.web.open(this.#createWebSend(sending)))
+      yield { type: 'web', ...urls }
     }
     yield* this.#progress(sending)
     await closing.disposeAsync()
