@@ -87,6 +87,7 @@ describe(`A node on real adapters${ifLan}`, function () {
 
     change('delete')
     await eventually(async () => assert.deepEqual(await seen(), ['', ['address-gone']]), WITHIN)
+    assert.partialDeepStrictEqual((await node.status()).warningDetails, [{ reason: 'address-gone' }])
     assert.match(await doctor(node), /no longer has the listen/)
 
     change('add')
