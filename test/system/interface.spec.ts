@@ -16,7 +16,7 @@ describe(`a node whose chosen adapter is another one${ifLan}`, function () {
 
     for (const { index } of nodes)
       for (const port of ['4801', '4802/ws'])
-        await assert.rejects(nodes[1 - index].connect(`/ip4/${net.lan.hosts[index]?.address}/tcp/${port}`))
+        await assert.rejects(nodes[1 - index]!.connect(`/ip4/${net.lan.hosts[index]?.address}/tcp/${port}`))
     assert.deepEqual(await nodes[0].peers(), [])
     assert.doesNotMatch((await nodes[0].status()).addresses.join(), /10\.77/)
   })
