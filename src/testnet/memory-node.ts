@@ -7,6 +7,7 @@ import { parseOptions } from '../daemon/core/library-options.ts'
 import type { ParsedOptions } from '../daemon/core/options.ts'
 import { type NodeOptions, startNode } from '../daemon.ts'
 import { type TestNode, testApi } from './test-node.ts'
+import { NodeContext } from './time/node-context.ts'
 
 export interface StartOptions {
   index: number
@@ -18,7 +19,8 @@ export interface StartOptions {
 /** @param defaults - may include options that `createNode` does not accept */
 export async function startMemoryNode(
   { index, folder, node }: StartOptions,
-  defaults: Partial<ParsedOptions> = {}
+  defaults: Partial<ParsedOptions> = {},
+  context = new NodeContext()
 ): Promise<TestNode> {
   const options = parseOptions({
     data: join(folder, 'data'),
@@ -27,12 +29,13 @@ export async function startMemoryNode(
     name: `node${index}`,
     ...node
   })
-  const { running } = await startNode({ ...defaults, ...options })
+  const { running } = await context.run(() => startNode({ ...defaults, ...options }))
+  const { group, groupFolders, add, cat } = running.node
 
   return {
-    ...testApi(running.node),
-    add: running.node.add,
-    cat: running.node.cat,
+    ...context.bind({ ...testApi(running.node), add, cat }),
+    group: context.bind(group),
+    groupFolders: context.bind(groupFolders),
     index,
     peerId: running.peerId,
     address: running.node.status().addresses[0] ?? '',

@@ -35,13 +35,15 @@ import {
   socketOptionOf,
   type TestNodeOptions
 } from './node-options.ts'
+import { checkOpenFileLimit } from './open-files.ts'
 import { faultSuffix, type OpenNetwork, openNetworks } from './open-networks.ts'
 import { Partition } from './partition.ts'
-import { startProcessNode } from './process-node.ts'
+import { type ProcessNode, startProcessNode } from './process-node.ts'
 import type { TestNode } from './test-node.ts'
 import { runAsLeftover } from './time/leftovers.ts'
+import { NodeContext } from './time/node-context.ts'
 import { MAX_DELAY_MS } from './time/virtual-clock.ts'
-import { refuseInVirtualTime, VirtualTime } from './time/virtual-time.ts'
+import { refuseInVirtualTime, replayDates, VirtualTime } from './time/virtual-time.ts'
 import { complete, type Edge, orderedEdges, type Topology } from './topology.ts'
 
 export type Isolation = 'memory' | 'process'
@@ -117,6 +119,8 @@ export class Testnet implements AsyncDisposable {
   #partitioning: Promise<void> = Promise.resolve()
   /** Starts added nodes in the order of their indexes, and the runs of one node in turn. */
   readonly #launches = new KeyedTaskQueue<'new' | number>(1)
+  readonly #contexts = new Map<number, NodeContext>()
+  readonly #pauses = new Set<{ index: number; end(): void }>()
   readonly #runCounts = new Map<number, number>()
   readonly #nodeOptions = new Map<number, TestNodeOptions>()
   readonly #registration: OpenNetwork = {
@@ -124,8 +128,7 @@ export class Testnet implements AsyncDisposable {
     [Symbol.asyncDispose]: () => this[Symbol.asyncDispose]()
   }
   readonly #stopping = new AbortController()
-  /** A file time that lies in the past in both real and virtual time. */
-  readonly #pastDate = new Date(Date.now() - 60_000)
+  readonly #dates = replayDates()
   #time: VirtualTime | undefined
   #disposal: Promise<void> | undefined
 
@@ -138,7 +141,7 @@ export class Testnet implements AsyncDisposable {
     if (options.link !== undefined && this.#usesSockets) throw needsMemoryError('link')
     if (lans !== undefined && this.#usesSockets) throw needsMemoryError('lans')
 
-    this.#links = new Links(options.link, options.time === 'virtual' ? 1 : 0)
+    this.#links = new Links(options.link, options.time === 'virtual' ? 1 : 0, seed)
     this.#edges = orderedEdges(topology(nodes, seededRandom(seed)), nodes)
     this.#lans = lans && new Lans(lans, nodes, this.#links)
     for (const [a, b] of this.#edges)
@@ -165,11 +168,12 @@ export class Testnet implements AsyncDisposable {
   ): Promise<Testnet> {
     warnOfUnknownOptions('Testnet.start', options, OPTION_NAMES)
     checkTime(options)
+    if (options.isolation !== 'process') checkOpenFileLimit(options.nodes)
 
     const net = new Testnet(options)
     openNetworks.add(net.#registration)
     try {
-      if (options.time === 'virtual') net.#time = VirtualTime.start(options.seed)
+      if (options.time === 'virtual') net.#time = VirtualTime.start(options.seed, net.#dates)
       while (net.nodes.length < options.nodes) await net.#launches.run('new', () => net.#launchBatch())
       await net.linked({ signal: options.signal })
       await prepare(net)
@@ -195,7 +199,9 @@ export class Testnet implements AsyncDisposable {
     this.#checkRunning()
     this.#time?.awaitFileEvents()
     for (let leftMs = ms; leftMs > 0; leftMs -= MAX_DELAY_MS)
-      await sleep(systemClock, Math.min(leftMs, MAX_DELAY_MS), { signal: this.#stopping.signal })
+      await NodeContext.outside(() =>
+        sleep(systemClock, Math.min(leftMs, MAX_DELAY_MS), { signal: this.#stopping.signal })
+      )
   }
 
   node(index: number): TestNode {
@@ -260,8 +266,7 @@ export class Testnet implements AsyncDisposable {
     const path = join(node.folder, 'files', name)
     await mkdir(dirname(path), { recursive: true })
     await writeFile(path, content, { flag: 'wx' })
-    // A node waits before it hashes a recent file. That wait would depend on the distance between virtual and real time.
-    if (this.#time !== undefined) await utimes(path, this.#pastDate, this.#pastDate)
+    if (this.#time !== undefined) await utimes(path, new Date(this.#dates.files), new Date(this.#dates.files))
     const { id } = await node.share(path)
     const hashed = async (): Promise<SharedFile> => {
       const share = (await node.shares()).find(each => each.id === id)
@@ -282,7 +287,8 @@ export class Testnet implements AsyncDisposable {
     for (const index of groups.flat()) this.node(index)
     this.#partition.set(groups)
     // Calls are serialised, because an earlier call that was not awaited may still be blocking peers.
-    const apply = (): Promise<void> => this.#applyPartition(this.#runningNodes)
+    const apply = (): Promise<void> =>
+      this.#applyPartition(this.nodes.filter(({ index }) => !this.#stopped.has(index)))
     this.#partitioning = this.#partitioning.then(apply, apply)
     await this.#partitioning
     await this.#waitForEachNode(
@@ -308,9 +314,14 @@ export class Testnet implements AsyncDisposable {
     this.#links.set(a, b, conditions)
   }
 
-  /** Stops all traffic between two nodes or groups of nodes, until `restore` or `heal`. No node is notified. */
-  cut(a: Indexes, b: Indexes): void {
-    for (const pair of this.#pairsBetween('cut', a, b)) this.#links.cut(...pair)
+  /**
+   * Stops all traffic between two nodes or groups of nodes, until `restore` or `heal`. No node is notified.
+   *
+   * @param options.oneWay - stops only the traffic from `a` to `b`
+   */
+  cut(a: Indexes, b: Indexes, options: { oneWay?: boolean } = {}): void {
+    checkOptions('cut', options, ['oneWay'])
+    for (const pair of this.#pairsBetween('cut', a, b)) this.#links.cut(...pair, options.oneWay)
   }
 
   /** Restores the traffic between two nodes or groups after `cut`. Does not wait for them to reconnect. */
@@ -327,6 +338,35 @@ export class Testnet implements AsyncDisposable {
 
     this.#lans.attach(index, lan, 0)
     Object.assign(node, { address: this.#addressOf(node, index) })
+  }
+
+  /** Freezes a node like a sleeping laptop, until the result is disposed: its timers and its input wait. No node is notified. */
+  pause(index: number): Disposable {
+    this.#checkRunning()
+    const node = this.node(index)
+    if (this.#stopped.has(index)) throw new Error(`node ${index} cannot be paused, because it is stopped`)
+
+    const held = this.#time === undefined ? this.#stopProcess(node) : this.#contexts.get(index)?.pause()
+    const pause = { index, end: () => void (this.#pauses.delete(pause) && held?.[Symbol.dispose]()) }
+    this.#pauses.add(pause)
+    return { [Symbol.dispose]: pause.end }
+  }
+
+  #stopProcess(node: TestNode): Disposable {
+    if (!('pid' in node) || process.platform === 'win32')
+      throw new Error("pause needs time: 'virtual', or isolation: 'process' on Linux or macOS")
+
+    const { pid } = node as ProcessNode
+    process.kill(pid, 'SIGSTOP')
+    return { [Symbol.dispose]: () => void (this.#isPaused(node.index) || process.kill(pid, 'SIGCONT')) }
+  }
+
+  #isPaused(index: number): boolean {
+    return this.#pauses.values().some(pause => pause.index === index)
+  }
+
+  #endPauses(index?: number): void {
+    for (const pause of this.#pauses) if ((index ?? pause.index) === pause.index) pause.end()
   }
 
   /** Makes a node undialable, like one behind a home router, until the result is disposed. Its connections stay open, and it can dial. */
@@ -390,7 +430,7 @@ export class Testnet implements AsyncDisposable {
     await this.linked(options)
   }
 
-  /** Waits until both ends of every link are neighbours. Skips the links of stopped nodes, and those that are cut or partitioned. */
+  /** Waits until both ends of every link are neighbours. Skips the links of stopped and paused nodes, and those that are cut or partitioned. */
   async linked(options: WaitOptions = {}): Promise<void> {
     const { within = LINK_TIMEOUT_MS + TIMEOUT_PER_LINK_MS * this.edges.length } = options
     const isLinked = async (from: number, to: number): Promise<void> => {
@@ -400,7 +440,7 @@ export class Testnet implements AsyncDisposable {
       throw new Error(`the neighbours of node ${from} are: ${names || 'none'}`)
     }
     for (const [a, b] of this.edges) {
-      if (this.#stopped.has(a) || this.#stopped.has(b)) continue
+      if ([a, b].some(index => this.#stopped.has(index) || this.#isPaused(index))) continue
       if (this.#partition.separates(a, b) || this.#links.isCut(a, b)) continue
       if (this.#lans?.areNeighbours(a, b) === false) continue
       const what = `a link between nodes ${a} and ${b}`
@@ -451,6 +491,7 @@ export class Testnet implements AsyncDisposable {
   async #dispose(): Promise<void> {
     using _time = this.#time
     this.#stopping.abort(new Error('the network has been stopped'))
+    this.#endPauses()
     await this.#launches.whenIdle()
 
     for (const result of await Promise.allSettled(this.nodes.map(node => node[Symbol.asyncDispose]())))
@@ -461,7 +502,7 @@ export class Testnet implements AsyncDisposable {
   }
 
   get #runningNodes(): TestNode[] {
-    return this.nodes.filter(({ index }) => !this.#stopped.has(index))
+    return this.nodes.filter(({ index }) => !this.#stopped.has(index) && !this.#isPaused(index))
   }
 
   get #usesSockets(): boolean {
@@ -481,13 +522,14 @@ export class Testnet implements AsyncDisposable {
   #faults(): string[] {
     // A cut between groups also covers pairs without a link. They come last.
     const linked = this.edges.filter(([a, b]) => this.#links.isCut(a, b))
-    const cut = new Set([...linked, ...this.#links.cutPairs()].map(pair => pair.join('-')))
+    const cut = new Set([...linked, ...this.#links.cutPairs()].map(pair => this.#links.nameOfCut(pair)))
     return [
       ...describeList('cut links', [...cut]),
       ...describeList(
         'stopped nodes',
         [...this.#stopped].sort((a, b) => a - b)
       ),
+      ...describeList('paused nodes', [...new Set(this.#pauses.values().map(({ index }) => index))]),
       ...describeList('undialable nodes', this.#links.undialableNodes()),
       ...describeList(
         'partitioned nodes',
@@ -585,7 +627,10 @@ export class Testnet implements AsyncDisposable {
     this.#stopped.delete(index)
     // A node that crashes is not marked as stopped, so a later wait for all running nodes fails.
     const marking = (end: () => Promise<void>) => async (): Promise<void> => {
-      if (this.nodes[index] === marked) this.#stopped.add(index)
+      if (this.nodes[index] === marked) {
+        this.#stopped.add(index)
+        this.#endPauses(index)
+      }
       await end()
     }
     const { get } = started
@@ -606,17 +651,20 @@ export class Testnet implements AsyncDisposable {
     this.#runCounts.set(index, run + 1)
 
     const killed = new AbortController()
-    const transport = this.#links.transport(index, killed.signal)
+    const context = new NodeContext()
+    this.#contexts.set(index, context)
+    const transport = this.#links.transport(index, killed.signal, context)
     const started = await startMemoryNode(
       { index, folder, node },
       {
         memoryTransport: this.#lans?.transport(index, transport) ?? transport,
-        ...(this.#lans && { hardware: this.#lans.hardware(index, killed.signal) }),
+        ...(this.#lans && { hardware: this.#lans.hardware(index, killed.signal, context) }),
         interceptorFor: (protocol, peerId) =>
           this.#interceptors.forStream(protocol, index, this.#links.indexOf(peerId)),
         isLinkedTo: peerId => this.#hasEdge(index, peerId),
         ...(this.#time && seededRun(this.#options.seed ?? 1, index, run))
-      }
+      },
+      context
     )
 
     const stop = started.kill

@@ -2,7 +2,7 @@
  * A seeded schedule of faults for nodes that choose their own neighbours, with an oracle that knows what each of them should find.
  *
  * The bootstrap node dies first. Two nodes have wrong clocks, two are undialable, one has a slow line, and one drops or corrupts a
- * tenth of its messages. Each round has churn, then a split into halves, and ends by removing all files.
+ * tenth of its messages. Each round has churn (stops, kills, pauses, and cuts in one or both directions), then a split into halves, and ends by removing all files.
  */
 import assert from 'node:assert/strict'
 import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises'
@@ -26,6 +26,10 @@ const FOLDERS = [
   ['notes.pdf']
 ]
 
+/** A node that is `deaf` or `mute` is cut off in one direction. */
+const UNPLUGGINGS = ['unplug', 'deaf', 'mute'] as const
+type Unplugging = (typeof UNPLUGGINGS)[number]
+
 interface Folder {
   owner: number
   path: string
@@ -43,7 +47,8 @@ export class FaultSchedule implements AsyncDisposable {
   readonly checked = { due: 0, withdrawn: 0, downloads: 0 }
   readonly #random: Random
   readonly #roles: Roles
-  readonly #away = new Map<number, 'stop' | 'kill' | 'unplug'>()
+  readonly #away = new Map<number, 'stop' | 'kill' | 'pause' | Unplugging>()
+  readonly #pauses = new Map<number, Disposable>()
   readonly #changedAt = new Map<number, number>()
   #side: number[] = []
   #folders: Folder[] = []
@@ -69,7 +74,12 @@ export class FaultSchedule implements AsyncDisposable {
     }
 
     let invitation: string | undefined
-    const options = { nodes: NODES.length + 1, seed, link: { delayMs: 20, rate: 1_000_000 }, node }
+    const options = {
+      nodes: NODES.length + 1,
+      seed,
+      link: { delayMs: 20, jitterMs: 30, rate: 1_000_000 },
+      node
+    }
     const net = await selfOrganising(options, async (net, index) => {
       if (roles.undialable.includes(index)) net.refuseInbound(index)
       if (!isGroup) return
@@ -202,14 +212,18 @@ export class FaultSchedule implements AsyncDisposable {
   async #leave(): Promise<void> {
     if (this.#away.size >= 4) return
     const index = this.#pick(this.#online)
-    const how = this.#pick(['stop', 'kill', 'unplug'] as const)
+    const how = this.#pick(['stop', 'kill', 'pause', ...UNPLUGGINGS] as const)
     this.#away.set(index, how)
 
-    if (how !== 'unplug') return await this.net.node(index)[how]()
-    this.net.cut(
-      index,
-      NODES.filter(each => each !== index)
-    )
+    if (how === 'stop' || how === 'kill') await this.net.node(index)[how]()
+    else if (how === 'pause') this.#pauses.set(index, this.net.pause(index))
+    else this.#cutOff(index, how)
+  }
+
+  #cutOff(index: number, how: Unplugging): void {
+    const others = NODES.filter(each => each !== index)
+    if (how !== 'deaf') this.net.cut(index, others, { oneWay: true })
+    if (how !== 'mute') this.net.cut(others, index, { oneWay: true })
   }
 
   async #comeBack(): Promise<void> {
@@ -218,9 +232,16 @@ export class FaultSchedule implements AsyncDisposable {
 
     const how = this.#away.get(index)
     this.#away.delete(index)
-    const plugged = NODES.filter(each => each !== index && this.#away.get(each) !== 'unplug')
-    if (how === 'unplug') this.net.restore(index, plugged)
-    else await this.net.restart(index)
+    if (how === 'stop' || how === 'kill') await this.net.restart(index)
+    else if (how === 'pause') this.#pauses.get(index)?.[Symbol.dispose]()
+    else {
+      this.net.restore(
+        index,
+        NODES.filter(each => each !== index)
+      )
+      for (const [each, still] of this.#away)
+        if (UNPLUGGINGS.includes(still as Unplugging)) this.#cutOff(each, still as Unplugging)
+    }
     this.#changedAt.set(index, performance.now())
   }
 

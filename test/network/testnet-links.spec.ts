@@ -106,7 +106,8 @@ describe('the simulated network links of a Testnet', () => {
       [{ link: { rate: '1Mbit' } }, /rate must be a number of bytes per second.*'1Mbit'/],
       [{ link: { rate: 0 } }, /rate must be/],
       [{ link: { delayMs: -1 } }, /delayMs must be/],
-      [{ link: { delay: 50 } }, /options of a link are { delayMs, rate }/],
+      [{ link: { delay: 50 } }, /options of a link are { delayMs, jitterMs, rate }/],
+      [{ link: { jitterMs: -1 } }, /jitterMs must be/],
       [{ link: null }, /options of a link are/],
       [{ link: {}, isolation: 'process' }, /link needs in-memory nodes/],
       [{ link: {}, node: { listen: '127.0.0.1:0' } }, /link needs in-memory nodes/]

@@ -13,6 +13,7 @@ import type { LevelDatastore } from 'datastore-level'
 import { conflictError, NodeError } from '../../node/api/errors.ts'
 import { dataPath, STATE_FILES } from '../../node/stored-state.ts'
 import { quarantineFile, syncFolder, TEMPORARY_SUFFIX } from '../os/atomic-write.ts'
+import { inRequestOrder } from '../os/background-work.ts'
 import { DataFolderGuard } from '../os/data-folder-guard.ts'
 import { renameFile } from '../os/rename.ts'
 import { DOWNGRADE_BARRIER_TEXT } from '../os/spare-block.ts'
@@ -178,7 +179,7 @@ async function openStore(path: string): Promise<Store> {
 /** Loads LevelDB lazily, so that a missing binary gets a helpful error. classic-level ships none for Windows on ARM. */
 async function loadLevel(): Promise<typeof LevelDatastore> {
   try {
-    return (await import('datastore-level')).LevelDatastore
+    return (await inRequestOrder(import('datastore-level'))).LevelDatastore
   } catch (cause) {
     const message =
       process.platform === 'win32' && process.arch === 'arm64'

@@ -10,6 +10,7 @@ import { type Multiaddr, multiaddr } from '@multiformats/multiaddr'
 import type { Hardware, InterfaceAddress } from '../../adapters/os/hardware.ts'
 import { withOverrides } from '../../base/with-overrides.ts'
 import { DEFAULT_PORT } from '../../node/api/typed-values.ts'
+import type { NodeContext } from '../time/node-context.ts'
 import type { LinkedConnection } from './linked-connection.ts'
 import type { Links } from './links.ts'
 
@@ -30,8 +31,8 @@ interface Attachment {
   /** The adapter's number: 0 for `eth0`. */
   slot: number
   ip: string
-  /** The multicast sockets that have joined on this address. */
-  sockets: Set<EventEmitter>
+  /** The multicast sockets that have joined on this address, and their nodes. */
+  sockets: Map<EventEmitter, NodeContext>
 }
 
 export class Lans {
@@ -81,12 +82,12 @@ export class Lans {
     if (this.#on(index, lan)) throw new RangeError(`node ${index} already has an adapter on LAN ${lan}`)
 
     const ip = `10.${lan}.${1 + Math.floor(index / HOSTS_PER_BYTE)}.${1 + (index % HOSTS_PER_BYTE)}`
-    own[slot] = { index, lan, slot, ip, sockets: new Set() }
+    own[slot] = { index, lan, slot, ip, sockets: new Map() }
     this.#attachments.set(index, own)
   }
 
   /** @param killed - silences the node, so that it sends no goodbye */
-  hardware(index: number, killed: AbortSignal): Hardware {
+  hardware(index: number, killed: AbortSignal, node: NodeContext): Hardware {
     const routers = (): Array<[string, string]> =>
       this.lansOf(index).map(lan => [`10.${lan}.0.1`, macOf(255, lan)])
     const readArpTable = async (): Promise<Map<string, string>> => new Map(routers())
@@ -97,7 +98,7 @@ export class Lans {
       defaultGateway: async () => routers()[0]?.[0],
       readArpTable,
       solicitArp: readArpTable,
-      createSocket: () => this.#multicastSocket(index, killed)
+      createSocket: () => this.#multicastSocket(index, killed, node)
     }
   }
 
@@ -165,7 +166,7 @@ export class Lans {
   }
 
   /** Returns the part of a UDP socket that `multicast-dns` uses. */
-  #multicastSocket(index: number, killed: AbortSignal): Socket {
+  #multicastSocket(index: number, killed: AbortSignal, node: NodeContext): Socket {
     const socket = new EventEmitter()
     const ignore = (): void => {}
     let joined: Attachment | undefined
@@ -174,7 +175,7 @@ export class Lans {
     // Like a real socket, it works again if its address returns.
     const join = (): Attachment | undefined => {
       joined = this.#of(index).find(each => each.ip === ip)
-      joined?.sockets.add(socket)
+      joined?.sockets.set(socket, node)
       return joined
     }
 
@@ -210,11 +211,12 @@ export class Lans {
 
     for (const to of this.#members(from.lan))
       this.#links.sendDatagram(from.index, to.index, () => {
-        if (!this.#isCurrent(to) || to.sockets.size === 0) return
+        const awake = [...to.sockets].filter(([, node]) => !node.isPaused)
+        if (!this.#isCurrent(to) || awake.length === 0) return
 
         const traced = { from: from.index, to: to.index, protocol: MDNS_PROTOCOL, type, bytes: packet.length }
         if (to !== from) this.#links.trace.add({ ...traced, at: performance.now() })
-        for (const socket of to.sockets) socket.emit('message', packet, sender)
+        for (const [socket, node] of awake) node.whenAwake(() => socket.emit('message', packet, sender))
       })
   }
 

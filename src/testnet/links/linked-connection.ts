@@ -5,6 +5,7 @@
 import type { AbortOptions, MultiaddrConnection } from '@libp2p/interface'
 import { AbstractMultiaddrConnection, type SendResult } from '@libp2p/utils'
 import type { Uint8ArrayList } from 'uint8arraylist'
+import type { NodeContext } from '../time/node-context.ts'
 import type { MessageReader } from './message-reader.ts'
 import type { Packet } from './pipe.ts'
 
@@ -15,6 +16,8 @@ const MAX_JOINED_BYTES = 4_096
 export class LinkedConnection extends AbstractMultiaddrConnection {
   /** Once this returns false, nothing arrives any more. */
   hasRoute: (() => boolean) | undefined
+  /** The node at this end. */
+  readonly #node: NodeContext
   readonly #inner: MultiaddrConnection
   readonly #reader: MessageReader
   #wasReset = false
@@ -23,9 +26,11 @@ export class LinkedConnection extends AbstractMultiaddrConnection {
   constructor(
     inner: MultiaddrConnection,
     carry: (packet: Packet<LinkedConnection>) => void,
-    reader: MessageReader
+    reader: MessageReader,
+    node: NodeContext
   ) {
     super({ remoteAddr: inner.remoteAddr, direction: inner.direction, log: inner.log })
+    this.#node = node
     this.#inner = inner
     this.#reader = reader
     inner.addEventListener('message', ({ data }) => {
@@ -40,8 +45,11 @@ export class LinkedConnection extends AbstractMultiaddrConnection {
   }
 
   deliver(bytes: Uint8Array): void {
+    if (this.hasRoute?.() !== false) this.#node.whenAwake(() => this.#receive(bytes))
+  }
+
+  #receive(bytes: Uint8Array): void {
     if (this.status !== 'open' && this.status !== 'closing') return
-    if (this.hasRoute?.() === false) return
     if (bytes.length > 0) {
       this.#reader.push(bytes)
       this.onData(bytes)

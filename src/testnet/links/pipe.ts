@@ -5,6 +5,8 @@
 export interface LinkConditions {
   /** One-way delay, ms. */
   delayMs: number
+  /** The largest random delay that is added to a packet, ms. Later packets wait for it, as with TCP. */
+  jitterMs?: number
   /** Bytes per second, in each direction. */
   rate: number
 }
@@ -33,12 +35,18 @@ export class Pipe<Target> {
   /** The time at which the link finishes sending its last packet. */
   #freeAt = Number.NEGATIVE_INFINITY
 
-  constructor(conditions: LinkConditions) {
+  readonly #random: () => number
+
+  /** @param random - returns a number in [0, 1) */
+  constructor(conditions: LinkConditions, random: () => number = () => 0) {
     this.#conditions = conditions
+    this.#random = random
   }
 
-  get conditions(): LinkConditions {
-    return this.#conditions
+  /** Draws the one-way delay of a packet. */
+  nextDelayMs(): number {
+    const { delayMs, jitterMs = 0 } = this.#conditions
+    return delayMs + (jitterMs > 0 ? Math.round(jitterMs * this.#random()) : 0)
   }
 
   get isCut(): boolean {
@@ -86,14 +94,14 @@ export class Pipe<Target> {
   }
 
   #transmit(now: number): void {
-    const { delayMs, rate } = this.#conditions
+    const { rate } = this.#conditions
     const packetBytes = Math.max(MIN_PACKET_BYTES, Math.floor((rate * PACKET_MS) / 1_000))
     for (let head = this.#queued[0]; head !== undefined && this.#freeAt <= now; head = this.#queued[0]) {
       const bytes = head.bytes.subarray(0, packetBytes)
       head.bytes = head.bytes.subarray(bytes.length)
       if (head.bytes.length === 0) this.#queued.shift()
       this.#freeAt = Math.max(this.#freeAt, head.at) + (bytes.length / rate) * 1_000
-      this.#inFlight.push({ target: head.target, bytes, at: this.#freeAt + delayMs })
+      this.#inFlight.push({ target: head.target, bytes, at: this.#freeAt + this.nextDelayMs() })
     }
   }
 }

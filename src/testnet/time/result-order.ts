@@ -25,6 +25,7 @@ const FILE_METHODS = [
 type Method = (...args: unknown[]) => unknown
 
 export class ResultOrder implements Disposable {
+  requestCount = 0
   /** The requests in order, each with the function that delivers its result once there is one. */
   readonly #requests = new Set<{ deliver?: () => void }>()
   readonly #installed = new DisposableStack()
@@ -68,6 +69,7 @@ export class ResultOrder implements Disposable {
 
     const request: { deliver?: () => void } = {}
     this.#requests.add(request)
+    this.requestCount++
     return new Promise(resolve => {
       const onSettled = (): void => {
         request.deliver = () => resolve(work)

@@ -4,6 +4,7 @@
 import { AsyncResource } from 'node:async_hooks'
 import { setRealTimeout } from '../../adapters/os/background-work.ts'
 import { runAsLeftover } from './leftovers.ts'
+import { NodeContext } from './node-context.ts'
 import { TimerQueue } from './timer-queue.ts'
 
 /** Node treats a longer delay, like any other invalid one, as 1 ms. */
@@ -32,7 +33,7 @@ export class VirtualClock {
         // An earlier timer may have cleared or refreshed this one.
         if (this.queue.dueTimeOf(timer) !== next.dueAt) return
         this.firedTimers++
-        timer.fire()
+        timer.fireWhenAwake()
       })
     return true
   }
@@ -51,6 +52,7 @@ export class VirtualTimer implements Disposable {
   readonly #repeats: boolean
   /** Carries the caller's `AsyncLocalStorage` values to the task. */
   readonly #context = new AsyncResource('VirtualTimer')
+  readonly #owner = NodeContext.current()
   #id: number | undefined
   #realTimer: NodeJS.Timeout | undefined
   #hasRef = true
@@ -74,6 +76,16 @@ export class VirtualTimer implements Disposable {
     this.#unschedule()
     // A leftover timer of a virtual hour must not keep the process alive for a real one.
     this.#realTimer = setRealTimeout(() => this.fire(), delayMs).unref()
+  }
+
+  /** The timer of a paused node fires once when the node resumes, unless it has been cleared or refreshed by then. */
+  fireWhenAwake(): void {
+    const { queue } = this.#clock
+    const fire = (): void => void (!this.#isClosed && queue.dueTimeOf(this) === undefined && this.fire())
+
+    queue.delete(this)
+    if (this.#owner === undefined) fire()
+    else this.#owner.whenAwake(fire)
   }
 
   fire(): void {

@@ -4,6 +4,7 @@
  */
 import { setMaxListeners } from 'node:events'
 import { setRealTimeout } from '../../adapters/os/background-work.ts'
+import { fixDateOfSavedFiles } from '../../adapters/os/file-dates.ts'
 import { FileEventBarrier } from './file-event-barrier.ts'
 import { PendingWork } from './pending-work.ts'
 import { ResultOrder } from './result-order.ts'
@@ -14,6 +15,22 @@ import { installVirtualGlobals } from './virtual-globals.ts'
 const POLL_MS = 1
 /** After this many busy turns of the event loop, results are delivered anyway, because a loop may be polling for one. */
 const MAX_BUSY_TURNS = 1_000
+
+const DAY_MS = 86_400_000
+
+export interface ReplayDates {
+  start: number
+  files: number
+}
+
+/**
+ * Returns dates that do not depend on the time of day. The disk's times stay real, so the clock starts a day or two later: every
+ * file then looks old, however much real time the test has taken.
+ */
+export function replayDates(): ReplayDates {
+  const today = Math.floor(Date.now() / DAY_MS) * DAY_MS
+  return { start: today + 2 * DAY_MS, files: today }
+}
 
 export class VirtualTime implements Disposable {
   static current: VirtualTime | undefined
@@ -27,8 +44,11 @@ export class VirtualTime implements Disposable {
   #poll: NodeJS.Timeout | undefined
   #busyTurns = 0
 
-  /** @param seed - of `Math.random` */
-  static start(seed = 1): VirtualTime {
+  /**
+   * @param seed - of `Math.random`
+   * @param dates - where `Date` starts, and the date of saved files that have none; by default, both are real
+   */
+  static start(seed = 1, dates?: ReplayDates): VirtualTime {
     if (VirtualTime.current !== undefined) throw new Error('this process already runs in virtual time')
 
     const time = new VirtualTime()
@@ -37,7 +57,8 @@ export class VirtualTime implements Disposable {
     if (process.platform !== 'linux') time.#fileEvents = time.#installed.use(new FileEventBarrier())
     time.#installed.use(time.#work).start()
     time.#installed.use(time.#results).start()
-    time.#installed.use(installVirtualGlobals(time.#clock, seed))
+    time.#installed.use(installVirtualGlobals(time.#clock, seed, dates?.start))
+    if (dates !== undefined) time.#installed.use(fixDateOfSavedFiles(dates.files))
     setImmediate(time.#step)
     return time
   }
@@ -49,6 +70,11 @@ export class VirtualTime implements Disposable {
 
   get firedTimers(): number {
     return this.#clock.firedTimers
+  }
+
+  /** The number of requests to disks and threads whose results have been put in order. */
+  get orderedRequests(): number {
+    return this.#results.requestCount
   }
 
   get pendingTimers(): number {

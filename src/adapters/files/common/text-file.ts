@@ -4,6 +4,7 @@
  */
 import { isUtf8 } from 'node:buffer'
 import { createReadStream } from 'node:fs'
+import { inRequestOrder } from '../../os/background-work.ts'
 
 const BYTE_ORDER_MARKS: Readonly<Record<string, string>> = { fffe: 'utf-16le', feff: 'utf-16be' }
 
@@ -12,7 +13,9 @@ const BYTE_ORDER_MARKS: Readonly<Record<string, string>> = { fffe: 'utf-16le', f
  * @throws Error if it is larger than `maxBytes`. Reading stops at the limit, even for a pipe or a device.
  */
 export async function readText(path: string, maxBytes = Number.POSITIVE_INFINITY): Promise<string> {
-  const bytes = Buffer.concat(await Array.fromAsync(createReadStream(path, { end: maxBytes })))
+  const bytes = Buffer.concat(
+    await inRequestOrder(Array.fromAsync(createReadStream(path, { end: maxBytes })))
+  )
   if (bytes.length > maxBytes) throw new Error(`it is larger than the limit of ${maxBytes / 1_024} KiB`)
   const encoding = BYTE_ORDER_MARKS[bytes.toString('hex', 0, 2)] ?? (isUtf8(bytes) ? 'utf-8' : 'windows-1252')
   return new TextDecoder(encoding).decode(bytes).replace(/\r\n?/g, '\n')

@@ -7,6 +7,7 @@ import { NodeError } from '../../../node/api/errors.ts'
 import type { FinalizeResult, TargetStats } from '../../../node/files/saving/ports.ts'
 import type { DiskGate } from '../../os/disk-gate.ts'
 import { diskGateOf } from '../../os/disks.ts'
+import { dateOfSavedFile } from '../../os/file-dates.ts'
 import { RequestThread } from '../../os/request-thread.ts'
 import { workerScript } from '../../os/workers.ts'
 import { diskError } from '../common/disk-error.ts'
@@ -120,6 +121,7 @@ export class WriteThread {
     const batch = files.map(file => ({
       ...file,
       bytes: file.bytes && moved(file.bytes),
+      traits: withDate(file.traits),
       isOnNetwork: gate !== undefined
     }))
     const { results, unmarked } = (await this.#request(gate, batch, [memory.buffer])) as BatchResponse
@@ -146,6 +148,11 @@ export class WriteThread {
 }
 
 /** Returns the trash folder that receives the replaced file, if any. */
+function withDate(traits: FileToFinalize['traits']): FileToFinalize['traits'] {
+  const modified = dateOfSavedFile(traits?.modified)
+  return modified === undefined ? traits : { ...traits, modified }
+}
+
 function trashOf({ onExists }: FileToFinalize): string | undefined {
   return typeof onExists === 'string' ? undefined : onExists.replaces && dirname(onExists.replaces.trashed)
 }
