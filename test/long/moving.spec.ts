@@ -30,7 +30,7 @@ describe('a node whose machine moves from Wi-Fi to a cable', () => {
       connectionMonitor: { enabled: false },
       services: {
         ping: ping(),
-        machine: () => new Machine(),
+        p2pnodeMachine: () => new Machine(),
         addressManager: (components: { addressManager: AddressManager }) => components.addressManager
       }
     })

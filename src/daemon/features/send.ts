@@ -139,5 +139,5 @@ export function createSendFeature(base: FeatureBase): Feature & { open: ActiveSe
 }
 
 export function lanAddresses({ view, host }: FeatureBase['network']): string[] {
-  return phoneAddresses(view.addresses(), host.services.machine.interfaces())
+  return phoneAddresses(view.addresses(), host.services.p2pnodeMachine.interfaces())
 }

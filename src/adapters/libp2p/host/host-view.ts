@@ -56,7 +56,7 @@ export class Libp2pHostView extends HostService<HostViewOptions> implements Host
   #gateway: string | undefined
 
   get #machine(): Machine {
-    return this.options.host.services.machine
+    return this.options.host.services.p2pnodeMachine
   }
 
   /** Registers a listener that receives the DHT role every minute, whether or not it changed. */

@@ -89,7 +89,7 @@ export interface UpgradeComponents {
 
 export interface HostServices extends Record<string, unknown> {
   upgrading: UpgradeComponents
-  machine: Machine
+  p2pnodeMachine: Machine
   /** libp2p's address manager. It withholds public addresses until they are confirmed. */
   addressManager: AddressManager
   identify: Identify
@@ -245,7 +245,7 @@ export async function createHost(options: HostOptions): Promise<Host> {
     ),
     services: {
       upgrading,
-      machine: () => machine,
+      p2pnodeMachine: () => machine,
       addressManager: (components: { addressManager: AddressManager }) => components.addressManager,
       ...(options.reach === undefined ? {} : { relay: options.reach.service }),
       tolerantUnhandle: ignoreUnhandleErrors,

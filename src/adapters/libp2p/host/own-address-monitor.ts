@@ -56,7 +56,7 @@ export class OwnAddressMonitor extends HostService<OwnAddressMonitorOptions> {
   /** An excluded adapter may have joined the subnet of a peer that is already connected. */
   #abortRefusedConnections(): void {
     const { host } = this.options
-    const { machine } = host.services
+    const machine = host.services.p2pnodeMachine
     if (machine.chosen.length === 0) return
 
     for (const connection of host.getConnections())
@@ -66,7 +66,7 @@ export class OwnAddressMonitor extends HostService<OwnAddressMonitorOptions> {
 
   #currentAddresses(): ReadonlySet<string> {
     const { current, host } = this.options
-    return current?.() ?? new Set(host.services.machine.interfaces().map(({ address }) => address))
+    return current?.() ?? new Set(host.services.p2pnodeMachine.interfaces().map(({ address }) => address))
   }
 
   async #announce(): Promise<void> {
