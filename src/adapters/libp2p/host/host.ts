@@ -321,7 +321,7 @@ function muxer(): ReturnType<typeof withPacing> {
  * their zone.
  */
 export function listenAddresses(host: Host): Multiaddr[] {
-  const { addressManager, machine } = host.services
+  const { addressManager, p2pnodeMachine: machine } = host.services
   const all = addressManager.getAddressesWithMetadata()
   return all
     .filter(({ type, multiaddr }) => type === 'transport' && !isWebSocket(multiaddr))
