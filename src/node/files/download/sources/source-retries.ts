@@ -53,8 +53,10 @@ export class SourceRetries {
     // A source that reconnects and fails again before delivering a block backs off like one that stays offline.
     const failures = (known?.failures ?? 0) + 1
     const wasUseful = isUseful || known?.isUseful === true
+    // After an outage, a stream may have been opened on a dead connection although a newer one works.
+    const isReachable = cause === 'refused' || (cause === 'closed' && connectedAt !== undefined)
     const unproductiveMs =
-      cause === 'refused' && failures <= QUICK_REFUSALS ? REFUSED_BACKOFF_MS : UNPRODUCTIVE_BACKOFF_MS
+      isReachable && failures <= QUICK_REFUSALS ? REFUSED_BACKOFF_MS : UNPRODUCTIVE_BACKOFF_MS
     const initialMs = wasUseful
       ? cause === 'silent'
         ? TIMEOUT_BACKOFF_MS

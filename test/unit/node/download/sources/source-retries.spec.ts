@@ -73,3 +73,15 @@ describe('SourceRetries', () => {
     assert.equal(retries.mayTry('a', 3), false)
   })
 })
+
+describe('A source whose stream closed before it delivered anything', () => {
+  it('is retried soon only if it is still connected, and only a few times', () => {
+    const retries = new SourceRetries()
+    retries.onLeft('connected', 'closed', false, 0, 1)
+    retries.onLeft('gone', 'closed', false, 0)
+    assert.deepEqual([retries.mayTry('connected', 500), retries.mayTry('gone', 500)], [true, false])
+
+    for (let i = 0; i < 4; i++) retries.onLeft('connected', 'closed', false, 0, 1)
+    assert.equal(retries.mayTry('connected', 29_000), false)
+  })
+})
