@@ -43,12 +43,12 @@ export async function startMemoryNode(
     get libp2p() {
       return running.libp2p
     },
-    stop: () => running.node.leave({ keep: true }),
+    stop: () => context.run(() => running.node.leave({ keep: true })),
     kill: async () => {
       for (const connection of running.libp2p.getConnections())
         connection.abort(new Error('the node was killed'))
-      await running.stop()
+      await context.run(running.stop)
     },
-    [Symbol.asyncDispose]: running.stop
+    [Symbol.asyncDispose]: () => context.run(running.stop)
   }
 }

@@ -497,6 +497,7 @@ export class Testnet implements AsyncDisposable {
     for (const result of await Promise.allSettled(this.nodes.map(node => node[Symbol.asyncDispose]())))
       if (result.status === 'rejected') debug('a node did not stop cleanly: %O', result.reason)
     this.#links[Symbol.dispose]()
+    await this.#time?.expireTimeoutsOfNodes()
     if (this.#options.folder === undefined)
       await rm(this.folder, { recursive: true, force: true, maxRetries: 5 })
   }

@@ -38,6 +38,13 @@ export class VirtualClock {
     return true
   }
 
+  /** Fires the timeouts that belong to nodes, without advancing. Returns false if there is none. */
+  expireTimeoutsOfNodes(): boolean {
+    const timers = this.queue.entries().filter(([timer]) => timer.isTimeoutOfNode)
+    for (const [timer] of timers) if (this.queue.dueTimeOf(timer) !== undefined) timer.fire()
+    return timers.length > 0
+  }
+
   /** Moves the pending timers to real time, because modules that outlive the network may depend on them. */
   release(): void {
     this.isReleased = true
@@ -64,6 +71,10 @@ export class VirtualTimer implements Disposable {
     this.#delayMs = delayMs >= 1 && delayMs <= MAX_DELAY_MS ? Math.ceil(delayMs) : 1
     this.#repeats = repeats
     this.refresh()
+  }
+
+  get isTimeoutOfNode(): boolean {
+    return this.#owner !== undefined && !this.#repeats
   }
 
   schedule(delayMs: number): void {

@@ -3,6 +3,7 @@
  * Reasons: docs/decisions/048-virtual-time.md.
  */
 import { setMaxListeners } from 'node:events'
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import { setRealTimeout } from '../../adapters/os/background-work.ts'
 import { fixDateOfSavedFiles } from '../../adapters/os/file-dates.ts'
 import { FileEventBarrier } from './file-event-barrier.ts'
@@ -16,6 +17,8 @@ const POLL_MS = 1
 /** After this many busy turns of the event loop, results are delivered anyway, because a loop may be polling for one. */
 const MAX_BUSY_TURNS = 1_000
 
+/** A timeout may set another one. */
+const MAX_EXPIRY_ROUNDS = 10
 const DAY_MS = 86_400_000
 
 export interface ReplayDates {
@@ -84,6 +87,15 @@ export class VirtualTime implements Disposable {
   /** Stops the clock until the nodes have been notified of the files that the test has changed. */
   awaitFileEvents(): void {
     if (!this.ended.aborted) this.#fileEvents?.hold()
+  }
+
+  /**
+   * Runs out the timeouts that stopped nodes have left. They would otherwise fire at a random moment of the next network, with
+   * which they share caches and libp2p's locks.
+   */
+  async expireTimeoutsOfNodes(): Promise<void> {
+    for (let round = 0; round < MAX_EXPIRY_ROUNDS && this.#clock.expireTimeoutsOfNodes(); round++)
+      await nextTurn()
   }
 
   [Symbol.dispose](): void {
