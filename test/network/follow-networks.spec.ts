@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { existsSync } from 'node:fs'
-import { rename } from 'node:fs/promises'
+import { cp, rename, rm } from 'node:fs/promises'
 import type { NodeOptions } from '../../src/daemon.ts'
 import type { FollowRequest } from '../../src/node/api/api.ts'
 import { eventually } from '../../src/testnet/index.ts'
@@ -149,6 +149,15 @@ describe('After a change of network', function () {
       it(`stays unshared when it is moved before its first update (${origin})`, async () => {
         await saveInGroup(origin, () => ben.get({ target: target() }))
         await rename(net.path(COPY), net.path('ben/Moved'))
+
+        await ben.get({ target: target(), update: true, sameFolder: true, output: net.path('ben/Moved') })
+        await assertUnsharedUntilShared('ben/Moved')
+      })
+
+      it(`stays unshared when it is moved to another disk (${origin})`, async () => {
+        await saveInGroup(origin, () => ben.get({ target: target() }))
+        await cp(net.path(COPY), net.path('ben/Moved'), { recursive: true })
+        await rm(net.path(COPY), { recursive: true })
 
         await ben.get({ target: target(), update: true, sameFolder: true, output: net.path('ben/Moved') })
         await assertUnsharedUntilShared('ben/Moved')

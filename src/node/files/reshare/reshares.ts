@@ -136,8 +136,9 @@ export class Reshares {
     const listed =
       this.#reshareAt(root, copy) ?? (isUpdate ? this.#reshareOfAncestor(ancestor, real) : undefined)
     if (listed === undefined && overlapsShare) return
-    if (listed === undefined && copy.isFolder && fetched.some(({ wasThere }) => wasThere))
-      await this.#inheritFromMovedCopies(copy)
+    const found = files.filter(({ wasThere }) => wasThere)
+    if (listed === undefined && copy.isFolder && found.length > 0)
+      await this.#inheritFromMovedCopies(copy, found)
     const reshare = await this.#reshareFor(
       { copy, name, ancestor, root, top: typeof top === 'string' ? undefined : top },
       listed
@@ -190,15 +191,27 @@ export class Reshares {
     return await this.#create(root, name, copy, to)
   }
 
-  /** Applies the rules of the folders that the user has moved to a local copy's path, which may be of another share. */
-  async #inheritFromMovedCopies({ root }: LocalCopy): Promise<void> {
-    const { placed, resharePolicy: policy } = this.#ports
+  /**
+   * Applies the rules of the folders that the user has moved to a local copy's path, which may be of another share. A file that
+   * was too new for a stamp, or that moved to another disk, is recognized by its path and content.
+   * @param found - the files that were at that path before the download
+   */
+  async #inheritFromMovedCopies({ root }: LocalCopy, found: ResharedDownload['files']): Promise<void> {
+    const { placed, files, resharePolicy: policy } = this.#ports
+    const hasWrittenOne = ({ id }: LocalCopy): boolean =>
+      found.some(({ placed: path, manifest }) =>
+        placed.rowsAt(id, pathInside(root, path)).some(({ written }) => written?.cid === manifest.root)
+      )
+
     for (const copy of placed.copies()) {
       if (!copy.isFolder || copy.root === root || policy.audienceOf(policy.subjectOf(copy)) === 'all')
         continue
 
       const move = { copy, from: copy.root, to: root }
-      if (await hasMoved(move, 'some', this.#ports)) await this.copyRules(move)
+      const isGone =
+        (await files.lstat(copy.root).catch(error => void this.#ports.onError?.(error))) === undefined
+      if ((isGone && hasWrittenOne(copy)) || (await hasMoved(move, 'some', this.#ports)))
+        await this.copyRules(move)
     }
   }
 
