@@ -136,6 +136,8 @@ export class Testnet implements AsyncDisposable {
     const { nodes, lans, topology = lans ? () => [] : complete, seed = 1 } = options
     this.#options = options
     if (!(nodes >= 0)) throw new TypeError('Testnet.start needs the number of nodes, as in { nodes: 3 }')
+    if (!Number.isFinite(seed))
+      throw new TypeError(`the option "seed" must be a number; got ${inspect(seed)}`)
     if (typeof topology !== 'function')
       throw new TypeError('the option "topology" must be a function, such as the exported `ring`')
     if (options.link !== undefined && this.#usesSockets) throw needsMemoryError('link')
