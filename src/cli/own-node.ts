@@ -16,6 +16,7 @@ import {
   TEMPORARY_NODE_OPTIONS
 } from '../daemon/core/options.ts'
 import { dataPath } from '../node/stored-state.ts'
+import { checkAdapters } from './chosen-adapters.ts'
 import { awaitStartUnlessAborted, logUncaughtErrors, stopWithTimeout } from './commands/start.ts'
 import type { Context } from './context.ts'
 import { enclosingShare } from './enclosing-share.ts'
@@ -63,7 +64,7 @@ export function addCommandNodeOptions(command: Command): Command {
     )
     .option(
       '--interface <name>',
-      'if no node is running, use only this network adapter (repeatable)',
+      'use only this network adapter; fails if a running node also uses others (repeatable)',
       collectRepeatedFlag
     )
     .option(
@@ -99,6 +100,7 @@ export async function withNode<T>(
   for (;;) {
     await using node = await nodeOfDataFolder(setup?.context ?? context, flags, setup?.overrides)
     try {
+      await checkAdapters(flags, node.client)
       if (node.owner !== 'this-command') await applyFlags(context, flags, node.client)
       return await work(node)
     } catch (error) {
@@ -116,6 +118,14 @@ export async function withNode<T>(
  * @throws the same errors as `withNode`
  */
 export async function nodeForSend(context: Context, flags: CommandNodeFlags): Promise<CommandNode> {
+  await using unchecked = new AsyncDisposableStack()
+  const node = unchecked.use(await lastingNode(context, flags))
+  await checkAdapters(flags, node.client)
+  unchecked.move()
+  return node
+}
+
+async function lastingNode(context: Context, flags: CommandNodeFlags): Promise<CommandNode> {
   const setup = flags.outside === true ? await outsideSetup(context, flags) : undefined
   if (setup !== undefined) {
     const folder = await scratchFolder()
@@ -252,7 +262,6 @@ async function applyFlags(
 ): Promise<void> {
   if (flags.lan === false || flags.listen !== undefined || flags.relay !== undefined)
     out.note(t`a node is already running, so --listen, --no-lan and --relay have no effect`)
-  if (flags.interface !== undefined) out.note(t`a node is already running, so --interface has no effect`)
   if (flags.bootstrap === undefined) return
   const { peerId } = await client.request('GET /status')
   for (const address of daemonOptions(flags, dataFolder, proc).bootstrap)

@@ -157,6 +157,7 @@ describe('A node with two adapters', () => {
       (await node.status()).warnings.join(),
       /no connected network adapter is named wifi.*eth0, eth1/
     )
+    assert.match(JSON.stringify((await node.status()).reach), /the adapter that --interface names/)
   })
 
   for (const chosen of [0, 1])

@@ -31,5 +31,18 @@ describe(`a node whose chosen adapter is another one${ifLan}`, function () {
     await eventually(async () =>
       assert.match(JSON.stringify((await node.cli('doctor')).objects), /on wlan0.*--interface eth0/)
     )
+
+    for (const [name, problem] of [
+      ['eth0', /the running node also uses .*wlan0/],
+      ['eht0', /no connected network adapter is named eht0.*eth0/]
+    ] as const)
+      for (const command of [
+        ['send', '--web', import.meta.filename],
+        ['get', 'notes.txt']
+      ]) {
+        const result = await node.cli(...command, '--interface', name)
+        assert.equal(result.code, 2)
+        assert.match(JSON.stringify(result), problem)
+      }
   })
 })

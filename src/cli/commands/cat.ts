@@ -7,6 +7,7 @@ import { CliError } from '../../client/errors.ts'
 import { EXIT_CODES } from '../../client/exit-codes.ts'
 import { MAX_SOURCE_WAIT_MS } from '../../node/api/limits.ts'
 import type { ParsedOperationPart } from '../../node/api/operations.ts'
+import { checkAdapters } from '../chosen-adapters.ts'
 import type { Context } from '../context.ts'
 import { parseDurationMs } from '../input/values.ts'
 import { t } from '../language/language.ts'
@@ -25,6 +26,7 @@ export async function cat(
   const timeoutMs =
     flags.timeout === undefined ? undefined : parseDurationMs('--timeout', flags.timeout, MAX_SOURCE_WAIT_MS)
   if (!isSent) {
+    await checkAdapters(flags, await client())
     for await (const bytes of bytesOf(await client(), target, { timeoutMs }, 0))
       await write(proc.stdout, bytes)
     return EXIT_CODES.done

@@ -57,5 +57,5 @@ function print({ out }: Context, lan: Lan): void {
     { title: 'PRESENT', cellText: ({ isPresent }) => (isPresent ? 'yes' : 'no') },
     { title: 'TRUSTED', cellText: ({ isTrusted }) => (isTrusted ? 'yes' : 'no') }
   ])
-  if (lan.networks.length === 0) out.note('this machine is not on a local network')
+  if (lan.networks.length === 0) out.note('this node uses no local network')
 }

@@ -212,9 +212,13 @@ export async function printUrlWithQrCode(
   proc.stdout.write(`${escapeForTerminal(url)}\n`)
   const code = proc.stdout.isTTY === true && !out.quiet ? await qrCode([url], proc.stdout) : undefined
   if (code !== undefined) proc.stdout.write(code)
-  out.note(t`open this address on a phone on the same network; no app is needed`)
+  if (new URL(url).hostname === '127.0.0.1')
+    out.note(
+      t`this node uses no network, so a phone cannot open this address; for the cause, run: p2pnode doctor`
+    )
+  else out.note(t`open this address on a phone on the same network; no app is needed`)
   for (const other of otherUrls)
-    out.note(t`on another network of this computer, open ${escapeForTerminal(other)}`)
+    out.note(t`if the phone is on another network of this computer, open ${escapeForTerminal(other)}`)
   out.note(t`the transfer is not encrypted: anyone on this network can intercept it`)
 }
 

@@ -10,6 +10,7 @@ import { EXIT_CODES } from '../../client/exit-codes.ts'
 import type { BatchItem, Download, GetRequest, TransferRates } from '../../node/api/api.ts'
 import { MAX_SOURCE_WAIT_MS } from '../../node/api/limits.ts'
 import { parseChoice } from '../../node/api/typed-values.ts'
+import { checkAdapters } from '../chosen-adapters.ts'
 import type { ActionRunner, Context } from '../context.ts'
 import { type PathContext, parseOutputPath, parsePathInput } from '../input/paths.ts'
 import { parseRowRanges, type SelectedRow } from '../input/row-ranges.ts'
@@ -195,7 +196,9 @@ async function get(context: Context, words: string[], flags: GetFlags): Promise<
       body
     )
   try {
-    return await download(context, { client: await context.client(), owner: 'user' }, body, false)
+    const client = await context.client()
+    await checkAdapters(flags, client)
+    return await download(context, { client, owner: 'user' }, body, false)
   } catch (error) {
     // `get` joins its arguments into one path, so that spaces need no quotes. The user may have meant several paths.
     const areSeveralPaths = words.length > 1 && words.every(word => word.includes('/'))

@@ -263,8 +263,12 @@ export const SPANISH: Readonly<Record<string, string>> = {
   '--with-secrets has no effect on an existing share': '--with-secrets no afecta a lo que ya se comparte',
 
   // Transfer codes
-  'a node is already running, so --interface has no effect':
-    'ya hay un nodo en marcha, así que --interface no tiene efecto',
+  'the running node is too old for --interface; restart it':
+    'el nodo en marcha es demasiado antiguo para --interface; reinícialo',
+  'no connected network adapter is named {}; for --interface, choose from: {}':
+    'ningún adaptador de red conectado se llama {}; para --interface, elige entre: {}',
+  'the running node also uses {}; stop it, or restart it with the same --interface':
+    'el nodo en marcha también usa {}; detenlo, o reinícialo con el mismo --interface',
   'a node is already running, so --listen, --no-lan and --relay have no effect':
     'ya hay un nodo en marcha: --listen, --no-lan y --relay no cambian nada',
   'code: ': 'código: ',
@@ -305,7 +309,10 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'a browser at {}': 'un navegador en {}',
   'open this address on a phone on the same network; no app is needed':
     'escanéalo o escríbelo en un móvil de la misma red: no necesita ningún programa',
-  'on another network of this computer, open {}': 'en otra red de este equipo, abre {}',
+  'if the phone is on another network of this computer, open {}':
+    'si el teléfono está en otra red de este equipo, abre {}',
+  'this node uses no network, so a phone cannot open this address; for the cause, run: p2pnode doctor':
+    'este nodo no usa ninguna red, así que un teléfono no puede abrir esta dirección; para ver la causa, ejecuta: p2pnode doctor',
   'files received: {} ({})': 'archivos recibidos: {} ({})',
   '{} already exists': '{} ya está aquí',
   'connection lost at {}; waiting for the phone': 'conexión perdida en {}; esperando al móvil',

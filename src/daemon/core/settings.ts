@@ -112,7 +112,7 @@ export const SETTINGS = {
     isList: true,
     default: undefined,
     argument: '<name>',
-    help: 'use only this network adapter, as named by the status command, and loopback',
+    help: 'use only this network adapter and loopback; the status command lists the names',
     defaultText: 'all adapters',
     parse: (field, text) => {
       if (text.trim() === '') throw badInputError(field, `${field} must name a network adapter, such as eth0`)

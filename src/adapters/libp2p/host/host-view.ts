@@ -106,6 +106,7 @@ export class Libp2pHostView extends HostService<HostViewOptions> implements Host
     return {
       isIPv6Only: external.length > 0 && external.every(({ family }) => family === 'IPv6'),
       isLoopbackOnly: own.length > 0 && own.every(address => scopeOf(address) === 'loopback'),
+      lacksChosenAdapter: this.#adapterWarnings().length > 0,
       hasRoutedPeers: this.options.host.getConnections().some(({ remoteAddr }) => this.#isRouted(remoteAddr)),
       unlistenedAdapters: this.#unlistenedAdapters(own),
       bootstrap: this.options.bootstrap

@@ -7,7 +7,7 @@ import type { DoctorCheck, Status } from '../../api/api.ts'
 import {
   bootstrapAdvice,
   firewallAdvice,
-  LISTEN_ADVICE,
+  loopbackAdvice,
   mayBeFirewalled,
   type ReachabilityStatus
 } from './reachability-view.ts'
@@ -52,7 +52,11 @@ export function networkChecks(
     {
       name: 'listening',
       ok: addresses.length > 0 && !isIsolated,
-      ...described(listening, '. To accept connections from other machines, ', isIsolated && LISTEN_ADVICE)
+      ...described(
+        listening,
+        '. To accept connections from other machines, ',
+        isIsolated && loopbackAdvice(reachStatus)
+      )
     },
     ...adapterChecks(reachStatus),
     {

@@ -21,6 +21,8 @@ export interface SymmetricNatPeer {
 
 export interface HostStatus {
   isLoopbackOnly?: boolean
+  /** Whether `--interface` names only adapters that are absent. */
+  lacksChosenAdapter?: boolean
   /** Whether a peer in another private network is connected, through a router or VPN. */
   hasRoutedPeers?: boolean
   /** Set if the node listens on some adapters, while LAN discovery also uses others. */
@@ -74,7 +76,9 @@ const INSTALL_ADVICE =
 const RELAY_ON_ADVICE = 'start without --relay off'
 const MAP_UDP_ADVICE =
   'allow UDP port mappings in your router: it mapped only TCP, so some peers that use this node as a relay cannot switch to a direct connection'
-export const LISTEN_ADVICE =
+const ADAPTER_ADVICE =
+  'connect the adapter that --interface names, or correct that name: this node listens only on loopback'
+const LISTEN_ADVICE =
   'connect to a network, and start the node without --listen or with --listen /ip4/0.0.0.0/tcp/4801: this node listens only on loopback'
 /** 100.64.0.0/10 (RFC 6598). */
 const CARRIER_GRADE = /^100\.(6[4-9]|[7-9]\d|1[01]\d|12[0-7])\./
@@ -189,6 +193,10 @@ export function bootstrapAdvice(status: ReachabilityStatus): string | undefined 
   return `${check}; if the port is blocked on this network, use a wss:// address`
 }
 
+export function loopbackAdvice({ lacksChosenAdapter }: HostStatus): string {
+  return lacksChosenAdapter ? ADAPTER_ADVICE : LISTEN_ADVICE
+}
+
 function adviceFor(status: ReachabilityStatus, by: ReachView['by']): string | null {
   const { hasAddress, router, findsPaths, isOnline, isLoopbackOnly, bootstrap = [] } = status
   const unreached = isOnline ? undefined : bootstrapAdvice(status)
@@ -201,7 +209,7 @@ function adviceFor(status: ReachabilityStatus, by: ReachView['by']): string | nu
   }
   if (hasAddress && (router === undefined || router.kind === 'tcp-only')) return firewallAdvice(status)
   if (by === 'relay' && status.isWebSocketOnly) return null
-  if (isLoopbackOnly) return LISTEN_ADVICE
+  if (isLoopbackOnly || status.lacksChosenAdapter) return loopbackAdvice(status)
   if (by === 'lan' && !isOnline) {
     if (unreached !== undefined) return unreached
     const join = status.internet === undefined ? JOIN_ADVICE : GROUP_ADVICE[status.internet.state]
