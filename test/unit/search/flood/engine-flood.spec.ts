@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import fc from 'fast-check'
 import { seededRandom } from '../../../../src/base/random.ts'
 import { type Edge, line, randomGraph, ring, star, VirtualNetwork } from './virtual-network.ts'
 
@@ -162,6 +163,35 @@ describe('SearchEngine: message budget', () => {
     }
   })
 
+  it('reaches exactly the nodes within its ttl, or reports truncation @slow', () => {
+    const floods = fc.record({
+      seed: fc.nat(1_000_000),
+      extraLinks: fc.nat(40),
+      ttl: fc.integer({ min: 1, max: 7 }),
+      budget: fc.integer({ min: 1, max: 1_000 }),
+      latencies: fc.array(fc.integer({ min: 1, max: 60 }), { minLength: 1 })
+    })
+    const outcomes = new Set<boolean>()
+
+    fc.assert(
+      fc.property(floods, ({ seed, extraLinks, ttl, budget, latencies }) => {
+        const edges = randomGraph(30, extraLinks, seededRandom(seed))
+        const latency = (a: number, b: number): number => latencies[(a + b) % latencies.length] as number
+        const net = new VirtualNetwork({ nodes: 30, edges, seed, latency })
+        net.ask(0, { ownOnly: true, ttl, budget })
+        net.run()
+
+        const reached = new Set([0, ...net.answered.keys()])
+        const due = nodesWithin(ttl, edges)
+        assert.ok(reached.isSubsetOf(due), 'the flood went beyond its ttl')
+        assert.equal(net.report(0)?.nodes, net.answered.size)
+        if (reached.size < due.size) assert.equal(net.report(0)?.truncated, true)
+        outcomes.add(reached.size === due.size)
+      })
+    )
+    assert.equal(outcomes.size, 2, 'both complete and incomplete floods were tried')
+  })
+
   it('varies the chosen neighbours when they outnumber the budget', () => {
     const net = new VirtualNetwork({ nodes: 21, edges: star(21) })
     const queried = new Set<number>()
@@ -296,6 +326,14 @@ describe('SearchEngine: a cancel message', () => {
     assert.equal(net.engine(1).drops.get('unasked-cancel'), 1)
   })
 })
+
+/** Returns the nodes that are at most `hops` links from node 0. */
+function nodesWithin(hops: number, edges: readonly Edge[]): Set<number> {
+  if (hops === 0) return new Set([0])
+
+  const nearer = nodesWithin(hops - 1, edges)
+  return nearer.union(new Set(edges.filter(edge => edge.some(node => nearer.has(node))).flat()))
+}
 
 function query(): { type: 'query'; id: string; nonce: Uint8Array; text: string; report: boolean } {
   return { type: 'query', id: 'ab'.repeat(16), nonce: new Uint8Array(16), text: 'file', report: true }
