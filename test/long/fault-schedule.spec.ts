@@ -8,6 +8,7 @@ import { tryOrUndefined } from '../../src/base/try-or-undefined.ts'
 import { Testnet } from '../../src/testnet/index.ts'
 import { VirtualTime } from '../../src/testnet/time/virtual-time.ts'
 import { FaultSchedule } from '../network/fault-schedule.ts'
+import { neighboursOf } from '../network/self-organising.ts'
 
 const SEED = Number(process.env.P2PNODE_FUZZ_SEED ?? 1)
 const ROUNDS = process.env.P2PNODE_SOAK ? 260 : 3
@@ -59,4 +60,13 @@ describe(`Sixteen nodes during ${ROUNDS} rounds of faults (seed ${SEED})`, () =>
         JSON.stringify(samples)
       )
     }).timeout(ROUNDS * 600_000)
+})
+
+describe('The start of the fault schedule', () => {
+  it('does not strand a first node that is undialable', async () => {
+    await using schedule = await FaultSchedule.start(107, false)
+    await schedule.net.sleep(60_000)
+
+    assert.notDeepEqual(await neighboursOf(schedule.net, 1), [])
+  }).timeout(600_000)
 })

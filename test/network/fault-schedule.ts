@@ -91,6 +91,12 @@ export class FaultSchedule implements AsyncDisposable {
     for (const index of NODES.filter(each => each !== roles.slow))
       net.setLink(index, roles.slow, { delayMs: 150, rate: 32_000 })
     await net.sleep(30 * SECOND)
+
+    // If the first node to join is undialable, it learns of the others only from its next periodic DHT query.
+    for (const index of NODES) {
+      const hasOtherNeighbour = async () => (await neighboursOf(net, index)).some(each => each !== 0)
+      await eventually(hasOtherNeighbour, { within: 6 * MINUTE, what: `node ${index} to find a second peer` })
+    }
     await net.node(0).kill()
     return new FaultSchedule(net, random, roles)
   }
