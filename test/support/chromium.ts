@@ -91,9 +91,14 @@ export async function searchFor(page: Page, text: string): Promise<void> {
   await page.keyboard.press('Enter')
 }
 
-/** Presses *Share* or *Send* in the header. */
-export async function pressInHeader(page: Page, name: string): Promise<void> {
-  await page.getByRole('banner').getByRole('button', { name, exact: true }).click()
+/** Presses *Share a folder* or *Send once*: in the header, or in the menu of a phone's bar. */
+export async function pressInHeader(page: Page, action: 'Share' | 'Send'): Promise<void> {
+  const opener = page.locator('.bottom-bar > .menu-button')
+  if (await opener.isVisible()) await opener.click()
+  await page
+    .locator('.top, .bottom-bar')
+    .locator(action === 'Share' ? 'button.main' : 'button[data-sends]')
+    .click()
 }
 
 /** Agrees to the page's question. @returns its text */
@@ -107,6 +112,6 @@ export async function agree(page: Page): Promise<string> {
 
 /** Presses the button that saves through the browser. On the node's computer, it is in a menu. */
 export async function saveToDevice(scope: Page | Locator): Promise<void> {
-  await scope.locator('details.menu summary').last().click()
-  await scope.locator('details.menu[open] button').click()
+  await scope.locator('.menu-button:not(.place)').last().click()
+  await scope.locator('.menu:popover-open button').last().click()
 }

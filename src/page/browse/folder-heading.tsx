@@ -9,7 +9,7 @@ import { FolderCover } from '../files/cover.tsx'
 import { isPeerLocation } from '../files/rows.ts'
 import { albumStrings } from '../files/words.ts'
 import { hits } from '../search/search.ts'
-import { PeerAvatar } from '../ui/parts.tsx'
+import { Avatar } from '../ui/person.tsx'
 import { pathTo, pathToFolder } from '../ui/routes.ts'
 import { uiStrings } from '../words/ui-strings.ts'
 import type { FolderLocation } from './folder-view.ts'
@@ -62,7 +62,7 @@ export function Heading({
           }}
         />
       ) : (
-        isPeerLocation(place) && <PeerAvatar seed={place} size={44} />
+        isPeerLocation(place) && <Avatar peerId={place} size={44} />
       )}
       <div>
         {crumbs.length > 0 && (

@@ -3,11 +3,13 @@
  */
 
 import { signal } from '@preact/signals'
+import { Search } from 'lucide'
 import type { ComponentChildren } from 'preact'
 import { useLayoutEffect, useRef } from 'preact/hooks'
 import { isViewer } from '../api/client.ts'
 import { peers, savedSearchMatches } from '../api/live.ts'
 import * as search from '../search/search.ts'
+import { Icon } from '../ui/icon.tsx'
 import { classifyInput, queryForUrl } from '../ui/input-action.ts'
 import { openIfInvitation } from '../ui/invitation.ts'
 import { ActivityIndicator } from '../ui/parts.tsx'
@@ -68,7 +70,9 @@ export function SearchField() {
           spellcheck={false}
           maxLength={8192}
         />
-        <button type="submit">{w.find}</button>
+        <button type="submit" class="plain" aria-label={w.find}>
+          <Icon of={Search} />
+        </button>
       </form>
     </search>
   )

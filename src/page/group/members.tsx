@@ -7,7 +7,7 @@ import { ErrorMessage, useAsyncValue } from '../ui/async-value.tsx'
 import { BrowseLink } from '../ui/browse-link.tsx'
 import { Confirm } from '../ui/confirm.tsx'
 import { PaginationButtons, paginate } from '../ui/pagination.tsx'
-import { PeerAvatar } from '../ui/parts.tsx'
+import { Avatar } from '../ui/person.tsx'
 import { presenceText } from '../ui/presence.ts'
 import { uiStrings } from '../words/ui-strings.ts'
 import { LastReplicaActions } from './last-replica-actions.tsx'
@@ -76,7 +76,7 @@ export function Members({ group }: { group: Group }) {
               const name = <bdi>{nickname || peerNameOf(peerId)}</bdi>
               return (
                 <p key={peerId}>
-                  <PeerAvatar seed={peerId} size={28} />
+                  <Avatar peerId={peerId} />
                   {member.isRemoved ? name : <BrowseLink at={peerId}>{name}</BrowseLink>}
                   <span>{peerId === self ? w.thisDevice : presenceText(device, uiStrings.value)}</span>
                   {isAvailable && files !== undefined && <span>{uiStrings.value.entries(files)}</span>}

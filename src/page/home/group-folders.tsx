@@ -25,7 +25,8 @@ import { explainWarning, useAction } from '../ui/attempt.ts'
 import { Confirm } from '../ui/confirm.tsx'
 import { MessageList } from '../ui/lines.tsx'
 import { ShowInFolder } from '../ui/local-actions.tsx'
-import { FileKindBadge, PeerAvatar } from '../ui/parts.tsx'
+import { FileKindBadge } from '../ui/parts.tsx'
+import { Avatar } from '../ui/person.tsx'
 import { pathTo, pathToFolder } from '../ui/routes.ts'
 import { showToast } from '../ui/toast.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
@@ -246,7 +247,7 @@ function MemberLine({ member }: { member: Member }) {
   return (
     <li>
       <p>
-        <PeerAvatar seed={peerId} size={24} />
+        <Avatar peerId={peerId} />
         <b>
           <bdi>{peerDisplayName(member)}</bdi>
         </b>

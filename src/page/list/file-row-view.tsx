@@ -2,6 +2,7 @@
  * One file or folder of the list.
  */
 
+import { ChevronRight, Play } from 'lucide'
 import { Fragment } from 'preact'
 import { formatDurationAndBitrate, formatTags } from '../../base/format-tags.ts'
 import { folderOf } from '../../base/hit-folders.ts'
@@ -66,7 +67,7 @@ export function FileRowView({
             aria-expanded={line.isOpen}
             onClick={onExpand}
           >
-            <Icon name="expand" />
+            <Icon of={ChevronRight} />
           </button>
         )}
         {isFolder ? <FolderCover folder={row} /> : <FileIcon mime={row.mime} />}
@@ -171,7 +172,7 @@ export function PlayButton({ row }: { row: FileListRow }) {
       title={player.play}
       onClick={() => play([row])}
     >
-      <Icon name="play" />
+      <Icon of={Play} />
     </button>
   )
 }

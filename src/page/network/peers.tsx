@@ -8,7 +8,7 @@ import { peerDisplayName, peers } from '../api/live.ts'
 import { ConnectPeerDialog } from '../find/connect-peer-dialog.tsx'
 import { BrowseLink } from '../ui/browse-link.tsx'
 import { PaginationButtons, paginate } from '../ui/pagination.tsx'
-import { PeerAvatar } from '../ui/parts.tsx'
+import { Avatar } from '../ui/person.tsx'
 import { showErrorToast } from '../ui/toast.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
 
@@ -45,7 +45,7 @@ export function Peers() {
             {visible.map(peer => (
               <tr key={peer.peerId}>
                 <th scope="row">
-                  <PeerAvatar seed={peer.peerId} size={28} />
+                  <Avatar peerId={peer.peerId} />
                   <div>
                     <BrowseLink at={peer.peerId}>
                       <bdi>{peerDisplayName(peer)}</bdi>

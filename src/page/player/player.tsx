@@ -2,6 +2,7 @@
  * The music player, which is shown below every view.
  */
 
+import { Pause, Play, SkipBack, SkipForward, Square } from 'lucide'
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { formatDurationAndBitrate } from '../../base/format-tags.ts'
 import { folderOf } from '../../base/hit-folders.ts'
@@ -16,6 +17,8 @@ import { AudioController, isPaused, playbackOutage, type UnplayableListener } fr
 import { currentTrack, hasNext, playlistState, skippedNames, stop, trackIndex, tracks } from './playback.ts'
 import { coverOf } from './track-cover.ts'
 import type { Track } from './tracks.ts'
+
+const CONTROLS = { play: Play, pause: Pause, previous: SkipBack, next: SkipForward, stop: Square }
 
 export function Player({ onUnplayable }: { onUnplayable: UnplayableListener }) {
   const w = uiStrings.value
@@ -153,7 +156,12 @@ function Control({
   label,
   isOff,
   onClick
-}: Parameters<typeof Icon>[0] & { label: string; isOff?: boolean; onClick(): void }) {
+}: {
+  name: keyof typeof CONTROLS
+  label: string
+  isOff?: boolean
+  onClick(): void
+}) {
   return (
     <button
       type="button"
@@ -164,7 +172,7 @@ function Control({
       aria-disabled={isOff}
       onClick={onClick}
     >
-      <Icon name={name} />
+      <Icon of={CONTROLS[name]} />
     </button>
   )
 }

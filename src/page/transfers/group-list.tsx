@@ -6,7 +6,7 @@ import { useState } from 'preact/hooks'
 import { peerNameOf } from '../api/live.ts'
 import { BrowseLink } from '../ui/browse-link.tsx'
 import { PaginationButtons, paginate } from '../ui/pagination.tsx'
-import { PeerAvatar } from '../ui/parts.tsx'
+import { Avatar } from '../ui/person.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
 import type { TransferGroup } from './groups.ts'
 
@@ -38,7 +38,7 @@ export function TransferGroupList<Item>({ label, groups, actions, children }: Pr
     const isOpen = open.includes(key)
     return (
       <li key={key} class="group-head">
-        {peer !== '' && <PeerAvatar seed={peer} size={22} />}
+        {peer !== '' && <Avatar peerId={peer} />}
         <Origin group={group} />
         {items.length > COLLAPSED_ITEMS && (
           <button

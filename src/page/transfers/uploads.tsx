@@ -11,7 +11,8 @@ import { BrowseLink } from '../ui/browse-link.tsx'
 import { Confirm } from '../ui/confirm.tsx'
 import { extensionLabelOf } from '../ui/kinds.ts'
 import { PaginationButtons, paginate } from '../ui/pagination.tsx'
-import { FileKindBadge, PeerAvatar } from '../ui/parts.tsx'
+import { FileKindBadge } from '../ui/parts.tsx'
+import { Avatar } from '../ui/person.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
 
 const POLL_MS = 2_000
@@ -47,7 +48,7 @@ export function Uploads() {
       <ul class="queue">
         {waiting.map(({ peerId, name, position }) => (
           <li key={`waiting ${peerId}`} class="row">
-            <PeerAvatar seed={peerId} size={22} />
+            <Avatar peerId={peerId} />
             <p class="what">
               <bdi>{peerNameOf(peerId)}</bdi> · <bdi>{name}</bdi> · {w.waitsInQueue(position ?? 1)}
             </p>
@@ -113,7 +114,7 @@ function PeerHeading({ row: { peer, nickname, kind }, bytes }: { row: FolderUplo
   const w = uiStrings.value
   return (
     <li class="group-head">
-      <PeerAvatar seed={peer} size={22} />
+      <Avatar peerId={peer} />
       <p class="origin">
         {kind === 'browser' ? (
           w.uploads.browser(peer)

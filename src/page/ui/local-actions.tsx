@@ -5,29 +5,17 @@
 import { callApi, isAdmin, isLocalhost } from '../api/client.ts'
 import { uiStrings } from '../words/ui-strings.ts'
 import { CopyButton } from './copy.tsx'
+import { Menu } from './menu.tsx'
 import { showErrorToast, showToast } from './toast.tsx'
 
 /** Saves files through the browser. On the node's computer, *Download* reaches the same disk, so this action is in a menu. */
 export function SaveToDevice({ label, save }: { label: string; save(): void }) {
   const button = (
-    <button
-      type="button"
-      onClick={({ currentTarget }) => {
-        currentTarget.closest('details.menu')?.removeAttribute('open')
-        save()
-      }}
-    >
+    <button type="button" onClick={save}>
       {label}
     </button>
   )
-  if (!isLocalhost) return button
-
-  return (
-    <details class="menu">
-      <summary aria-label={uiStrings.value.moreActions}>⋯</summary>
-      {button}
-    </details>
-  )
+  return isLocalhost ? <Menu class="">{button}</Menu> : button
 }
 
 /** @param id - a download, share, follow or group folder */

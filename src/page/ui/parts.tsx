@@ -2,56 +2,9 @@
  * Small components that several views use.
  */
 import type { ComponentChildren } from 'preact'
-import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks'
+import { useLayoutEffect, useRef } from 'preact/hooks'
 import type { FileKind } from './kinds.ts'
-import { avatarPath, borderPoints, progressStripPaths, svgPathOf } from './shapes.ts'
-
-/** Must match the stylesheet. */
-const COAST_HEIGHT = 260
-
-/** A peer's avatar. It is decorative, because the peer's name is shown beside it. */
-export function PeerAvatar({ seed, size, sea = false }: { seed: string; size: number; sea?: boolean }) {
-  const radius = sea ? size * 0.185 : size * 0.36
-  const path = useMemo(() => avatarPath(seed, radius), [seed, radius])
-  return (
-    <svg
-      class="island"
-      width={size}
-      height={size}
-      viewBox={`${-size / 2} ${-size / 2} ${size} ${size}`}
-      aria-hidden="true"
-    >
-      {sea && <path d={path} class="sea-2" stroke-width={radius * 2.5} />}
-      {sea && <path d={path} class="sea-1" stroke-width={radius * 1.25} />}
-      <path d={path} class="land" />
-    </svg>
-  )
-}
-
-/** The decorative coast at the bottom of an empty view. It spans its container. */
-export function WavyBorder() {
-  const box = useRef<HTMLDivElement>(null)
-  const [width, setWidth] = useState(0)
-  useEffect(() => {
-    const observer = new ResizeObserver(([entry]) => setWidth(Math.ceil(entry?.contentRect.width ?? 0)))
-    if (box.current !== null) observer.observe(box.current)
-    return () => observer.disconnect()
-  }, [])
-
-  const line = svgPathOf(width === 0 ? [] : borderPoints(width, 195, 175, 1))
-  return (
-    <div class="coast" ref={box} aria-hidden="true">
-      {width > 0 && (
-        <svg width={width} height={COAST_HEIGHT} aria-hidden="true">
-          <path d={line} class="sea-3" stroke-width="250" />
-          <path d={line} class="sea-2" stroke-width="150" />
-          <path d={line} class="sea-1" stroke-width="66" />
-          <path d={`${line}H${width + 200}V${COAST_HEIGHT + 9}H-200Z`} class="land" />
-        </svg>
-      )}
-    </div>
-  )
-}
+import { progressStripPaths } from './shapes.ts'
 
 /** A progress strip that shows a file's pieces in order. It is decorative, because the progress is also given as text. */
 export function ProgressStrip({ pieces }: { pieces: string }) {

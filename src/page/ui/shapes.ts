@@ -1,20 +1,7 @@
 /**
- * Generates the wavy borders and the avatars as SVG paths from sums of sine waves, deterministically. Pure.
+ * Generates the Map's islands and the progress strips as SVG paths, deterministically. Pure.
  */
 
-/** The wavelength and amplitude of each sine wave in a border, in px. The last ones add fine detail. */
-const BORDER_WAVES = [
-  [940, 34],
-  [430, 24],
-  [185, 13],
-  [83, 6],
-  [37, 3.2],
-  [16, 1.8]
-] as const
-/** The distance between two points of a border, in px. */
-const STEP = 5
-/** How far a border extends past both ends, so that the ends of its strokes are not visible, in px. */
-const OVERHANG = 130
 /** The number of points in an avatar's outline. An avatar with a radius below `SMALL_RADIUS` px gets fewer. */
 const AVATAR_POINTS = 72
 const SMALL_POINTS = 24
@@ -28,34 +15,6 @@ const AVATAR_WAVES = [
   [13, 0.03],
   [21, 0.018]
 ] as const
-
-/** Returns the border's offset from its centre line at position `at`, both in px. */
-export function borderOffsetAt(at: number): number {
-  return BORDER_WAVES.reduce(
-    (sum, [length, height], i) => sum + height * Math.sin((at / length) * 2 * Math.PI + i * 1.7),
-    0
-  )
-}
-
-/**
- * Returns the points of a wavy border.
- *
- * @param from, to - the position of its centre line at each end, in px
- * @param amplitude - a factor for its deviation from that line
- */
-export function borderPoints(
-  length: number,
-  from: number,
-  to: number,
-  amplitude = 1
-): [along: number, across: number][] {
-  const count = Math.ceil((length + 2 * OVERHANG) / STEP)
-  return Array.from({ length: count + 1 }, (_, i) => {
-    const along = i * STEP - OVERHANG
-    const part = Math.max(0, Math.min(1, along / length))
-    return [along, from + (to - from) * part ** 3 + amplitude * borderOffsetAt(along)]
-  })
-}
 
 export function svgPathOf(points: readonly (readonly [x: number, y: number])[]): string {
   return `M${points.map(([x, y]) => `${x.toFixed(1)} ${y.toFixed(1)}`).join('L')}`

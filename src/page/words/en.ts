@@ -405,6 +405,18 @@ export const en = {
     nameHelp: 'It appears next to the files you share. You can change it in the settings.'
   },
 
+  frame: {
+    sidebar: 'Sidebar',
+    openNetwork: 'Open network',
+    group: 'Group',
+    looking: 'Looking for people',
+    nobody: 'Nobody is here yet',
+    sendOnce: 'Send once',
+    shareFolder: 'Share a folder',
+    shareOrSend: 'Share or send',
+    more: 'More'
+  },
+
   home: {
     online: (n: number) => `${f.number(n)} online`,
     people: 'People',

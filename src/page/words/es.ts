@@ -394,6 +394,18 @@ export const es: UiStrings = {
     nameHelp: 'Los demás verán este nombre junto a lo que compartas. Puedes cambiarlo en los ajustes.'
   },
 
+  frame: {
+    sidebar: 'Barra lateral',
+    openNetwork: 'Red abierta',
+    group: 'Grupo',
+    looking: 'Buscando personas',
+    nobody: 'Todavía no hay nadie',
+    sendOnce: 'Enviar una vez',
+    shareFolder: 'Compartir una carpeta',
+    shareOrSend: 'Compartir',
+    more: 'Más'
+  },
+
   home: {
     online: n => `${f.number(n)} en línea`,
     people: 'Personas',

@@ -1,0 +1,257 @@
+/**
+ * The sidebar, and the bar that replaces it on a phone.
+ */
+import {
+  ArrowDownUp,
+  ChevronRight,
+  CirclePlus,
+  Folder,
+  FolderUp,
+  House,
+  Inbox,
+  Menu as Lines,
+  Plug,
+  Plus,
+  Settings,
+  UserPlus,
+  Waypoints
+} from 'lucide'
+import type { ComponentChildren } from 'preact'
+import { useEffect, useState } from 'preact/hooks'
+import { isAdmin, isViewer } from '../api/client.ts'
+import {
+  folderDecisionCount,
+  followDecisionCount,
+  groupFolders,
+  isGroupMember,
+  showsGroupFolders
+} from '../api/folders.ts'
+import { activeTransferCount, status } from '../api/live.ts'
+import { areResultsShown, clear as clearSearch } from '../search/search.ts'
+import { Icon, type IconNode } from '../ui/icon.tsx'
+import { Kind } from '../ui/kind-icon.tsx'
+import { lazy } from '../ui/lazy.tsx'
+import { Menu } from '../ui/menu.tsx'
+import { Dialog } from '../ui/parts.tsx'
+import {
+  currentRoute,
+  hash,
+  type NAVIGATION_ROUTES,
+  pathTo,
+  pathToFolder,
+  routeParameters
+} from '../ui/routes.ts'
+import { uiStrings } from '../words/ui-strings.ts'
+import { onlineCount, PeopleList } from './people.tsx'
+import { ShareActions } from './share-actions.tsx'
+
+const CreateFolder = lazy(async () => (await import('../home/folder-dialogs.tsx')).CreateFolder)
+const ConnectPeerDialog = lazy(
+  async () => (await import('../find/connect-peer-dialog.tsx')).ConnectPeerDialog
+)
+
+type Place = (typeof NAVIGATION_ROUTES)[number]
+
+const PLACE_ICONS: Readonly<Record<Place, IconNode>> = {
+  find: House,
+  transfers: ArrowDownUp,
+  myShares: FolderUp,
+  network: Waypoints
+}
+
+export function Sidebar() {
+  const w = uiStrings.value
+  return (
+    <aside class="sidebar" aria-label={w.frame.sidebar}>
+      <NetworkLink />
+      <nav aria-label={w.places}>
+        {(Object.keys(PLACE_ICONS) as Place[]).map(place => (
+          <PlaceLink key={place} place={place} />
+        ))}
+      </nav>
+      <Directory />
+    </aside>
+  )
+}
+
+export function BottomBar() {
+  const w = uiStrings.value
+  const [isOpen, setOpen] = useState(false)
+  useEffect(() => setOpen(false), [hash.value])
+
+  return (
+    <nav class="bottom-bar" aria-label={w.places}>
+      <PlaceLink place="find" />
+      <PlaceLink place="transfers" />
+      {!isViewer.value && (
+        <Menu class="place" opener={<Labelled icon={CirclePlus} text={w.frame.shareOrSend} />}>
+          <ShareActions />
+        </Menu>
+      )}
+      <PlaceLink place="myShares" />
+      {status.value !== undefined && (
+        <button type="button" class="place node" aria-haspopup="dialog" onClick={() => setOpen(true)}>
+          <Labelled icon={Lines} text={w.frame.more} />
+        </button>
+      )}
+      {isOpen && (
+        <Dialog title={w.frame.more} class="sheet" onClose={() => setOpen(false)}>
+          <div class="sidebar">
+            <NetworkLink />
+            <PlaceLink place="network" />
+            <Directory />
+            <button type="button" onClick={() => setOpen(false)}>
+              {w.close}
+            </button>
+          </div>
+        </Dialog>
+      )}
+    </nav>
+  )
+}
+
+/** Names the network, and leads to its members. A phone's header shows only the icon. */
+export function NetworkLink() {
+  const w = uiStrings.value
+  if (status.value === undefined) return null
+
+  const { group } = status.value
+  const online = onlineCount.value > 0 ? w.home.online(onlineCount.value) : w.frame.looking
+  const name =
+    group === null ? w.frame.openNetwork : group.isRemoved ? w.group.removedFrom(group.name) : group.name
+  const label = group === null ? `${name}: ${w.group.open}` : group.isRemoved ? name : w.group.named(name)
+  return (
+    <a
+      class={group?.isRemoved ? 'net trouble' : 'net'}
+      href={pathTo('group')}
+      title={name}
+      aria-label={label}
+      aria-current={currentRoute.value === 'group' ? 'page' : undefined}
+    >
+      <Kind of="group" />
+      <span>
+        <bdi class="cut">{name}</bdi>
+        {!group?.isRemoved && <small class="cut">{group ? `${w.frame.group} · ${online}` : online}</small>}
+      </span>
+      <Icon of={ChevronRight} />
+    </a>
+  )
+}
+
+function PlaceLink({ place }: { place: Place }) {
+  const w = uiStrings.value
+  const decisions =
+    { find: folderDecisionCount.value, transfers: followDecisionCount.value }[place as string] ?? 0
+  const count = decisions + (place === 'transfers' ? activeTransferCount.value : 0)
+  const isCurrent = currentRoute.value === place && !(place === 'find' && areResultsShown.value)
+
+  return (
+    <a
+      class="place"
+      href={pathTo(place)}
+      aria-current={isCurrent ? 'page' : undefined}
+      onClick={place === 'find' ? leaveResults : undefined}
+    >
+      <Labelled icon={PLACE_ICONS[place]} text={place === 'find' ? w.home.title : w[place]} />
+      {count > 0 && (
+        <span
+          class={decisions > 0 ? 'count bad' : 'count'}
+          title={decisions > 0 ? w.home.decisions : undefined}
+        >
+          {count}
+        </span>
+      )}
+    </a>
+  )
+}
+
+/** Clears the search results. A query that resembles a secret is not in the URL, so navigating alone would not clear them. */
+function leaveResults({ ctrlKey, metaKey }: MouseEvent): void {
+  if (areResultsShown.value && !ctrlKey && !metaKey) clearSearch()
+}
+
+/** The group's folders, the people and the settings. */
+function Directory() {
+  const w = uiStrings.value
+  const [dialog, setDialog] = useState<'create' | 'connect'>()
+  const close = (): void => setDialog(undefined)
+  if (status.value === undefined) return null
+
+  const { group } = status.value
+  const invite = group === null ? w.group.start : group.isFounder ? w.group.inviteTitle : w.group.allMembers
+  const opener = (name: typeof dialog, label: string, icon: IconNode): ComponentChildren => (
+    <button
+      type="button"
+      class="plain"
+      aria-haspopup="dialog"
+      aria-label={label}
+      title={label}
+      onClick={() => setDialog(name)}
+    >
+      <Icon of={icon} />
+    </button>
+  )
+  return (
+    <>
+      {showsGroupFolders.value && (
+        <>
+          <div class="section">
+            <h2>{w.folders.title}</h2>
+            {isGroupMember.value && opener('create', w.folders.create, Plus)}
+          </div>
+          <GroupFolderLinks />
+        </>
+      )}
+      <div class="section">
+        <h2>{w.home.people}</h2>
+        {isAdmin.value && !group?.isRemoved && opener('connect', w.invite, Plug)}
+        {(group || isAdmin.value) && !group?.isRemoved && (
+          <a class="button plain" href={pathTo('group')} aria-label={invite} title={invite}>
+            <Icon of={UserPlus} />
+          </a>
+        )}
+      </div>
+      <PeopleList />
+      <a
+        class="place node"
+        href={pathTo('settings')}
+        aria-current={currentRoute.value === 'settings' ? 'page' : undefined}
+      >
+        <Labelled icon={Settings} text={w.manage.title} />
+      </a>
+      {dialog === 'create' && <CreateFolder onClose={close} />}
+      {dialog === 'connect' && <ConnectPeerDialog onClose={close} />}
+    </>
+  )
+}
+
+function GroupFolderLinks() {
+  return (
+    <ul class="folder-links" aria-label={uiStrings.value.folders.title}>
+      {groupFolders.value.map(({ id, name, isInbox }) => {
+        const at = `group-folder:${id}`
+        return (
+          <li key={id}>
+            <a
+              class="place"
+              href={pathToFolder(at)}
+              title={name}
+              aria-current={routeParameters.value.at === at ? 'page' : undefined}
+            >
+              <Labelled icon={isInbox ? Inbox : Folder} text={name} />
+            </a>
+          </li>
+        )
+      })}
+    </ul>
+  )
+}
+
+function Labelled({ icon, text }: { icon: IconNode; text: string }) {
+  return (
+    <>
+      <Icon of={icon} />
+      <bdi class="cut">{text}</bdi>
+    </>
+  )
+}

@@ -1,0 +1,48 @@
+/**
+ * The people of this network, online ones first.
+ */
+import { computed } from '@preact/signals'
+import { devices, peerDisplayName, peers } from '../api/live.ts'
+import { BrowseLink } from '../ui/browse-link.tsx'
+import { Avatar, CutName } from '../ui/person.tsx'
+import { presenceText } from '../ui/presence.ts'
+import { routeParameters } from '../ui/routes.ts'
+import { uiStrings } from '../words/ui-strings.ts'
+
+export const people = computed(() => {
+  const connected = new Set(peers.value.map(({ peerId }) => peerId))
+  const all = [
+    ...peers.value.map(peer => ({ ...peer, isOnline: true })),
+    ...devices.value.filter(({ peerId }) => !connected.has(peerId))
+  ]
+
+  return all
+    .map(person => ({
+      peerId: person.peerId,
+      name: peerDisplayName(person),
+      absence: person.isOnline ? undefined : presenceText(person, uiStrings.value)
+    }))
+    .sort(
+      (a, b) =>
+        Number(a.absence !== undefined) - Number(b.absence !== undefined) || a.name.localeCompare(b.name)
+    )
+})
+
+export const onlineCount = computed(() => people.value.filter(({ absence }) => absence === undefined).length)
+
+/** A column in the sidebar, and a strip on a phone's Home. */
+export function PeopleList() {
+  return (
+    <ul class="company" aria-label={uiStrings.value.home.people}>
+      {people.value.map(({ peerId, name, absence }) => (
+        <li key={peerId} title={absence} class={routeParameters.value.at === peerId ? 'current' : undefined}>
+          <BrowseLink at={peerId} class={absence === undefined ? 'place' : 'place offline'}>
+            <Avatar peerId={peerId} name={name} presence={absence === undefined ? 'online' : 'offline'} />
+            <CutName name={name} />
+          </BrowseLink>
+          {absence !== undefined && <span class="unseen">{absence}</span>}
+        </li>
+      ))}
+    </ul>
+  )
+}
