@@ -3,6 +3,7 @@
  */
 import type { Reason } from '../../base/reasons.ts'
 import { CAUSES } from './en-causes.ts'
+import { EN_VIEWS } from './en-views.ts'
 import { formatterFor } from './format.ts'
 
 const f = formatterFor('en')
@@ -19,6 +20,7 @@ const dht = (nodes: readonly string[]): string =>
   nodes.length === 0 ? 'a public DHT' : `the DHT at ${f.list(nodes)}`
 
 export const en = {
+  ...EN_VIEWS,
   f,
   files,
   entries,

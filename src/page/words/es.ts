@@ -3,6 +3,7 @@
  */
 import type { UiStrings } from './en.ts'
 import { translateReason, translateShareRemark } from './es-causes.ts'
+import { ES_VIEWS } from './es-views.ts'
 import { formatterFor } from './format.ts'
 
 const f = formatterFor('es')
@@ -16,6 +17,7 @@ const dht = (nodes: readonly string[]): string =>
   nodes.length === 0 ? 'una DHT pública' : `la DHT de ${f.list(nodes)}`
 
 export const es: UiStrings = {
+  ...ES_VIEWS,
   f,
   files,
   entries,

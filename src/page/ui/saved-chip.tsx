@@ -1,0 +1,16 @@
+import { RefreshCw } from 'lucide'
+import { uiStrings } from '../words/ui-strings.ts'
+import { Chip } from './chip.tsx'
+import { type SavedFacts, savedStateOf } from './saved-state.ts'
+
+/** The state of a saved file or folder. Without any fact, it says that the user has it. */
+export function SavedChip(facts: SavedFacts) {
+  const { tone, text } = savedStateOf(facts, uiStrings.value)
+  const isAboutUpdates = facts.follow ? tone === 'good' : tone === 'wait'
+
+  return (
+    <Chip tone={tone} icon={isAboutUpdates ? RefreshCw : undefined}>
+      {text}
+    </Chip>
+  )
+}
