@@ -112,6 +112,6 @@ export async function agree(page: Page): Promise<string> {
 
 /** Presses the button that saves through the browser. On the node's computer, it is in a menu. */
 export async function saveToDevice(scope: Page | Locator): Promise<void> {
-  await scope.locator('.menu-button:not(.place)').last().click()
+  await scope.locator('.menu-button:not(.place, .line *)').last().click()
   await scope.locator('.menu:popover-open button').last().click()
 }

@@ -11,6 +11,7 @@ import { ErrorMessage, useAsyncValue } from '../ui/async-value.tsx'
 import { TranslatedError } from '../ui/attempt.ts'
 import { useCloseOnBack } from '../ui/close-on-back.ts'
 import { pathTo, pathToFolder, routeParameters } from '../ui/routes.ts'
+import { Title } from '../ui/view.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
 import { DOWNLOAD, Heading, titleOf } from './folder-heading.tsx'
 import { FolderItems } from './folder-items.tsx'
@@ -34,11 +35,11 @@ export function Browse() {
   const place = version === undefined ? stable : DOWNLOAD + version.id
   if (place.startsWith(FOLLOW))
     return status.value === undefined ? null : (
-      <div class="closed">
-        <h1>{uiStrings.value.errors['not-found']}</h1>
-        <p>{uiStrings.value.follow.noVersion}</p>
-        <a href={pathTo('transfers')}>{uiStrings.value.transfers}</a>
-      </div>
+      <Title text={uiStrings.value.errors['not-found']} detail={uiStrings.value.follow.noVersion}>
+        <a class="button" href={pathTo('transfers')}>
+          {uiStrings.value.transfers}
+        </a>
+      </Title>
     )
   return (
     <div class="browse">

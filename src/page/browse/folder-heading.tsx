@@ -50,7 +50,7 @@ export function Heading({
   const current = crumbs.pop()?.name
   if (place.startsWith(DOWNLOAD)) crumbs.unshift({ name: w.transfers, href: pathTo('transfers') })
   return (
-    <header>
+    <header class="title">
       {path !== '' || place.startsWith(DOWNLOAD) ? (
         <FolderCover
           folder={{

@@ -3,6 +3,7 @@ import { explainError } from '../ui/attempt.ts'
 import { ActivityIndicator } from '../ui/parts.tsx'
 import { memberCatalogStatusText } from '../ui/presence.ts'
 import { pathTo } from '../ui/routes.ts'
+import { EmptyState, Notice } from '../ui/view.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
 import type { FolderView } from './folder-view.ts'
 import { SameNameShares } from './same-name-shares.tsx'
@@ -19,12 +20,18 @@ export function FolderNotices({ at, view }: { at: string; view: FolderView }) {
   return (
     <>
       {pager.failure.value !== undefined && (
-        <p class="failed" role="alert">
-          <span class="trouble">{explainError(pager.failure.value)}</span>{' '}
-          <button type="button" class="link" onClick={() => pager.retry()}>
-            {w.retry}
-          </button>
-        </p>
+        <div class="failed" role="alert">
+          <Notice
+            tone="bad"
+            actions={
+              <button type="button" onClick={() => pager.retry()}>
+                {w.retry}
+              </button>
+            }
+          >
+            {explainError(pager.failure.value)}
+          </Notice>
+        </div>
       )}
       {errorCode === 'conflict' && <SameNameShares at={at} path={path} />}
       {listing === undefined && pager.failure.value === undefined && (
@@ -33,11 +40,13 @@ export function FolderNotices({ at, view }: { at: string; view: FolderView }) {
         </p>
       )}
       {listing?.offlineOwner && (
-        <p class="others">
+        <Notice class="others">
           <bdi>{memberCatalogStatusText(listing.offlineOwner, w)}</bdi>
-        </p>
+        </Notice>
       )}
-      {listing?.incomplete && !listing.offlineOwner && <p class="others">{w.browse[listing.incomplete]}</p>}
+      {listing?.incomplete && !listing.offlineOwner && (
+        <Notice class="others">{w.browse[listing.incomplete]}</Notice>
+      )}
       {listing?.total === 0 && query.filter && <p class="empty">{w.noMatch}</p>}
       {otherFiles > 0 && (
         <p class="others">
@@ -45,7 +54,7 @@ export function FolderNotices({ at, view }: { at: string; view: FolderView }) {
         </p>
       )}
       {listing?.total === 0 && !listing.incomplete && !query.filter && (
-        <p class="empty">{isGroupRoot ? emptyAlbumText : emptyText}</p>
+        <EmptyState kind="folder" title={isGroupRoot ? emptyAlbumText : emptyText} />
       )}
     </>
   )

@@ -1,3 +1,4 @@
+import { Download, RefreshCw } from 'lucide'
 import { remoteFolderPath } from '../../base/hit-folders.ts'
 import type { Listing } from '../../node/api/listing-shapes.ts'
 import { folderRow, isPeerLocation, outermostRows } from '../files/rows.ts'
@@ -8,6 +9,7 @@ import type { RowSelection } from '../list/selection.ts'
 import { SelectionBar } from '../list/selection-bar.tsx'
 import { SortMenu, type SortOrder } from '../list/sort-menu.tsx'
 import { play } from '../player/playback.ts'
+import { Icon } from '../ui/icon.tsx'
 import { SaveToDevice } from '../ui/local-actions.tsx'
 import { navigate, routeParameters } from '../ui/routes.ts'
 import { showErrorToast } from '../ui/toast.tsx'
@@ -93,7 +95,7 @@ function FolderActions({
 }: FolderLocation & { folder: Listing; matches: number | undefined; canPlay: boolean }) {
   const w = uiStrings.value
   const { counts, size, offlineOwner } = folder
-  const row = folderRow(place, path, 0, folder)
+  const row = folderRow(place, path, 0, { ...folder, restricted: folder.items[0]?.restricted })
   const follow = followOf(row.target ?? '', row.followed)
   const isFullyFollowed = follow !== undefined && follow.only === undefined
   const hasAll = folder.items.length >= folder.total && folder.items.every(({ have }) => have)
@@ -116,6 +118,7 @@ function FolderActions({
                   class={hasAll && !row.update ? '' : 'main'}
                   onClick={() => void queueDownloads([row])}
                 >
+                  <Icon of={row.update ? RefreshCw : Download} />
                   {row.update ? w.update.action : getLabel}
                 </button>
               )}

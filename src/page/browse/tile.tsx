@@ -16,8 +16,8 @@ import {
 } from '../files/thumbnails.ts'
 import { albumStrings } from '../files/words.ts'
 import { RowCheckbox } from '../list/file-row-view.tsx'
-import { extensionLabelOf, kindOf, previewKindOf } from '../ui/kinds.ts'
-import { FileKindBadge } from '../ui/parts.tsx'
+import { iconKindOf, Kind } from '../ui/kind-icon.tsx'
+import { kindOf, previewKindOf } from '../ui/kinds.ts'
 import { uiStrings } from '../words/ui-strings.ts'
 import { makeThumbnail } from './browser-thumbnails.ts'
 
@@ -50,7 +50,7 @@ export function Tile({ item, href, isSelected, onSelect, onOpen }: Props) {
         ) : kind === 'video' ? (
           <span class="play" />
         ) : (
-          <FileKindBadge kind={kind} label={extensionLabelOf(name)} />
+          <Kind of={iconKindOf(name)} />
         )}
         <bdi>{name}</bdi>
         {note && <small>{note}</small>}

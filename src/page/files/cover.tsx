@@ -5,7 +5,7 @@
 import { useRef } from 'preact/hooks'
 import type { FolderKind } from '../../base/covers.ts'
 import { isViewer } from '../api/client.ts'
-import { type FileKind, kindOf } from '../ui/kinds.ts'
+import { type IconKind, Kind } from '../ui/kind-icon.tsx'
 import { locateOwnFolder } from './own-folder.ts'
 import { type FileListRow, isPeerLocation } from './rows.ts'
 import { fetchThumbnail, type LoadedThumbnail, runQueued, useThumbnail } from './thumbnails.ts'
@@ -15,15 +15,7 @@ import { fetchThumbnail, type LoadedThumbnail, runQueued, useThumbnail } from '.
  * change that size.
  */
 const FRESH_MS = 30_000
-const ICONS: Readonly<Record<FileKind, string>> = {
-  folder: 'M3 7a2 2 0 0 1 2-2h4l2.5 2.5H19a2 2 0 0 1 2 2V17a2 2 0 0 1-2 2H5a2 2 0 0 1-2-2z',
-  sound: 'M9 17V6l10-2v11M9 17a2.5 2.5 0 1 1-5 0 2.5 2.5 0 0 1 5 0m10-2a2.5 2.5 0 1 1-5 0 2.5 2.5 0 0 1 5 0',
-  picture: 'M4 5h16v14H4zm0 11 5-5 4 4 2-2 5 5M15.5 9h.01',
-  video: 'M3 6h18v12H3zm7 3v6l5-3z',
-  text: 'M6 3h8l4 4v14H6zm3 8h6m-6 4h6',
-  other: 'M6 3h8l4 4v14H6z'
-}
-const KINDS: Readonly<Record<FolderKind, FileKind>> = {
+const KINDS: Readonly<Record<FolderKind, IconKind>> = {
   audio: 'sound',
   image: 'picture',
   video: 'video',
@@ -45,32 +37,8 @@ export function FolderCover({ folder }: { folder: Folder }) {
   const icon = kind === undefined || isMistaken ? 'folder' : KINDS[kind]
   return (
     <span ref={element} class="cover" data-kind={icon}>
-      {url === undefined ? <KindIcon kind={icon} /> : <img src={url} alt="" />}
+      {url === undefined ? <Kind of={icon} /> : <img src={url} alt="" />}
     </span>
-  )
-}
-
-export function FolderIcon() {
-  return (
-    <span class="cover" data-kind="folder">
-      <KindIcon kind="folder" />
-    </span>
-  )
-}
-
-export function FileIcon({ mime }: { mime: string }) {
-  return (
-    <span class="cover of-file">
-      <KindIcon kind={kindOf(mime)} />
-    </span>
-  )
-}
-
-export function KindIcon({ kind }: { kind: FileKind }) {
-  return (
-    <svg viewBox="0 0 24 24" aria-hidden="true">
-      <path d={ICONS[kind]} />
-    </svg>
   )
 }
 

@@ -112,13 +112,19 @@ export function folderRow(
   place: string,
   path: string,
   listedAt: number,
-  known: Partial<Pick<FileListRow, 'files' | 'size' | 'update' | 'followed'>>
+  known: Partial<Pick<FileListRow, 'files' | 'size' | 'update' | 'followed' | 'restricted'>>
 ): FileListRow {
-  const { files = 0, size = 0, update, followed } = known
+  const { files = 0, size = 0, update, followed, restricted } = known
   const name = path.slice(path.lastIndexOf('/') + 1)
   const target = isPeerLocation(place) && path !== '' ? remoteFolderPath(place, path) : null
   const item = { name, path, isFolder: true, mime: 'inode/directory', modified: 0, files, size, target }
-  return { ...rowOf(item, place, listedAt), update, followed, isUncounted: known.files === undefined }
+  return {
+    ...rowOf(item, place, listedAt),
+    update,
+    followed,
+    restricted,
+    isUncounted: known.files === undefined
+  }
 }
 
 /** Whether the item has providers, but neither this node nor any online peer is known to have it. */

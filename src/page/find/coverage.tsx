@@ -7,11 +7,20 @@ import type { Gap } from '../../node/api/api.ts'
 import { peerDisplayName } from '../api/live.ts'
 import { withoutOfflineMembers } from '../search/gaps.ts'
 import * as search from '../search/search.ts'
+import { kindOf } from '../ui/kinds.ts'
 import { memberCatalogStatusText } from '../ui/presence.ts'
 import { uiStrings } from '../words/ui-strings.ts'
 import { SearchLink } from './search-field.tsx'
 
 const NAMED_PEERS = 3
+
+/** Counts the files among the hits, or the folders if there are no files. */
+export function countHits(): string {
+  const count = search.hits.value.length
+  const folders = search.hits.value.filter(({ mime }) => kindOf(mime) === 'folder').length
+
+  return uiStrings.value.filesAndFolders(count - folders, count === folders ? folders : 0)
+}
 
 export function SearchCoverage() {
   const w = uiStrings.value

@@ -9,12 +9,12 @@ import { SortMenu, type SortOrder } from '../list/sort-menu.tsx'
 import { isFilterActive } from '../search/filter.ts'
 import * as search from '../search/search.ts'
 import { classifyInput, queryForUrl } from '../ui/input-action.ts'
-import { kindOf } from '../ui/kinds.ts'
+import { Kind } from '../ui/kind-icon.tsx'
 import { lazy } from '../ui/lazy.tsx'
 import { ActivityIndicator } from '../ui/parts.tsx'
 import { pathTo, routeParameters } from '../ui/routes.ts'
 import { uiStrings } from '../words/ui-strings.ts'
-import { InsideCoverage, SearchCoverage } from './coverage.tsx'
+import { countHits, InsideCoverage, SearchCoverage } from './coverage.tsx'
 import { Filters } from './filters.tsx'
 import { SaveSearchPrompt } from './save-search-prompt.tsx'
 import { StartPage } from './start-page.tsx'
@@ -56,8 +56,9 @@ export function FindView() {
           <SortMenu kind="results" rows={search.hits.value} order={order.value} onOrder={setOrder} />
         </Filters>
       )}
-      <SearchStatus />
+      {hasResults.value && <Suggestions />}
       <Results key={search.startedAt.value} order={order.value} onOrder={setOrder} />
+      <SearchStatus />
     </div>
   )
 }
@@ -66,8 +67,7 @@ export function FindView() {
 function SearchStatus() {
   const w = uiStrings.value
   const count = search.hits.value.length
-  const folders = search.hits.value.filter(({ mime }) => kindOf(mime) === 'folder').length
-  const counted = w.filesAndFolders(count - folders, count === folders ? folders : 0)
+  const counted = countHits()
   const isSearching = search.searchPhase.value === 'asking'
   const isUnfiltered = !isFilterActive(search.filter.value)
   const isEmpty =
@@ -79,8 +79,9 @@ function SearchStatus() {
   const isTextQuery = search.exactEvent.value?.documents !== undefined
 
   return (
-    <div class={isEmpty ? 'life nothing' : 'life'} role="status">
+    <div class={isEmpty ? 'life nothing empty-state' : 'life'} role="status">
       {isSearching && <ActivityIndicator />}
+      {isEmpty && <Kind of="file" />}
       {isEmpty && (
         <h2>
           <bdi>{w.none(search.queryText.value)}</bdi>
@@ -108,19 +109,27 @@ function SearchStatus() {
           </button>
         )}
       </p>
-      {isUnfiltered && !isSearching && search.suggestions.value.length > 0 && (
-        <p class="suggestions">
-          {w.didYouMean}
-          {search.suggestions.value.map(text => (
-            <a key={text} href={pathTo('find', { q: queryForUrl(text) })}>
-              <bdi>{text}</bdi>
-            </a>
-          ))}
-        </p>
-      )}
+      {!hasResults.value && <Suggestions />}
       <SearchCoverage />
       <InsideCoverage />
       {isEmpty && !isTextQuery && <SaveSearchPrompt text={search.queryText.value} />}
     </div>
+  )
+}
+
+function Suggestions() {
+  const texts = search.suggestions.value
+  if (texts.length === 0 || isFilterActive(search.filter.value) || search.searchPhase.value === 'asking')
+    return null
+
+  return (
+    <p class="suggestions">
+      {uiStrings.value.didYouMean}
+      {texts.map(text => (
+        <a key={text} href={pathTo('find', { q: queryForUrl(text) })}>
+          <bdi>{text}</bdi>
+        </a>
+      ))}
+    </p>
   )
 }

@@ -1,3 +1,4 @@
+import { Info } from 'lucide'
 import { useMemo, useRef } from 'preact/hooks'
 import { itemComparator } from '../../base/item-comparator.ts'
 import type { ResultRow } from '../../node/api/api.ts'
@@ -13,7 +14,9 @@ import { isFilterActive } from '../search/filter.ts'
 import { withLabels } from '../search/namesakes.ts'
 import * as search from '../search/search.ts'
 import { shownRows } from '../search/shown-rows.ts'
+import { Notice } from '../ui/view.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
+import { countHits } from './coverage.tsx'
 
 /** Shows the results of one search. */
 export function Results({ order, onOrder }: { order: SortOrder; onOrder(next: SortOrder): void }) {
@@ -46,9 +49,17 @@ export function Results({ order, onOrder }: { order: SortOrder; onOrder(next: So
   if (rows.length === 0 && !hasMore && !hasInside)
     return isOver && isFilterActive(search.filter.value) ? <p class="empty">{w.noMatch}</p> : null
 
-  const list = (label: string, listed: FileListRow[]) => (
+  const namesTitle = rows.some(({ passage }) => passage) ? w.inside.title : w.found.inNames
+  const insideCount = w.files(search.insideRows.value.length)
+  const list = (label: string, title: string, count: string, listed: FileListRow[]) => (
     <FileList
       label={label}
+      heading={
+        <div class="list-title">
+          <h2>{title}</h2>
+          <small>{count}</small>
+        </div>
+      }
       kind="results"
       rows={listed}
       selection={selection}
@@ -65,17 +76,20 @@ export function Results({ order, onOrder }: { order: SortOrder; onOrder(next: So
   return (
     <section class="results" aria-label={w.results} onPointerMove={freezeOrder} onFocusIn={freezeOrder}>
       {search.rows.value[0]?.isSimilar && (
-        <p class="similar">
+        <Notice tone="plain" icon={Info} class="similar">
           <bdi>{w.similar(search.queryText.value)}</bdi>
-        </p>
+        </Notice>
       )}
-      {(hasMore || hasMoreInside) && order.sort !== undefined && <p class="similar">{w.list.sortsLoaded}</p>}
-      {(rows.length > 0 || hasMore) && list(w.browse.items, rows)}
+      {(hasMore || hasMoreInside) && order.sort !== undefined && (
+        <Notice tone="plain" icon={Info}>
+          {w.list.sortsLoaded}
+        </Notice>
+      )}
+      {(rows.length > 0 || hasMore) && list(w.browse.items, namesTitle, countHits(), rows)}
       {hasMore && moreButton(w.findMore, search.loadMore)}
       {hasInside && (
         <div class="inside">
-          <h2>{w.inside.title}</h2>
-          {list(w.inside.title, insideRows)}
+          {list(w.inside.title, w.inside.title, insideCount, insideRows)}
           {hasMoreInside && moreButton(w.inside.more, search.loadMoreInside)}
         </div>
       )}

@@ -1,13 +1,18 @@
 /**
- * The Home view: the people, the group's folders, and what is new.
+ * The Home view: what needs attention, what is new, and the group's folders.
  */
 
-import { isViewer } from '../api/client.ts'
+import { FolderUp, Users } from 'lucide'
+import { isAdmin, isViewer } from '../api/client.ts'
 import { firstRunStep } from '../api/first-run.ts'
-import { showsGroupFolders } from '../api/folders.ts'
+import { groupFolders, showsGroupFolders } from '../api/folders.ts'
+import { peers, status } from '../api/live.ts'
 import { PeopleList, people } from '../frame/people.tsx'
-import { NewFolders, useNewFolders } from '../home/news.tsx'
+import { hasAskedForNews, NewFolders, useNewFolders } from '../home/news.tsx'
+import { openSharePicker } from '../shares/picking.ts'
+import { Icon } from '../ui/icon.tsx'
 import { lazy } from '../ui/lazy.tsx'
+import { pathTo } from '../ui/routes.ts'
 import { EmptyState, Title } from '../ui/view.tsx'
 import { isWideViewport } from '../ui/wide.ts'
 import { uiStrings } from '../words/ui-strings.ts'
@@ -16,6 +21,7 @@ import { LookupStatus } from './search-field.tsx'
 
 const Welcome = lazy(async () => (await import('../home/welcome.tsx')).Welcome)
 const GroupFolders = lazy(async () => (await import('../home/group-folders.tsx')).GroupFolders)
+const FolderAlerts = lazy(async () => (await import('../home/group-folders.tsx')).FolderAlerts)
 
 export function StartPage() {
   return firstRunStep.value === 'unknown' ? null : <Home />
@@ -24,19 +30,48 @@ export function StartPage() {
 function Home() {
   const w = uiStrings.value
   const newFolders = useNewFolders()
-  const isEmpty = newFolders.length === 0 && !showsGroupFolders.value
+  const isWelcoming = firstRunStep.value !== 'over'
+  const isEmpty = newFolders.length === 0 && groupFolders.value.length === 0 && !isViewer.value
+
   return (
     <div class="home">
       <LookupStatus />
-      {firstRunStep.value !== 'over' && <Welcome />}
+      {isWelcoming && <Welcome />}
       {isViewer.value && <Title text={w.viewerTitle} detail={w.viewerHelp} />}
+      {!isViewer.value && !isWelcoming && newFolders.length === 0 && <h1 class="unseen">{w.home.title}</h1>}
       {!isWideViewport.value && <PeopleList />}
       <SavedSearchList />
-      {showsGroupFolders.value && <GroupFolders />}
+      {showsGroupFolders.value && <FolderAlerts />}
       {newFolders.length > 0 && <NewFolders rows={newFolders} />}
-      {isEmpty && people.value.length === 0 && (
-        <EmptyState kind="group" title={w.frame.nobody} text={w.nobodyYet} />
-      )}
+      {isEmpty && !isWelcoming && status.value !== undefined && <NothingNew />}
+      {showsGroupFolders.value && <GroupFolders />}
     </div>
+  )
+}
+
+function NothingNew() {
+  const w = uiStrings.value
+  const isAlone = people.value.length === 0
+  if (peers.value.length > 0 && !hasAskedForNews.value) return null
+
+  return (
+    <EmptyState
+      kind={isAlone ? 'group' : 'folder'}
+      title={isAlone ? w.frame.nobody : w.start.nothing}
+      text={isAlone && !status.value?.group ? w.nobodyYet : w.start.nothingHelp}
+    >
+      {isAdmin.value && (
+        <button type="button" class="main" aria-haspopup="dialog" onClick={openSharePicker}>
+          <Icon of={FolderUp} />
+          {w.frame.shareFolder}
+        </button>
+      )}
+      {isAdmin.value && status.value?.group === null && (
+        <a class="button" href={pathTo('group')}>
+          <Icon of={Users} />
+          {w.group.start}
+        </a>
+      )}
+    </EmptyState>
   )
 }

@@ -6,6 +6,8 @@ import { isAdmin } from '../api/client.ts'
 import { allDownloads, followFolder, follows } from '../api/live.ts'
 import { ask } from '../ui/ask.tsx'
 import { pathTo } from '../ui/routes.ts'
+import { SavedChip } from '../ui/saved-chip.tsx'
+import { savedStateOf } from '../ui/saved-state.ts'
 import { showErrorToast, showToast } from '../ui/toast.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
 
@@ -15,6 +17,16 @@ const added = signal<ReadonlyMap<string, string>>(new Map())
 /** Returns a target's follow, if it still exists. @param followed - the id that the node has reported */
 export function followOf(target: string, followed: string | undefined): Follow | undefined {
   return follows.value.find(({ id }) => id === followed || id === added.value.get(target))
+}
+
+/** The state of a followed folder, which links to its row in Transfers. */
+export function FollowLink({ follow, name }: { follow: Follow; name: string }) {
+  const { text } = savedStateOf({ follow }, uiStrings.value)
+  return (
+    <a class="chip-link" href={pathTo('transfers')} title={text} aria-label={`${text}: ${name}`}>
+      <SavedChip follow={follow} />
+    </a>
+  )
 }
 
 interface FollowButtonProps {
@@ -33,17 +45,7 @@ export function FollowButton({ target, name, followed, only, ...rest }: FollowBu
   if (!isAdmin.value) return null
 
   const existing = followOf(target, followed)
-  const isPaused = existing?.state === 'paused'
-  const state = isPaused ? w.paused : w.following
-  const stateLink = existing && (
-    <a
-      class={isPaused ? 'following' : 'mine following'}
-      href={pathTo('transfers')}
-      aria-label={`${state}: ${name}`}
-    >
-      {state}
-    </a>
-  )
+  const stateLink = existing && <FollowLink follow={existing} name={name} />
   const canResume = existing?.obstacle === 'other-network' && existing.groupFolder === undefined
   if (existing !== undefined && !canResume) return stateLink
 

@@ -22,13 +22,17 @@ import { MissingGroupFolder, RecoverFilesPrompt } from '../shares/moved.tsx'
 import { InboxSubmissions, WithdrawnFiles } from '../transfers/inbox-submissions.tsx'
 import { ErrorMessage } from '../ui/async-value.tsx'
 import { explainWarning, useAction } from '../ui/attempt.ts'
+import { Chip } from '../ui/chip.tsx'
 import { Confirm } from '../ui/confirm.tsx'
+import { Kind } from '../ui/kind-icon.tsx'
 import { MessageList } from '../ui/lines.tsx'
 import { ShowInFolder } from '../ui/local-actions.tsx'
-import { FileKindBadge } from '../ui/parts.tsx'
 import { Avatar } from '../ui/person.tsx'
 import { pathTo, pathToFolder } from '../ui/routes.ts'
+import { Row } from '../ui/row.tsx'
 import { showToast } from '../ui/toast.tsx'
+import { Notice } from '../ui/view.tsx'
+import { isWideViewport } from '../ui/wide.ts'
 import { uiStrings } from '../words/ui-strings.ts'
 import { CreateFolder, JoinFolder } from './folder-dialogs.tsx'
 
@@ -57,30 +61,77 @@ export function GroupFolders() {
       removeEventListener('focus', check)
     }
   }, [])
-  const all = groupFolders.value
+
+  const settled = groupFolders.value.filter(folder => !needsAttention(folder))
+  if (settled.length === 0 && (isWideViewport.value || groupFolders.value.length > 0)) return null
+
   return (
-    <section class="followed group-folders">
-      <div class="head">
+    <section class="group-folders">
+      <div class="list-title">
         <h2>{w.title}</h2>
-        {isGroupMember.value && (
-          <button
-            type="button"
-            class={all.length === 0 ? 'main' : 'link'}
-            aria-haspopup="dialog"
-            onClick={() => setCreating(true)}
-          >
+        {isGroupMember.value && !isWideViewport.value && (
+          <button type="button" aria-haspopup="dialog" onClick={() => setCreating(true)}>
             {w.create}
           </button>
         )}
       </div>
-      {all.length === 0 && <p class="empty">{w.none}</p>}
-      <ul class="rows">
-        {all.map(folder => (
-          <FolderRow key={folder.id} folder={folder} />
-        ))}
-      </ul>
+      {groupFolders.value.length === 0 && <p class="empty">{w.none}</p>}
+      <FolderList folders={settled} />
       {isCreating && <CreateFolder onClose={() => setCreating(false)} />}
     </section>
+  )
+}
+
+/** Shows the files that are not handed in yet, and the group folders that wait for a decision. */
+export function FolderAlerts() {
+  const w = uiStrings.value
+  const urgent = groupFolders.value.filter(needsAttention)
+
+  return (
+    <>
+      {groupFolders.value.map(({ id, creator, handIns = [] }) => {
+        const names = handIns.flatMap(({ path, state }) => (state === 'received' ? [] : path))
+        const link = (
+          <a class="button" href={pathToFolder(`group-folder:${id}`)}>
+            {w.details}
+          </a>
+        )
+        return (
+          names.length > 0 && (
+            <Notice key={id} actions={link}>
+              <bdi>{w.start.undelivered(w.items(names), names.length, peerDisplayName(creator))}</bdi>
+            </Notice>
+          )
+        )
+      })}
+      {urgent.length > 0 && (
+        <section class="group-folders">
+          <h2>{w.start.attention}</h2>
+          <FolderList folders={urgent} />
+        </section>
+      )}
+    </>
+  )
+}
+
+function needsAttention(folder: GroupFolder): boolean {
+  return isGroupMember.value && (!folder.isJoined || hasProblem(folder))
+}
+
+function hasProblem({ problem, strays, members }: GroupFolder): boolean {
+  const isStuck = (follow: Follow | null): boolean =>
+    follow !== null && (needsUserDecision(follow) || follow.reason === 'path-missing')
+
+  return problem !== undefined || strays.length > 0 || members.map(currentFollowOf).some(isStuck)
+}
+
+function FolderList({ folders }: { folders: readonly GroupFolder[] }) {
+  return (
+    <ul class="list">
+      {folders.map(folder => (
+        <FolderRow key={folder.id} folder={folder} />
+      ))}
+    </ul>
   )
 }
 
@@ -119,75 +170,84 @@ function FolderRow({ folder }: { folder: GroupFolder }) {
       : problem?.reason === 'own-subfolder-unshared' && own.share !== null
   const share = shares.value.find(share => share.id === own?.share)
   const leftOut = isMissing ? 0 : (share?.errors.length ?? 0)
-  return (
-    <li class="row">
-      <FileKindBadge kind="folder" label="" />
-      <div class="what">
-        <h3>
-          {isJoined ? (
-            <a href={pathToFolder(`group-folder:${id}`)}>
-              <bdi>{name}</bdi>
-            </a>
-          ) : (
-            <bdi>{name}</bdi>
-          )}
-        </h3>
-        <p>
-          <bdi>
-            {!isGroupMember.value
-              ? w.frozen
-              : isJoined
-                ? audience
-                : (isInbox ? w.inboxBy : w.albumBy)(peerDisplayName(creator))}
-          </bdi>
-        </p>
-      </div>
-      <div class="body">
-        <div class="acts">
-          {!isJoined && isGroupMember.value && opener('join', w.join, 'main')}
-          <AddToFolder folder={folder} audience={audience} />
-          {isJoined && !isMissing && <ShowInFolder id={id} name={name} />}
-          {isJoined && opener('leave', w.leave, 'link')}
-        </div>
-        {problem !== undefined && isGroupMember.value && !isMissing && (
-          <div class="problem">
-            <p class="trouble">
-              <bdi>{w.problems[problem.reason ?? ''] ?? explainWarning(problem)}</bdi>
-            </p>
-            {problem.reason === 'inbox-closed' ? opener('leave', w.leaveNow) : opener('join', w.shareAgain)}
-          </div>
-        )}
-        {isMissing && <MissingGroupFolder folder={folder} />}
-        {canAdd && share !== undefined && <RecoverFilesPrompt share={share} name={name} />}
-        {leftOut > 0 && !isInbox && (
+
+  const details = (
+    <>
+      {problem !== undefined && isGroupMember.value && !isMissing && (
+        <div class="problem">
           <p class="trouble">
-            {uiStrings.value.notShared(leftOut)}.{' '}
-            <a href={pathTo('myShares')}>{uiStrings.value.remedies.myShares}</a>
+            <bdi>{w.problems[problem.reason ?? ''] ?? explainWarning(problem)}</bdi>
           </p>
-        )}
-        {latest?.author && (
-          <p>
-            <bdi>{home.from(latest.files, peerDisplayName(latest.author))}</bdi> · {f.time(latest.at)}
-          </p>
-        )}
-        <InboxSubmissions folder={folder} />
-        <Strays folder={folder} />
-        {isJoined && isGroupMember.value && members.length === 0 && (!isInbox || creator.isSelf) && (
-          <p>{w.nobody}</p>
-        )}
-        {isJoined && !isMissing && (
-          <ul class="contributors" aria-label={`${uiStrings.value.group.members}: ${name}`}>
-            {members.map(member => (
-              <MemberLine key={member.peerId} member={member} />
-            ))}
-          </ul>
-        )}
-        {folder.path !== null && (
-          <p>
-            <bdi>{own === null ? uiStrings.value.home.savedIn(folder.path) : w.own(own.path)}</bdi>
-          </p>
-        )}
-      </div>
+          {problem.reason === 'inbox-closed' ? opener('leave', w.leaveNow) : opener('join', w.shareAgain)}
+        </div>
+      )}
+      {isMissing && <MissingGroupFolder folder={folder} />}
+      {leftOut > 0 && !isInbox && (
+        <p class="trouble">
+          {uiStrings.value.notShared(leftOut)}.{' '}
+          <a href={pathTo('myShares')}>{uiStrings.value.remedies.myShares}</a>
+        </p>
+      )}
+      <InboxSubmissions folder={folder} />
+      <Strays folder={folder} />
+      {isJoined && isGroupMember.value && members.length === 0 && (!isInbox || creator.isSelf) && (
+        <p>{w.nobody}</p>
+      )}
+      {isJoined && !isMissing && (
+        <ul class="contributors" aria-label={`${uiStrings.value.group.members}: ${name}`}>
+          {members.map(member => (
+            <MemberLine key={member.peerId} member={member} />
+          ))}
+        </ul>
+      )}
+      {folder.path !== null && (
+        <p>
+          <bdi>{own === null ? uiStrings.value.home.savedIn(folder.path) : w.own(own.path)}</bdi>
+        </p>
+      )}
+    </>
+  )
+  const detail = !isGroupMember.value
+    ? w.frozen
+    : isJoined
+      ? audience
+      : (isInbox ? w.inboxBy : w.albumBy)(peerDisplayName(creator))
+  const state = hasProblem(folder) ? (
+    <Chip tone="bad">{uiStrings.value.start.problem}</Chip>
+  ) : (
+    latest?.author && (
+      <bdi>
+        {home.from(latest.files, peerDisplayName(latest.author))} · {f.time(latest.at)}
+      </bdi>
+    )
+  )
+
+  return (
+    <Row
+      icon={<Kind of={isInbox ? 'inbox' : 'folder'} />}
+      name={name}
+      href={isJoined ? pathToFolder(`group-folder:${id}`) : undefined}
+      detail={<bdi>{detail}</bdi>}
+      below={canAdd && share !== undefined && <RecoverFilesPrompt share={share} name={name} />}
+      state={state}
+      action={
+        isJoined ? (
+          <AddToFolder folder={folder} audience={audience} />
+        ) : (
+          isGroupMember.value && opener('join', w.join, 'main')
+        )
+      }
+      menu={
+        isJoined && (
+          <>
+            {!isMissing && <ShowInFolder id={id} name={name} />}
+            {opener('leave', w.leave)}
+          </>
+        )
+      }
+      details={isJoined && details}
+      isOpenAtFirst={hasProblem(folder) || leftOut > 0}
+    >
       {openDialog === 'join' && <JoinFolder folder={folder} audience={audience} onClose={close} />}
       {openDialog === 'leave' && (
         <Confirm title={w.leaveNamed(name)} action={w.leaveNow} run={leave} onClose={close}>
@@ -198,7 +258,7 @@ function FolderRow({ folder }: { folder: GroupFolder }) {
           {isInbox && creator.isSelf && <p>{w.leaveInbox}</p>}
         </Confirm>
       )}
-    </li>
+    </Row>
   )
 }
 

@@ -1,7 +1,7 @@
 /**
  * The folders that the connected peers have shared most recently.
  */
-import { signal } from '@preact/signals'
+import { computed, signal } from '@preact/signals'
 import type { ComponentChildren } from 'preact'
 import { useEffect, useMemo, useState } from 'preact/hooks'
 import { baseNameOf, folderOf } from '../../base/hit-folders.ts'
@@ -9,30 +9,34 @@ import type { News } from '../../node/api/api.ts'
 import { callApi, isViewer } from '../api/client.ts'
 import { groupFolders } from '../api/folders.ts'
 import { peerNameOf, peers } from '../api/live.ts'
-import { FolderCover, FolderIcon } from '../files/cover.tsx'
+import { FolderCover } from '../files/cover.tsx'
 import { type FileListRow, folderRow, visibleRowsOf } from '../files/rows.ts'
-import { DownloadButton } from '../list/download-button.tsx'
+import { DownloadButton, downloadChipOf } from '../list/download-button.tsx'
 import { Holders, PlayButton, RowCheckbox } from '../list/file-row-view.tsx'
+import { RowActions } from '../list/row-actions.tsx'
 import { useSelection } from '../list/selection.ts'
 import { SelectionBar } from '../list/selection-bar.tsx'
 import { groupFolderAt } from '../search/albums.ts'
+import { Kind } from '../ui/kind-icon.tsx'
 import { pathToFolder } from '../ui/routes.ts'
+import { Row } from '../ui/row.tsx'
+import { Title } from '../ui/view.tsx'
 import { isWideViewport } from '../ui/wide.ts'
 import { uiStrings } from '../words/ui-strings.ts'
 
 const SHOWN = { wide: { tiles: 12, lines: 6 }, narrow: { tiles: 6, lines: 4 } }
 const NAMED_PEERS = 3
-/**
- * The polling intervals while some peers have yet to respond and after all have responded, in ms. No event reports a late
- * response or a change to a restricted share.
- */
-const RETRY_MS = 3_000
-const REFRESH_MS = 60_000
+/** The polling interval, in ms. No event reports a late response or a change to a restricted share. */
+const REFRESH_MS = 2_000
+const DAY_MS = 86_400_000
 
 type NewFolderRow = FileListRow & { isTile: boolean }
 
 const NO_NEWS: News & { askedAt: number } = { folders: [], rows: [], cut: [], unanswered: [], askedAt: 0 }
 const news = signal(NO_NEWS)
+
+/** Whether the connected peers have been asked, so that an empty list means that nothing is new. */
+export const hasAskedForNews = computed(() => news.value !== NO_NEWS)
 
 /**
  * Returns the recently shared folders, and polls for them while Home is shown. Group folders are omitted, because Home lists them
@@ -50,8 +54,7 @@ export function useNewFolders(): NewFolderRow[] {
       } catch (error) {
         console.debug('the new folders could not be read', error)
       }
-      if (!ended.signal.aborted)
-        timer = setTimeout(read, news.value.unanswered.length > 0 ? RETRY_MS : REFRESH_MS)
+      if (!ended.signal.aborted) timer = setTimeout(read, REFRESH_MS)
     }
     if (isViewer.value || peers.value.length === 0) news.value = NO_NEWS
     else void read()
@@ -109,14 +112,16 @@ export function NewFolders({ rows }: { rows: readonly NewFolderRow[] }) {
     w.coverage.nodes(all.slice(0, NAMED_PEERS).map(peerNameOf), Math.max(0, all.length - NAMED_PEERS))
   return (
     <section class="news" aria-label={w.news.title}>
-      <h2>{w.news.title}</h2>
+      <Title text={w.news.title} />
+      {lines.length > 0 && <h2 class="unseen">{w.news.others}</h2>}
       {lines.length > 0 && (
-        <ul class="new-lines" aria-label={w.news.others}>
+        <ul class="list new-lines" aria-label={w.news.others}>
           {lines.map(row => (
             <FolderLine key={row.key} row={row} checkbox={checkboxOf(row)} />
           ))}
         </ul>
       )}
+      {tiles.length > 0 && <h2>{w.start.media}</h2>}
       {tiles.length > 0 && (
         <ul class="covers" aria-label={w.browse.items}>
           {tiles.map(row => (
@@ -168,30 +173,39 @@ function FolderTile({ row, checkbox }: FolderProps) {
 
 function FolderLine({ row, checkbox }: FolderProps) {
   const w = uiStrings.value
+  const chip = downloadChipOf(row)
+  const parent = baseNameOf(folderOf(row.path))
+
   return (
-    <li>
-      {checkbox}
-      <FolderIcon />
-      <div>
-        <p>
-          <a class="name" href={pathToFolder(row.place, row.path)} title={tooltipOf(row)}>
-            <bdi>{row.name}</bdi>
-          </a>
-          <bdi class="in-folder">{baseNameOf(folderOf(row.path))}</bdi>
-        </p>
-        <p>
-          <Holders row={row} />
-          <span>
-            {w.files(row.files)}, {w.f.bytes(row.size)}
-          </span>
-          <span>{w.f.shortDate(row.modified)}</span>
-        </p>
-      </div>
-      <span class="col-get">
-        <DownloadButton row={row} />
-      </span>
-    </li>
+    <Row
+      icon={
+        <span class="selectable">
+          <Kind of="folder" />
+          {checkbox}
+        </span>
+      }
+      name={row.name}
+      href={pathToFolder(row.place, row.path)}
+      detail={
+        <span title={tooltipOf(row)}>
+          {parent && <bdi>{parent} · </bdi>}
+          {w.files(row.files)}, {w.f.bytes(row.size)}
+        </span>
+      }
+      person={<Holders row={row} />}
+      state={chip ?? dayOf(row.modified)}
+      action={!chip && <DownloadButton row={row} />}
+      menu={<RowActions row={row} />}
+    />
   )
+}
+
+function dayOf(time: number): string {
+  const { start, f } = uiStrings.value
+  const isOn = (day: number): boolean => new Date(time).toDateString() === new Date(day).toDateString()
+
+  if (isOn(Date.now())) return start.today(f.time(time))
+  return isOn(Date.now() - DAY_MS) ? start.yesterday : f.shortDate(time)
 }
 
 function tooltipOf({ path, modified }: FileListRow): string {

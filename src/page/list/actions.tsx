@@ -36,7 +36,8 @@ export async function queueDownloads(wanted: readonly FileListRow[]): Promise<bo
 
   if (failed[0] === undefined) showToast(w.browse.queued(namesOf(rows)))
   else showWarningToast(prefixErrorText(w.list.notQueued(namesOf(failed)), explainError(failed[0].error)))
-  if (failed.length === 0) void mentionResharing(`${w.browse.queued(namesOf(rows))}.`)
+  if (failed.length === 0 && rows.some(({ restricted }) => !restricted))
+    void mentionResharing(`${w.browse.queued(namesOf(rows))}.`)
   return failed.length === 0
 }
 

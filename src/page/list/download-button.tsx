@@ -2,40 +2,60 @@
  * A button that downloads a row's file or folder, or else shows its download state.
  */
 
+import { Clock, Download as DownloadIcon, RefreshCw } from 'lucide'
+import type { VNode } from 'preact'
 import type { Download } from '../../node/api/api.ts'
 import { downloadHistory, status } from '../api/live.ts'
 import { locateOwnFolder } from '../files/own-folder.ts'
 import { type FileListRow, isPeerLocation } from '../files/rows.ts'
+import { FollowLink, followOf } from '../follow/follow-button.tsx'
 import { groupFolderAt } from '../search/albums.ts'
 import { downloadProgressText, fractionDone } from '../transfers/progress.ts'
+import { Chip } from '../ui/chip.tsx'
+import { Icon } from '../ui/icon.tsx'
 import { pathTo, pathToFolder } from '../ui/routes.ts'
+import { SavedChip } from '../ui/saved-chip.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
 import { queueDownloads } from './actions.tsx'
 import { downloadOf, pendingDownloadOf } from './row-downloads.ts'
 
+const TONES = { queued: 'wait', finding: 'wait', paused: 'plain', failed: 'bad' } as const
+
 /** @param label - if set, the button is prominent and shows this text */
 export function DownloadButton({ row, label }: { row: FileListRow; label?: string }) {
+  return downloadChipOf(row) ?? <StartButton row={row} label={label} />
+}
+
+/** Returns the state of a row that this node has, or is downloading. Undefined if a download can be started. */
+export function downloadChipOf(row: FileListRow): VNode | undefined {
   const w = uiStrings.value
-  const { name, target, isFolder } = row
   const download = downloadOf(row)
+  const follow = row.isFolder ? followOf(row.target ?? '', row.followed) : undefined
+  if (follow !== undefined && follow.only === undefined && follow.obstacle !== 'other-network')
+    return <FollowLink follow={follow} name={row.name} />
   if (hasLocally(row, download)) return <LocalCopyLink row={row} download={download} />
-  if (target === null || !isPeerLocation(row.place)) return null
+  if (row.target === null || !isPeerLocation(row.place)) return undefined
+
   const pending = download?.state === 'failed' ? download : pendingDownloadOf(row)
   const mayConfirm = row.update !== undefined && pending?.confirmation !== undefined
-  if (pending !== undefined && pending.state !== 'done' && !mayConfirm) {
-    const { state } = pending
-    return (
-      <a
-        class={state === 'failed' ? 'trouble' : ''}
-        href={pathTo('transfers')}
-        title={downloadProgressText(pending, w)}
-      >
-        {state === 'downloading' || state === 'verifying'
-          ? `${Math.floor(fractionDone(pending) * 100)} %`
-          : w.list.states[state]}
-      </a>
-    )
-  }
+  if (pending === undefined || pending.state === 'done' || mayConfirm) return undefined
+
+  const { state } = pending
+  return (
+    <a class="chip-link" href={pathTo('transfers')} title={downloadProgressText(pending, w)}>
+      {state === 'downloading' || state === 'verifying' ? (
+        <Chip tone="busy">{Math.floor(fractionDone(pending) * 100)} %</Chip>
+      ) : (
+        <Chip tone={TONES[state]}>{w.list.states[state]}</Chip>
+      )}
+    </a>
+  )
+}
+
+function StartButton({ row, label }: { row: FileListRow; label: string | undefined }) {
+  const w = uiStrings.value
+  const { name, target, isFolder } = row
+  if (target === null || !isPeerLocation(row.place)) return null
 
   if (row.update !== undefined) {
     return (
@@ -45,6 +65,7 @@ export function DownloadButton({ row, label }: { row: FileListRow; label?: strin
         aria-label={`${w.update.action}: ${name}`}
         onClick={() => void queueDownloads([row])}
       >
+        <Icon of={RefreshCw} />
         {w.update.action}
       </button>
     )
@@ -65,6 +86,7 @@ export function DownloadButton({ row, label }: { row: FileListRow; label?: strin
         aria-label={label === undefined ? accessibleName : undefined}
         onClick={() => void queueDownloads([row])}
       >
+        <Icon of={isLater ? Clock : DownloadIcon} />
         {label ?? (isLater ? w.getLater : w.get)}
       </button>
     </>
@@ -96,12 +118,9 @@ function LocalCopyLink({
   const shared = album ? pathToFolder(`group-folder:${album.id}`) : own && pathToFolder(own.place, own.path)
   const href =
     download?.state === 'done' && !download.missing ? pathToFolder(`download:${download.id}`) : shared
-  const text = uiStrings.value.youHaveIt
-  return href ? (
-    <a class="mine" href={href}>
-      {text}
+  return (
+    <a class="chip-link" href={href || undefined} title={uiStrings.value.youHaveIt}>
+      <SavedChip />
     </a>
-  ) : (
-    <span class="mine">{text}</span>
   )
 }

@@ -1,12 +1,14 @@
 /**
  * The list of files and folders, with its column headings, keyboard handling and viewer.
  */
+import type { ComponentChildren } from 'preact'
 import { useCallback, useState } from 'preact/hooks'
 import { type FileListRow, isPlayable, type VisibleRow } from '../files/rows.ts'
 import { explainError } from '../ui/attempt.ts'
 import { useCloseOnBack } from '../ui/close-on-back.ts'
 import { ActivityIndicator } from '../ui/parts.tsx'
 import { pathToFolder } from '../ui/routes.ts'
+import { isWideViewport } from '../ui/wide.ts'
 import { uiStrings } from '../words/ui-strings.ts'
 import { useExpandedFolders } from './expanded-folders.ts'
 import { FileRowView, formatOf } from './file-row-view.tsx'
@@ -16,8 +18,14 @@ import type { SortOrder } from './sort-menu.tsx'
 import { Viewer } from './viewer.tsx'
 import { VirtualList } from './virtual-list.tsx'
 
+/** The row heights, in px. */
+const ROW_HEIGHT = { compact: 40, stacked: 58, narrowResult: 68 }
+const PASSAGE_HEIGHT = { wide: 24, narrow: 38 }
+
 interface Props {
   label: string
+  /** The heading of a section of search results. */
+  heading?: ComponentChildren
   /** The top-level rows. Rows that are not loaded are undefined. */
   rows: ReadonlyArray<FileListRow | undefined>
   /** The kind of list. In a `folder` list, all rows have the same provider and parent folder. */
@@ -45,6 +53,15 @@ export function FileList(props: Props) {
   const hasDurations = lines.some(({ row }) => row?.duration)
   const hasFormats = lines.some(({ row }) => row && formatOf(row))
   const hasTimes = lines.some(({ row }) => (row?.datePrecision ?? 'day') !== 'day')
+  const hasFolders = rows.some(row => row?.isFolder !== false)
+  const hasPassages = rows.some(row => row?.passage)
+
+  const isWide = isWideViewport.value
+  const isMusic = !hasPassages && rows.filter(row => row && isPlayable(row)).length > rows.length / 2
+  const isCompact = isWide && (kind === 'folder' || isMusic)
+  const layout = isCompact ? 'compact' : isWide || kind === 'folder' ? 'stacked' : 'narrowResult'
+  const lineHeight = ROW_HEIGHT[layout] + (hasPassages ? PASSAGE_HEIGHT[isWide ? 'wide' : 'narrow'] : 0)
+
   const onLinesRendered = useCallback(
     (from: number, to: number) => onRendered?.(lines[from]?.index ?? 0, (lines[to - 1]?.index ?? 0) + 1),
     [lines, onRendered]
@@ -59,6 +76,7 @@ export function FileList(props: Props) {
         row={row}
         line={line}
         kind={kind}
+        isCompact={isCompact}
         href={hrefOf(row)}
         marked={marked}
         isSelected={selection.has(row)}
@@ -70,13 +88,14 @@ export function FileList(props: Props) {
   }
   return (
     <div
-      class={`file-list of-${kind} ${hasAudio ? '' : 'no-audio'} ${hasDurations ? '' : 'no-durations'} ${hasFormats ? '' : 'no-formats'} ${hasTimes ? 'with-times' : ''}`}
+      class={`file-list of-${kind} ${isCompact ? 'compact' : 'stacked'} ${hasFolders ? '' : 'no-folders'} ${hasAudio ? '' : 'no-audio'} ${hasDurations ? '' : 'no-durations'} ${hasFormats ? '' : 'no-formats'} ${hasTimes ? 'with-times' : ''}`}
     >
       <div class="table">
-        <Headings {...props} lines={lines} />
+        {isCompact && props.heading}
+        <Headings {...props} lines={lines} isCompact={isCompact} />
         <VirtualList
           total={lines.length}
-          hasPassages={rows.some(row => row?.passage)}
+          lineHeight={lineHeight}
           label={label}
           onRendered={onLinesRendered}
           onKeyDown={event => onKey(event, lines, selection, toggle) && event.preventDefault()}
@@ -130,7 +149,14 @@ function extend(selection: RowSelection, from: VisibleRow, to: VisibleRow, all: 
   selection.set(isBack ? [from] : [from, to], !isBack, all)
 }
 
-function Headings({ order, onSortChange, selection, lines }: Props & { lines: readonly VisibleRow[] }) {
+function Headings({
+  heading,
+  order,
+  onSortChange,
+  selection,
+  lines,
+  isCompact
+}: Props & { lines: readonly VisibleRow[]; isCompact: boolean }) {
   const w = uiStrings.value
   const columns = ['name', 'holders', 'modified', 'format', 'duration', 'size'] as const
   const isAny = selection.selected.size > 0
@@ -144,28 +170,30 @@ function Headings({ order, onSortChange, selection, lines }: Props & { lines: re
           indeterminate={isAny && selection.selected.size < lines.filter(({ lack }) => !lack).length}
           onChange={() => (isAny ? selection.clear() : selection.set(lines, true))}
         />
-        <span aria-hidden="true">{w.list.selectAll}</span>
+        {!isCompact && !heading && <span aria-hidden="true">{w.list.selectAll}</span>}
       </label>
-      {columns.map(sort => {
-        const label = w.list.columns[sort]
-        const currentOrder = order.sort === sort ? order.order : undefined
-        const isNextAscending =
-          currentOrder === undefined ? sort === 'name' || sort === 'format' : currentOrder === 'desc'
-        return (
-          <span key={sort} class={`col-${sort}`}>
-            <button
-              type="button"
-              class="link"
-              data-repeats
-              data-order={currentOrder}
-              aria-pressed={currentOrder !== undefined}
-              onClick={() => onSortChange({ sort, order: isNextAscending ? 'asc' : 'desc' })}
-            >
-              {label}
-            </button>
-          </span>
-        )
-      })}
+      {!isCompact && heading}
+      {isCompact &&
+        columns.map(sort => {
+          const label = w.list.columns[sort]
+          const currentOrder = order.sort === sort ? order.order : undefined
+          const isNextAscending =
+            currentOrder === undefined ? sort === 'name' || sort === 'format' : currentOrder === 'desc'
+          return (
+            <span key={sort} class={`col-${sort}`}>
+              <button
+                type="button"
+                class="link"
+                data-repeats
+                data-order={currentOrder}
+                aria-pressed={currentOrder !== undefined}
+                onClick={() => onSortChange({ sort, order: isNextAscending ? 'asc' : 'desc' })}
+              >
+                {label}
+              </button>
+            </span>
+          )
+        })}
     </div>
   )
 }

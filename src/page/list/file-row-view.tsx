@@ -7,22 +7,26 @@ import { Fragment } from 'preact'
 import { formatDurationAndBitrate, formatTags } from '../../base/format-tags.ts'
 import { folderOf } from '../../base/hit-folders.ts'
 import { peerNameOf } from '../api/live.ts'
-import { FileIcon, FolderCover } from '../files/cover.tsx'
+import { FolderCover } from '../files/cover.tsx'
 import { type FileListRow, isOffline, isPlayable, type VisibleRow } from '../files/rows.ts'
 import { currentTrack, play } from '../player/playback.ts'
 import { Icon } from '../ui/icon.tsx'
+import { iconKindOf, Kind } from '../ui/kind-icon.tsx'
 import { extensionLabelOf, splitByMatches as markedParts } from '../ui/kinds.ts'
+import { Menu } from '../ui/menu.tsx'
+import { Avatar } from '../ui/person.tsx'
 import { pathToFolder } from '../ui/routes.ts'
 import { isWideViewport } from '../ui/wide.ts'
 import { uiStrings } from '../words/ui-strings.ts'
 import { DownloadButton } from './download-button.tsx'
-
-const NAMED_HOLDERS = { wide: 2, narrow: 1 }
+import { RowActions } from './row-actions.tsx'
 
 interface Props {
   row: FileListRow
   line: VisibleRow
   kind: 'results' | 'folder'
+  /** Whether the facts are in columns, instead of under the name. */
+  isCompact: boolean
   /** The link target if the row is a folder. */
   href: string
   marked: string
@@ -36,6 +40,7 @@ export function FileRowView({
   row,
   line,
   kind,
+  isCompact,
   href,
   marked,
   isSelected,
@@ -45,13 +50,61 @@ export function FileRowView({
 }: Props) {
   const w = uiStrings.value
   const { name, isFolder, tags, passage, matches = [] } = row
-  const isStacked = kind === 'results' && !isWideViewport.value
+  const isStacked = !isCompact && !isWideViewport.value
   const count = isFolder && !row.isUncounted ? w.files(row.files) : ''
   // The tags add nothing if the name contains the title, and a folder view's heading or the path shows the rest.
   const showsAlbum =
     kind === 'folder' || Object.values(tags ?? {}).every((tag = '') => row.path.includes(tag))
   const isRepetition = showsAlbum && tags?.title !== undefined && name.includes(tags.title)
   const isPlaying = currentTrack.value?.place === row.place && currentTrack.value.path === row.path
+
+  const title = (
+    <>
+      {isFolder ? (
+        <a class="name" href={href} title={name}>
+          <Marked text={name} words={marked} />
+        </a>
+      ) : (
+        <button type="button" class="name" title={name} onClick={onOpen}>
+          <Marked text={name} words={marked} />
+        </button>
+      )}
+      <RowMarks row={row} />
+    </>
+  )
+  const whereabouts = (
+    <span class="whereabouts">
+      {isStacked && <Holders row={row} />}
+      <ParentFolders row={row} marked={marked} />
+    </span>
+  )
+  const notes = (
+    <>
+      {row.showsMatches && !row.isHeading && (
+        <span class="matches">{w.list.matchingFiles(matches.length)}</span>
+      )}
+      {tags && !isRepetition && (
+        <span class="music-tags">
+          <Marked text={formatTags(tags)} words={marked} />
+        </span>
+      )}
+    </>
+  )
+  const facts = (
+    <span class="facts">
+      {isCompact && <Holders row={row} />}
+      <span class="col-modified">
+        {kind === 'results' ? w.f.shortDate(row.modified, row.datePrecision) : w.f.date(row.modified)}
+      </span>
+      <span class="col-format">{(isCompact || isPlayable(row)) && formatOf(row)}</span>
+      <span class="col-duration">{formatDurationAndBitrate({ duration: row.duration })}</span>
+      <span class="col-size">
+        {count !== '' && `${count}, `}
+        {!row.isUncounted && w.f.bytes(row.size)}
+      </span>
+    </span>
+  )
+
   return (
     <div
       class={`line ${isFolder ? 'folder' : ''} ${kind === 'results' ? 'hit' : ''} ${row.isHeading ? 'heading' : ''} ${isPlaying ? 'playing' : ''}`}
@@ -70,55 +123,40 @@ export function FileRowView({
             <Icon of={ChevronRight} />
           </button>
         )}
-        {isFolder ? <FolderCover folder={row} /> : <FileIcon mime={row.mime} />}
-        {isFolder ? (
-          <a class="name" href={href} title={name}>
-            <Marked text={name} words={marked} />
-          </a>
+        {isFolder ? <FolderCover folder={row} /> : <Kind of={iconKindOf(name)} />}
+        {isCompact ? (
+          <>
+            {title}
+            {whereabouts}
+            {notes}
+          </>
         ) : (
-          <button type="button" class="name" title={name} onClick={onOpen}>
-            <Marked text={name} words={marked} />
-          </button>
-        )}
-        <RowMarks row={row} />
-        <span class="whereabouts">
-          {isStacked && <Holders row={row} />}
-          <ParentFolders row={row} marked={marked} />
-        </span>
-        {row.showsMatches && !row.isHeading && (
-          <span class="matches">{w.list.matchingFiles(matches.length)}</span>
-        )}
-        {tags && !isRepetition && (
-          <span class="music-tags">
-            <Marked text={formatTags(tags)} words={marked} />
-          </span>
+          <div class="stack">
+            <p class="first">{title}</p>
+            <p class="detail">
+              {kind === 'results' && whereabouts}
+              {facts}
+              {notes}
+            </p>
+            {passage && (
+              <p class="passage">
+                {passage.page !== undefined && <span>{w.inside.page(passage.page)}</span>}
+                <Marked text={passage.text} words={marked} isProse />
+              </p>
+            )}
+          </div>
         )}
       </div>
-      <p class="facts">
-        {!isStacked && <Holders row={row} />}
-        {isStacked && count !== '' && <span>{count}</span>}
-        <span class="col-modified">
-          {kind === 'results' ? w.f.shortDate(row.modified, row.datePrecision) : w.f.date(row.modified)}
-        </span>
-        <span class="col-format">{formatOf(row)}</span>
-        <span class="col-duration">{formatDurationAndBitrate({ duration: row.duration })}</span>
-        <span class="col-size">
-          {!isStacked && count !== '' && `${count}, `}
-          {!row.isUncounted && w.f.bytes(row.size)}
-        </span>
-      </p>
+      {isCompact ? facts : !isStacked && <Holders row={row} />}
       <span class="col-play">
         <PlayButton row={row} />
       </span>
       <span class="col-get">
         <DownloadButton row={row} />
       </span>
-      {passage && (
-        <p class="passage">
-          {passage.page !== undefined && <span>{w.inside.page(passage.page)}</span>}
-          <Marked text={passage.text} words={marked} isProse />
-        </p>
-      )}
+      <Menu about={name}>
+        <RowActions row={row} showsParent={kind === 'results'} />
+      </Menu>
     </div>
   )
 }
@@ -201,23 +239,25 @@ export function Holders({ row: { holders, have, origin } }: { row: FileListRow }
     .filter(({ state }) => state !== 'denied')
     .map(({ peerId, nickname, state, role }) => ({
       place: peerId,
+      nickname: nickname || peerNameOf(peerId),
       role,
       name: `${nickname || peerNameOf(peerId)}${state === 'away' ? ` (${w.group.offline})` : ''}`
     }))
   if (named.length === 0)
     return <span class="col-holders">{have || holders.length === 0 ? w.onThisComputer : w.goneHit}</span>
-  if (origin?.place === 'shares') named.unshift({ place: origin.place, role: origin.role, name: w.list.you })
+  if (origin?.place === 'shares')
+    named.unshift({ place: origin.place, role: origin.role, name: w.list.you, nickname: '' })
 
-  const max = NAMED_HOLDERS[isWideViewport.value ? 'wide' : 'narrow']
   const described = named.map(({ name, role }) => (role ? `${name}: ${w.list.roles[role]}` : name))
   return (
     <span class="col-holders" title={described.join(', ')}>
-      {named.slice(0, max).map(({ place, name, role }) => (
-        <a key={place} href={minorLink(place)} data-role={role}>
-          <bdi>{name}</bdi>
+      {named.slice(0, 1).map(({ place, name, nickname, role }) => (
+        <a key={place} href={minorLink(place)} data-role={role} class="person">
+          {place !== 'shares' && <Avatar peerId={place} name={nickname} />}
+          <bdi class="cut">{name}</bdi>
         </a>
       ))}
-      {named.length > max && `+${named.length - max}`}
+      {named.length > 1 && `+${named.length - 1}`}
     </span>
   )
 }

@@ -4,12 +4,8 @@
 import type { ComponentChildren } from 'preact'
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { hash } from '../ui/routes.ts'
-import { isWideViewport } from '../ui/wide.ts'
 import { renderedRange } from './rendered-range.ts'
 
-/** The row heights, in px. */
-const ROW_HEIGHT = { wide: 38, narrow: 60 }
-const PASSAGE_ROW_HEIGHT = { wide: 60, narrow: 98 }
 const TILE_WIDTH = 168
 const MIN_COLUMNS = 3
 /** The delay before `onRendered` is called, in ms, so that listing pages which are scrolled past quickly are not fetched. */
@@ -18,8 +14,8 @@ const SETTLE_MS = 60
 interface Props {
   total: number
   isGrid?: boolean
-  /** Whether rows need room for a passage. */
-  hasPassages?: boolean
+  /** The height of a list's rows, in px. */
+  lineHeight?: number
   label: string
   /** Called with the range of rendered items, `from` up to `to`, and again whenever the range changes. */
   onRendered(from: number, to: number): void
@@ -31,7 +27,7 @@ interface Props {
 export function VirtualList({
   total,
   isGrid = false,
-  hasPassages,
+  lineHeight = TILE_WIDTH,
   label,
   onRendered,
   onKeyDown,
@@ -59,7 +55,6 @@ export function VirtualList({
   const isMeasured = width > 0
   useScrollRestoration(isMeasured)
   const columns = isGrid ? Math.max(MIN_COLUMNS, Math.floor(width / TILE_WIDTH)) : 1
-  const lineHeight = (hasPassages ? PASSAGE_ROW_HEIGHT : ROW_HEIGHT)[isWideViewport.value ? 'wide' : 'narrow']
   const rowHeight = isGrid && isMeasured ? Math.floor(width / columns) : lineHeight
   const [from, to] = renderedRange({ total, columns, rowHeight, scrolled, height, spare: isGrid ? 1 : 8 })
   useEffect(() => {

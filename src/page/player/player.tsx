@@ -7,10 +7,10 @@ import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { formatDurationAndBitrate } from '../../base/format-tags.ts'
 import { folderOf } from '../../base/hit-folders.ts'
 import { connectionState, downloadAt, isOnline, peerNameOf } from '../api/live.ts'
-import { KindIcon } from '../files/cover.tsx'
 import { useBlobUrl } from '../files/thumbnails.ts'
 import { BrowseLink } from '../ui/browse-link.tsx'
 import { Icon } from '../ui/icon.tsx'
+import { Kind } from '../ui/kind-icon.tsx'
 import { ActivityIndicator } from '../ui/parts.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
 import { AudioController, isPaused, playbackOutage, type UnplayableListener } from './audio-controller.ts'
@@ -63,7 +63,7 @@ export function Player({ onUnplayable }: { onUnplayable: UnplayableListener }) {
   return (
     <section class="player" aria-label={w.player.title}>
       <span class="cover" data-kind="sound">
-        {cover === undefined ? <KindIcon kind="sound" /> : <img src={cover} alt="" />}
+        {cover === undefined ? <Kind of="sound" /> : <img src={cover} alt="" />}
       </span>
       <p role="status">
         <b title={current?.name}>

@@ -56,14 +56,16 @@ export function Reader({ file, bytes, decoded: detected, isCut }: Props) {
             {showsSource ? w.showFormatted : w.showSource}
           </button>
         )}
-        <label>
-          {w.encoding}
-          <select value={encoding} onChange={({ currentTarget }) => setEncoding(currentTarget.value)}>
-            {[...new Set([...ENCODINGS, detected.encoding])].map(each => (
-              <option key={each}>{each}</option>
-            ))}
-          </select>
-        </label>
+        {detected.encoding !== 'utf-8' && (
+          <label>
+            {w.encoding}
+            <select value={encoding} onChange={({ currentTarget }) => setEncoding(currentTarget.value)}>
+              {[...new Set([...ENCODINGS, detected.encoding])].map(each => (
+                <option key={each}>{each}</option>
+              ))}
+            </select>
+          </label>
+        )}
       </p>
       {shownLayout === 'markdown' && <link rel="stylesheet" href="formulas.css" />}
       {/* biome-ignore lint/a11y/noNoninteractiveTabindex: a keyboard scrolls only a focused element. */}

@@ -9,7 +9,7 @@ import { download } from '../api/live.ts'
 import { type ErrorText, explainError } from '../ui/attempt.ts'
 import type { FetchAction } from '../ui/input-action.ts'
 import { openIfInvitation, receiveInvitation } from '../ui/invitation.ts'
-import { mentionResharing } from '../ui/reshare-notice.tsx'
+import { mentionResharingOf } from '../ui/reshare-notice.tsx'
 import { navigate } from '../ui/routes.ts'
 import { filteredQuery, NO_FILTER, type ResultFilter } from './filter.ts'
 import { MAX_TTL, recordFlood, wasMapOpened } from './floods.ts'
@@ -230,7 +230,7 @@ export async function fetchTarget({ target, isCode, bootstrap, rendezvous }: Fet
     const { id } = await download(target, { signal, ...(rendezvous?.length ? { rendezvous } : {}) })
     if (target.startsWith('p2p:')) pastedLinks.set(id, target)
     navigate('transfers')
-    if (!isCode) await mentionResharing('')
+    if (!isCode) mentionResharingOf(id)
   }
   const join = async (error: unknown): Promise<void> => {
     if (!(error instanceof ApiError && error.reason === 'invitation-code')) throw error

@@ -108,7 +108,8 @@ function common({
   ownFolder,
   modified = 0,
   isCopy,
-  isSimilar
+  isSimilar,
+  restricted
 }: FileResult): Partial<FileListRow> {
   const whole = holders.filter(({ isPartial, denied }) => !isPartial && !denied)
   const owner = whole.find(holder => holder.isCopy === false)
@@ -131,6 +132,7 @@ function common({
     modified,
     isCopy,
     isSimilar,
+    restricted,
     origin: origin && { place: placeOf(origin), path: origin.path, role: roleOf(origin, owner) },
     holders: peers.filter(({ peerId }, i) => peers.findIndex(each => each.peerId === peerId) === i),
     copies: whole

@@ -1,8 +1,10 @@
 /**
  * Tells the owner at the first download that downloads are reshared, and offers to turn that off.
  */
+
+import { effect, untracked } from '@preact/signals'
 import { callApi, isAdmin, storageKey } from '../api/client.ts'
-import { refreshState } from '../api/live.ts'
+import { downloadAt, refreshState } from '../api/live.ts'
 import { uiStrings } from '../words/ui-strings.ts'
 import { showErrorToast, showToast } from './toast.tsx'
 
@@ -28,6 +30,17 @@ export async function mentionResharing(lead: string): Promise<void> {
       </button>
     )
   )
+}
+
+/** Shows the notice for a link's download, once its source has shown that the share is public. */
+export function mentionResharingOf(id: string): void {
+  effect(function (this: { dispose(): void }) {
+    const download = downloadAt(`download:${id}`)
+    if (download !== undefined && download.bytesDone === 0 && download.state !== 'done') return
+
+    this.dispose()
+    if (download !== undefined && !download.restricted) untracked(() => void mentionResharing(''))
+  })
 }
 
 async function turnOff(): Promise<void> {

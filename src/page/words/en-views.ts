@@ -2,6 +2,18 @@
  * The English strings of Home, the search results and the state of a saved folder.
  */
 export const EN_VIEWS = {
+  start: {
+    attention: 'Needs your attention',
+    media: 'Pictures and music',
+    today: (time: string): string => `Today, ${time}`,
+    yesterday: 'Yesterday',
+    nothing: 'Nothing new yet',
+    nothingHelp: 'The folders that other people share appear here.',
+    problem: 'Needs a decision',
+    undelivered: (names: string, n: number, to: string): string =>
+      `${names} ${n === 1 ? 'has' : 'have'} not reached ${to} yet.`
+  },
+  found: { inNames: 'In names', openParent: 'Open its folder' },
   saved: {
     conflicts: (n: number): string => (n === 1 ? '1 conflict' : `${n} conflicts`),
     confirm: 'Confirm the update',

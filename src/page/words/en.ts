@@ -496,7 +496,7 @@ export const en = {
   },
 
   findHint: 'Search, or enter a code',
-  nobodyYet: 'Nobody is online yet. People on the same Wi-Fi appear automatically within seconds.',
+  nobodyYet: 'People on this network appear as soon as they start p2pnode.',
   invite: 'Connect by address',
   inviteHelp: 'Ask the other person to choose “Connect by address” and paste this address:',
   inviteUnreachable:
@@ -566,10 +566,10 @@ export const en = {
   kinds: {
     all: 'All',
     folder: 'Folders',
+    text: 'Documents',
     picture: 'Pictures',
     video: 'Video',
     sound: 'Audio',
-    text: 'Documents',
     other: 'Other'
   },
   kindLabel: 'File type',

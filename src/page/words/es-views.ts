@@ -4,6 +4,17 @@
 import type { EN_VIEWS } from './en-views.ts'
 
 export const ES_VIEWS: typeof EN_VIEWS = {
+  start: {
+    attention: 'Requiere tu atención',
+    media: 'Fotos y música',
+    today: (time: string): string => `Hoy, ${time}`,
+    yesterday: 'Ayer',
+    nothing: 'Aún no hay novedades',
+    nothingHelp: 'Aquí aparecen las carpetas que comparten los demás.',
+    problem: 'Debes decidir',
+    undelivered: (names: string, _: number, to: string): string => `${to} aún no ha recibido ${names}.`
+  },
+  found: { inNames: 'En los nombres', openParent: 'Abrir su carpeta' },
   saved: {
     conflicts: (n: number): string => (n === 1 ? '1 conflicto' : `${n} conflictos`),
     confirm: 'Confirma los cambios',

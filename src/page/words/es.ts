@@ -485,7 +485,7 @@ export const es: UiStrings = {
   },
 
   findHint: 'Texto o código',
-  nobodyYet: 'Todavía no hay nadie más. En la misma wifi, los demás aparecen solos en unos segundos.',
+  nobodyYet: 'Las personas de esta red aparecen en cuanto inician p2pnode.',
   invite: 'Conectar por dirección',
   inviteHelp: 'Pide a la otra persona que elija «Conectar por dirección» y pegue esta dirección:',
   inviteUnreachable:
@@ -558,10 +558,10 @@ export const es: UiStrings = {
   kinds: {
     all: 'Todo',
     folder: 'Carpetas',
+    text: 'Documentos',
     picture: 'Imágenes',
     video: 'Vídeo',
     sound: 'Audio',
-    text: 'Documentos',
     other: 'Otros'
   },
   kindLabel: 'Tipo de archivo',

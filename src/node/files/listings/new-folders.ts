@@ -31,8 +31,11 @@ import type { PeerFolders } from './peer-folders.ts'
 import type { SavedStateOf } from './saved-folders.ts'
 
 const WAIT_MS = 1_000
-/** How long a response is cached. It must expire, because the catalog does not report changes to restricted shares. */
-const REUSE_MS = 30_000
+/**
+ * How long a response is cached. It must expire, because the catalog does not report changes to restricted shares. It grows with
+ * the number of peers and with the peer's response time, which bounds the load that a polling client causes.
+ */
+const REUSE = { minMs: 1_500, maxMs: 30_000, perPeerMs: 100, perResponseMs: 5 }
 /** The minimum clock skew that is corrected, in ms. A smaller difference may be due to response latency. */
 const SKEW_MS = 30_000
 const MAX_FUTURE_DATES = 2_000
@@ -127,7 +130,7 @@ export class NewFolders {
 
   async #load(peer: PeerKey, response: CachedResponse, publicOnly: boolean): Promise<void> {
     const { clock, stopped, onError } = this.#ports
-    response.expiresAt = clock.steadyNow() + REUSE_MS
+    response.expiresAt = clock.steadyNow() + REUSE.maxMs
     try {
       response.items = await this.#request(peer, response, { signal: stopped, publicOnly })
     } catch (error) {
@@ -139,8 +142,16 @@ export class NewFolders {
 
   /** Returns a peer's albums and photo folders, and one folder for the rest of each share. */
   async #request(peerId: PeerKey, response: CachedResponse, options: AskOptions): Promise<NewFolder[]> {
-    const { folders, clock } = this.#ports
+    const { folders, clock, connectedPeers } = this.#ports
+    const askedAt = clock.steadyNow()
     const page = await folders.newestFolders(peerId, options)
+    const reuseMs = Math.max(
+      REUSE.minMs,
+      REUSE.perPeerMs * connectedPeers().length,
+      REUSE.perResponseMs * (clock.steadyNow() - askedAt)
+    )
+    response.expiresAt = Math.min(response.expiresAt, askedAt + reuseMs)
+
     const skew = (page.now ?? clock.now()) - clock.now()
     const listed = page.items.map(item =>
       listedFolder(peerId, item, this.#dateOf(peerId, item, Math.abs(skew) > SKEW_MS ? skew : 0))

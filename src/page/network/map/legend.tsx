@@ -25,6 +25,7 @@ export function MapLegend({ flood }: { flood: Flood | undefined }) {
       {flood !== undefined && <Hops flood={flood} />}
       {flood !== undefined && <p>{w.messages(flood.messages)}</p>}
       {!isAlone && !isViewer.value && <QueryForm flood={flood} />}
+      {!isAlone && !isViewer.value && <small>{w.onlyPublic}</small>}
       {flood !== undefined && <Legend flood={flood} />}
     </section>
   )

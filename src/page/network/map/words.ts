@@ -12,6 +12,8 @@ const en = {
   restTitle: 'Search for something and watch the query spread',
   viewerTitle: 'Connected nodes',
   rest: 'Your neighbours are drawn closest to you, and their neighbours further out. A query goes to your neighbours first, and they forward it.',
+  onlyPublic:
+    'The Map searches only public files. To find files that are shared only with you, use the search field at the top.',
   alone: 'No peers are connected yet, so there is nobody to query.',
   asked: (text: string) => `You searched for “${text}”`,
   ttl: (ttl: number) =>
@@ -68,6 +70,8 @@ const en = {
 const es: typeof en = {
   restTitle: 'Busca algo y mira cómo se extiende',
   viewerTitle: 'Quién está conectado',
+  onlyPublic:
+    'El mapa solo busca archivos públicos. Para encontrar los que se comparten solo contigo, usa el campo de búsqueda de arriba.',
   rest: 'Cerca de ti están tus vecinos, y detrás de ellos los suyos. Una consulta va primero a tus vecinos, y ellos la pasan.',
   alone: 'Todavía no hay nadie más, así que no hay a quién preguntar.',
   asked: text => `Has buscado «${text}»`,
