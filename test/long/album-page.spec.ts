@@ -246,6 +246,7 @@ describe(`the web UI for albums${chromium === undefined ? ' [skipped: no chromiu
       within
     )
     await writeFiles(own.path, { 'essay.txt': 'essay', 'sheet.txt': 'sheet' })
+    await page.locator('.notice', { hasText: 'has not reached node0' }).getByText('Details').click()
     for (const text of ['essay.txt: received', 'sheet.txt: not handed in'])
       await page.getByText(text).waitFor()
     await audit(page, 'inbox')

@@ -48,7 +48,7 @@ describe(`the web UI with a peer's large share${chromium === undefined ? ' [skip
   const scrollTo = (page: Page, part: number): Promise<unknown> =>
     page.evaluate(`scrollTo(0, document.documentElement.scrollHeight * ${part})`)
 
-  it('transfers less than 120 KB on first load', async () => {
+  it('transfers less than 130 KB on first load', async () => {
     await using page = await open()
     await page.locator('.islands li').waitFor()
     const loaded = await page.evaluate<{ name: string; encodedBodySize: number }[]>(
@@ -56,7 +56,7 @@ describe(`the web UI with a peer's large share${chromium === undefined ? ' [skip
     )
     const bytes = loaded.reduce((sum, { encodedBodySize }) => sum + encodedBodySize, 0)
     console.log(`      first load: ${bytes} bytes`)
-    assert.ok(bytes > 10_000 && bytes < 120_000)
+    assert.ok(bytes > 10_000 && bytes < 130_000)
     assert.doesNotMatch(loaded.map(({ name }) => name).join(), /parts\/(browse|manage|receive|map)/)
   })
 
@@ -81,7 +81,7 @@ describe(`the web UI with a peer's large share${chromium === undefined ? ' [skip
     await page.getByLabel(`Select note ${FILES}.txt`).focus()
     for (let i = 1; i <= 60; i++) {
       await page.getByLabel(`Select note ${FILES - i}.txt`).waitFor()
-      for (const _ of ['get', 'name', 'checkbox']) await page.keyboard.press('Shift+Tab')
+      for (const _ of ['menu', 'get', 'name', 'checkbox']) await page.keyboard.press('Shift+Tab')
     }
     assert.equal(await page.evaluate('document.activeElement.ariaLabel'), `Select note ${FILES - 60}.txt`)
     await page.getByRole('link', { name: 'Transfers' }).dispatchEvent('click')

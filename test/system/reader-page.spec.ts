@@ -131,6 +131,12 @@ describe(`The reader and the video player${chromium === undefined ? ' [skipped: 
     await dialog.getByText('Да').waitFor()
   })
 
+  it('offers no other encoding for a text in UTF-8', async () => {
+    await using dialog = await open('Notes/brackets.md')
+    await dialog.locator('.reader[aria-busy=false] section').waitFor()
+    assert.equal(await dialog.getByLabel('Encoding').count(), 0)
+  })
+
   it('stays usable with a huge line, deep nesting and a million lines @long', async () => {
     for (const [name, note] of Object.entries({
       'line.js': 'Only the first 1 MiB',

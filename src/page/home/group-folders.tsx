@@ -207,10 +207,16 @@ function FolderRow({ folder }: { folder: GroupFolder }) {
       )}
     </>
   )
+  const { handIns = [] } = folder
+  const received = handIns.filter(({ state }) => state === 'received').length
+  const summary =
+    received > 0 && received === handIns.length
+      ? w.handedIn(peerDisplayName(creator), received, received)
+      : audience
   const detail = !isGroupMember.value
     ? w.frozen
     : isJoined
-      ? audience
+      ? summary
       : (isInbox ? w.inboxBy : w.albumBy)(peerDisplayName(creator))
   const state = hasProblem(folder) ? (
     <Chip tone="bad">{uiStrings.value.start.problem}</Chip>

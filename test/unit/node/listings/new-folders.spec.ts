@@ -59,6 +59,43 @@ describe("The list of peers' newest folders", () => {
     assert.deepEqual(listed, [...new Set(listed)])
   })
 
+  for (const [peers, responseMs, reuseMs] of [
+    [1, 0, 1_500],
+    [30, 0, 3_000],
+    [1, 900, 4_500],
+    [400, 0, 30_000]
+  ] as const)
+    it(`asks again after ${reuseMs} ms, if ${peers} peers respond in ${responseMs} ms`, async () => {
+      const clock = new ManualClock()
+      const { signal } = new AbortController()
+      let requests = 0
+      const folders = new NewFolders({
+        savedFolders: { lookupFor: () => async () => ({}) },
+        connectedPeers: () => Array.from({ length: peers }, (_, i) => `peer ${i}`),
+        folders: {
+          newestFolders: async () => {
+            if (++requests === 1 && responseMs > 0) await clock.advance(responseMs)
+            return page([])
+          },
+          async *pages() {}
+        },
+        contents: { list: async () => undefined },
+        localCids: async () => new Set(),
+        clock,
+        stopped: signal,
+        onError: assert.ifError
+      })
+
+      await folders.news({ signal })
+      await clock.advance(reuseMs - responseMs - 1)
+      await folders.news({ signal })
+      assert.equal(requests, peers)
+
+      await clock.advance(1)
+      await folders.news({ signal })
+      assert.equal(requests, 2 * peers)
+    })
+
   for (const reportsTime of [true, false])
     it(`ranks a future-dated folder below folders added later, if the peer with the fast clock ${reportsTime ? 'reports' : 'omits'} its current time`, async () => {
       const clock = new ManualClock()

@@ -1,0 +1,75 @@
+/**
+ * What Home shows, and what the page says about restricted shares.
+ */
+import assert from 'node:assert/strict'
+import type { Page } from 'playwright-core'
+import type { ProcessNode } from '../../src/testnet/index.ts'
+import { findChromium, post } from '../support/chromium.ts'
+import { button, GroupPages, inspect } from '../support/group-pages.ts'
+import { writeFiles } from '../support/page-samples.ts'
+
+const chromium = await findChromium()
+
+describe(`Home${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}`, function () {
+  this.timeout(120_000)
+  const resources = new AsyncDisposableStack()
+  let pages: GroupPages
+  let page: Page
+  let ana: ProcessNode
+  let ben: ProcessNode
+
+  const share = async (name: string, to?: string[]): Promise<void> => {
+    await post(ana, '/shares', { path: await writeFiles(pages.path(0, name), { 'a.txt': name }), to })
+  }
+
+  before(async function () {
+    if (chromium === undefined) return this.skip()
+    pages = await GroupPages.start(chromium, resources, [{ name: 'ana' }, { name: 'ben', dial: true }])
+    ;[ana, ben] = pages.net.nodes as [ProcessNode, ProcessNode]
+    page = await pages.open(1, { bypassCSP: true })
+  })
+  afterEach(() => pages.assertClean())
+  after(() => resources.disposeAsync())
+
+  it('says that nobody is here, and then that nothing is new', async () => {
+    await page.getByText('Nobody is here yet').waitFor()
+    await inspect(page, 'home-empty')
+
+    await ben.connect(ana.address)
+    await page.getByText('Nothing new yet').waitFor()
+  })
+
+  it('shows a restricted share within a few polls, without a reload', async () => {
+    await share('Marks', [ben.peerId])
+    let polls = 0
+    page.on('response', response => {
+      if (response.url().endsWith('/news')) polls++
+    })
+
+    await page.getByRole('link', { name: 'Marks' }).waitFor()
+    assert.ok(polls <= 3, `${polls} polls`)
+    await inspect(page, 'home-restricted')
+  })
+
+  it('mentions resharing for a public download, but not for a restricted one', async () => {
+    await button(page, 'Download folder Marks').click()
+    await page.getByText('You have it').waitFor()
+    assert.equal(await page.getByText('Public downloads are reshared').count(), 0)
+
+    await share('Notes')
+    await button(page, 'Download folder Notes').click()
+    await page.getByText('Public downloads are reshared').waitFor()
+  })
+
+  it('keeps a folder up to date from its menu', async () => {
+    await share('Course')
+    await button(page, 'More actions: Course').click()
+    await button(page, 'Keep up to date: Course').click()
+    await page.getByRole('link', { name: 'Kept up to date: Course' }).waitFor()
+  })
+
+  it('links to a Map that says that it searches only public files', async () => {
+    await page.getByRole('link', { name: 'Map' }).click()
+    await page.getByText('The Map searches only public files.').waitFor()
+  })
+})
