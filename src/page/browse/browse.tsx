@@ -4,9 +4,10 @@
  */
 
 import { useEffect, useState } from 'preact/hooks'
+import { groupFolders } from '../api/folders.ts'
 import { latestDownloadOf, status } from '../api/live.ts'
 import { type LocatedItem, locateItems } from '../files/pager.ts'
-import { InboxSubmissions } from '../transfers/inbox-submissions.tsx'
+import { Inbox } from '../inbox/inbox.tsx'
 import { ErrorMessage, useAsyncValue } from '../ui/async-value.tsx'
 import { TranslatedError } from '../ui/attempt.ts'
 import { useCloseOnBack } from '../ui/close-on-back.ts'
@@ -18,7 +19,7 @@ import { FolderItems } from './folder-items.tsx'
 import { FolderNotices } from './folder-notices.tsx'
 import { FolderTools } from './folder-tools.tsx'
 import { type FolderLocation, useFolderView } from './folder-view.ts'
-import { GroupFolderActions, useGroupFolder } from './group-folder.tsx'
+import { GROUP_FOLDER_PREFIX, GroupFolderActions, useGroupFolder } from './group-folder.tsx'
 import { useFolderSelection } from './tracking.ts'
 import { DeletionResult, useTrash } from './trash.tsx'
 import { FolderViewer } from './viewer.tsx'
@@ -41,6 +42,11 @@ export function Browse() {
         </a>
       </Title>
     )
+
+  const folder = groupFolders.value.find(({ id }) => GROUP_FOLDER_PREFIX + id === place)
+  const isInboxRoot = folder?.isInbox && path === '' && !open && routeParameters.value.view === undefined
+  if (folder && (isInboxRoot || !folder.isJoined)) return <Inbox key={folder.id} folder={folder} />
+
   return (
     <div class="browse">
       <Folder key={`${stable}/${path}/${open}`} at={stable} place={place} path={path} open={open} />
@@ -78,7 +84,6 @@ function Folder({ at, place, path, open }: FolderLocation & { at: string; open: 
       <Heading title={groupFolder?.name ?? titleOf(place)} at={at} place={place} path={path} folder={folder}>
         {isGroupRoot && groupFolder !== undefined && <GroupFolderActions folder={groupFolder} />}
       </Heading>
-      {groupFolder !== undefined && <InboxSubmissions folder={groupFolder} />}
       <FolderTools view={view} selection={selection} trash={trash} />
       {viewed === undefined && <DeletionResult trash={trash} />}
       <ErrorMessage text={problem} />

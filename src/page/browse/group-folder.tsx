@@ -40,7 +40,7 @@ export function useGroupFolder(place: string, pager: Pager): GroupFolder | undef
   return folder
 }
 
-function useDropTarget(folder: GroupFolder | undefined): void {
+export function useDropTarget(folder: GroupFolder | undefined): void {
   // A folder with a problem remains the drop target, so that a drop reports that problem.
   const audience = folder?.own ? audienceOf(folder) : undefined
   useLayoutEffect(() => {
@@ -52,9 +52,11 @@ function useDropTarget(folder: GroupFolder | undefined): void {
   }, [folder?.id, folder?.name, audience])
 }
 
-function audienceOf({ isInbox, creator }: GroupFolder): string {
+/** Tells the user who receives the files that are added to the folder. */
+export function audienceOf({ isInbox, creator }: GroupFolder): string {
   const w = uiStrings.value.folders
-  return isInbox ? w.forCreator(peerDisplayName(creator)) : w.forGroup(status.value?.group?.name ?? '')
+  if (!isInbox) return w.forGroup(status.value?.group?.name ?? '')
+  return creator.isSelf ? w.forYou : w.forCreator(peerDisplayName(creator))
 }
 
 export function GroupFolderActions({ folder }: { folder: GroupFolder }) {

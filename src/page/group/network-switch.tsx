@@ -4,7 +4,7 @@
 import { useState } from 'preact/hooks'
 import type { GroupPreview, Stranded } from '../../node/api/group-shapes.ts'
 import { ApiError } from '../api/client.ts'
-import { refreshState } from '../api/live.ts'
+import { refreshState, status } from '../api/live.ts'
 import { clear as clearSearch } from '../search/search.ts'
 import { Confirm, type ConfirmProps } from '../ui/confirm.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
@@ -71,12 +71,24 @@ export function ExposedContent({
 }) {
   const w = uiStrings.value.group
   const note = (to: unknown): string => (to === 'all' ? '' : ` (${to === 'lan' ? w.onlyLan : w.onlyNamed})`)
+  const isDownload = (path: string): boolean =>
+    ['/', '\\'].some(end => path.startsWith(status.value?.downloads + end))
+  const linesOf = (areDownloads: boolean): string[] =>
+    shares.filter(({ path }) => isDownload(path) === areDownloads).map(({ path, to }) => path + note(to))
+  const downloads = linesOf(true)
+
   return (
     <>
       <p>
         <b>{shares.length === 0 ? w.seeNothing : w.willSee}</b>
       </p>
-      <TruncatedList lines={shares.map(({ path, to }) => path + note(to))} />
+      <TruncatedList lines={linesOf(false)} />
+      {downloads.length > 0 && (
+        <details>
+          <summary>{w.downloadsSeen(downloads.length)}</summary>
+          <TruncatedList lines={downloads} />
+        </details>
+      )}
       {values.length > 0 && (
         <p>
           <bdi>{w.values(uiStrings.value.f.list(values))}</bdi>

@@ -11,6 +11,7 @@ import { FileButton } from '../shares/file-button.tsx'
 import { openSendPickerFor } from '../shares/picking.ts'
 import { useErrorCapture } from '../ui/attempt.ts'
 import { navigate } from '../ui/routes.ts'
+import { Notice } from '../ui/view.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
 
 export function DeviceActions({
@@ -59,12 +60,16 @@ export function IncomingOfferPrompts() {
         <OfferPrompt key={offer.id} offer={offer} attempt={attempt} />
       ))}
       {problem !== '' && (
-        <p>
-          {problem}{' '}
-          <button type="button" class="link" onClick={() => attempt(Promise.resolve())}>
-            {uiStrings.value.close}
-          </button>
-        </p>
+        <Notice
+          tone="bad"
+          actions={
+            <button type="button" onClick={() => attempt(Promise.resolve())}>
+              {uiStrings.value.close}
+            </button>
+          }
+        >
+          {problem}
+        </Notice>
       )}
     </>
   )
@@ -83,19 +88,22 @@ function OfferPrompt({ offer, attempt }: { offer: Offer; attempt(work: Promise<u
     </button>
   )
   return (
-    <p class="consent offer">
-      <span>
-        <b>
-          <bdi>{peerName(from)}</bdi> {w.wantsToSend} <bdi>{name}</bdi> ({f.bytes(size)}).
-        </b>{' '}
-        {(files > 1 || names[0] !== name) && <bdi>{names.join(', ')}</bdi>}{' '}
-        {files > names.length && w.more(files - names.length)} {isOverLimit && w.overLimit}
-      </span>
-      <span class="acts">
-        {button(w.accept, accept(false))}
-        {button(w.decline, () => callApi('DELETE /offers/:id', { params }))}
-        {!isOverLimit && button(w.always, accept(true))}
-      </span>
-    </p>
+    <Notice
+      tone="busy"
+      class="offer"
+      actions={
+        <>
+          {button(w.accept, accept(false))}
+          {button(w.decline, () => callApi('DELETE /offers/:id', { params }))}
+          {!isOverLimit && button(w.always, accept(true))}
+        </>
+      }
+    >
+      <b>
+        <bdi>{peerName(from)}</bdi> {w.wantsToSend} <bdi>{name}</bdi> ({f.bytes(size)}).
+      </b>{' '}
+      {(files > 1 || names[0] !== name) && <bdi>{names.join(', ')}</bdi>}{' '}
+      {files > names.length && w.more(files - names.length)} {isOverLimit && w.overLimit}
+    </Notice>
   )
 }

@@ -8,13 +8,16 @@ import { withoutLeftBehind } from '../../base/left-behind.ts'
 import type { AddedFile, Audience, DropEvent, SharedDrop } from '../../node/api/api.ts'
 import type { GroupFolder } from '../../node/api/group-folder-shapes.ts'
 import { ApiError, callApi, streamEvents } from '../api/client.ts'
+import { groupFolders, refreshFolders } from '../api/folders.ts'
 import { upload } from '../api/upload.ts'
+import { type Answer, choose } from '../ui/ask.tsx'
 import { type ErrorText, explainError, prefixErrorText } from '../ui/attempt.ts'
 import { navigate } from '../ui/routes.ts'
 import { uiStrings } from '../words/ui-strings.ts'
 import { confirmReplacingSend, consumeRecipientScope, send, type TargetDevice } from './sending.ts'
 
 const MAX_ATTEMPTS = 3
+const MAX_NAMED_FILES = 5
 
 type TargetFolder = Pick<GroupFolder, 'id' | 'name' | 'isInbox'>
 
@@ -94,13 +97,17 @@ export function addDroppedFiles(files: readonly DroppedFile[], { id, name, isInb
     const { leaving } = await withoutLeftBehind(files)
     const visible = leaving.filter(({ path }) => !path.split('/').some(isHiddenName))
 
+    const answer = isInbox ? await askToReplace(id, visible) : undefined
+    if (answer === 'cancel') return
+
+    const replace = String(answer === 'action')
     const renamed: RenamedFile[] = []
     for (const [done, { file, path }] of visible.entries()) {
       try {
         const added = await uploadOne<AddedFile>(
           '/files',
           file,
-          { groupFolder: id, path, modified: String(Math.max(0, file.lastModified)) },
+          { groupFolder: id, path, replace, modified: String(Math.max(0, file.lastModified)) },
           signal
         )
         const savedAs = added.path.replace(/^.*[\\/]/s, '')
@@ -121,6 +128,22 @@ export function addDroppedFiles(files: readonly DroppedFile[], { id, name, isInb
       hidden: files.length - visible.length
     }
   })
+}
+
+/** Asks what to do with the files whose names were already handed in. Undefined if there are none. */
+async function askToReplace(id: string, files: readonly DroppedFile[]): Promise<Answer | undefined> {
+  await refreshFolders()
+  const handIns = groupFolders.value.find(each => each.id === id)?.handIns ?? []
+  const taken = new Set(handIns.map(({ path }) => path.normalize()))
+  const paths = files.map(({ path }) => path).filter(path => taken.has(path.normalize()))
+  if (paths.length === 0) return undefined
+
+  const { inbox: w, f, files: countFiles } = uiStrings.value
+  const text = w.exists(
+    paths.length > MAX_NAMED_FILES ? countFiles(paths.length) : f.list(paths),
+    paths.length
+  )
+  return await choose({ title: w.existsTitle, text, action: w.replace, alternative: w.keepBoth })
 }
 
 export async function sendDroppedFiles(files: readonly DroppedFile[], device?: TargetDevice): Promise<void> {

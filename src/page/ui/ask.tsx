@@ -1,23 +1,31 @@
 /**
- * Asks the user a yes-or-no question in a dialog.
+ * Asks the user a question in a dialog.
  */
 import { signal } from '@preact/signals'
 import { Confirm } from './confirm.tsx'
 
 interface Question {
+  title: string
   text: string
+  /** The labels of the main button, and of an alternative. */
   action: string
-  answer(isYes: boolean): void
+  alternative?: string
 }
 
-const question = signal<Question | undefined>(undefined)
+export type Answer = 'action' | 'alternative' | 'cancel'
+
+const question = signal<(Question & { answer(answer: Answer): void }) | undefined>(undefined)
+
+export function choose(asked: Question): Promise<Answer> {
+  const { promise, resolve } = Promise.withResolvers<Answer>()
+  question.value?.answer('cancel')
+  question.value = { ...asked, answer: resolve }
+  return promise
+}
 
 /** Resolves with whether the user has agreed. @param action - the title, and the label of the button that agrees */
-export function ask(text: string, action: string): Promise<boolean> {
-  const { promise, resolve } = Promise.withResolvers<boolean>()
-  question.value?.answer(false)
-  question.value = { text, action, answer: resolve }
-  return promise
+export async function ask(text: string, action: string): Promise<boolean> {
+  return (await choose({ title: action, text, action })) === 'action'
 }
 
 /** Runs `work` if the user agrees. */
@@ -29,16 +37,21 @@ export function CurrentQuestion() {
   const { value } = question
   if (value === undefined) return null
 
-  const end = (isYes: boolean): void => {
+  const end = (answer: Answer): void => {
     if (question.value === value) question.value = undefined
-    value.answer(isYes)
+    value.answer(answer)
   }
   return (
     <Confirm
-      title={value.action}
+      title={value.title}
       action={value.action}
-      run={async () => end(true)}
-      onClose={() => end(false)}
+      run={async () => end('action')}
+      alternative={
+        value.alternative === undefined
+          ? undefined
+          : { action: value.alternative, run: () => end('alternative') }
+      }
+      onClose={() => end('cancel')}
     >
       <p class="asked">
         <bdi>{value.text}</bdi>

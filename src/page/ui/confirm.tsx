@@ -8,13 +8,15 @@ export interface ConfirmProps {
   /** The label of the button that confirms. */
   action: string
   run(): Promise<unknown>
+  /** A second way to proceed. */
+  alternative?: { action: string; run(): void } | undefined
   onClose(): void
   /** A description of the action's consequences. */
   children: ComponentChildren
 }
 
 /** A dialog that asks the user to confirm an action, and stays open until the action has succeeded. */
-export function Confirm({ title, action, run, onClose, children }: ConfirmProps) {
+export function Confirm({ title, action, run, alternative, onClose, children }: ConfirmProps) {
   const { problem, isBusy, run: start } = useAction()
   const submit = (event: SubmitEvent): void => {
     event.preventDefault()
@@ -38,6 +40,11 @@ export function Confirm({ title, action, run, onClose, children }: ConfirmProps)
           <button type="button" aria-disabled={isBusy} onClick={() => isBusy || onClose()}>
             {uiStrings.value.cancel}
           </button>
+          {alternative && (
+            <button type="button" onClick={alternative.run}>
+              {alternative.action}
+            </button>
+          )}
           <button type="submit" class="main" aria-disabled={isBusy}>
             {action}
           </button>

@@ -174,6 +174,7 @@ export const en = {
     backupSaved: (path: string) => `Saved as ${path}. Keep it secret and store it on another disk.`,
     toFolders: 'Go to the group folders',
     willSee: 'Members will see:',
+    downloadsSeen: (n: number) => `${entries(n)} in your downloads folder`,
     seeNothing: 'You are not sharing anything yet, so members will see no files.',
     onlyLan: 'only on trusted local networks',
     onlyNamed: 'only the people that you selected',
@@ -429,6 +430,22 @@ export const en = {
     savedIn: (path: string) => `In ${path}`
   },
 
+  inbox: {
+    haveHandedIn: (n: number, all: number) => `${n} of ${all} ${n === 1 ? 'has' : 'have'} handed in`,
+    nothingYet: 'Nothing yet',
+    problem: 'Cannot receive',
+    notJoined: 'Has not joined this inbox',
+    withdrawn: (what: string) => `Withdrawn, but still on this computer: ${what}`,
+    showFiles: 'Show the files',
+    states: { received: 'Received', waiting: 'Not received yet', withheld: 'Not handed in' },
+    nothingHandedIn: 'You have not handed in anything',
+    howTo: (path: string) => `Drop files on this page, or save them in ${path}`,
+    exists: (names: string, n: number) =>
+      `Your folder already contains ${names}. If you replace ${n === 1 ? 'it, the earlier version moves' : 'them, the earlier versions move'} to the trash.`,
+    existsTitle: 'Replace what you handed in?',
+    replace: 'Replace',
+    keepBoth: 'Keep both'
+  },
   folders: {
     fromPhone: 'From a phone',
     title: 'Group folders',

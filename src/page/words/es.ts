@@ -169,6 +169,7 @@ export const es: UiStrings = {
     backupSaved: path => `Se guardó como ${path}. Mantenla en secreto y en otro disco.`,
     toFolders: 'Ir a las carpetas del grupo',
     willSee: 'Los miembros verán:',
+    downloadsSeen: n => `${entries(n)} en tu carpeta de descargas`,
     seeNothing: 'Aún no compartes nada, así que los miembros no verán ningún archivo.',
     onlyLan: 'solo en redes locales de confianza',
     onlyNamed: 'solo las personas que elegiste',
@@ -418,6 +419,22 @@ export const es: UiStrings = {
     savedIn: path => `En ${path}`
   },
 
+  inbox: {
+    haveHandedIn: (n, all) => `${n} de ${all} ${n === 1 ? 'ha' : 'han'} entregado`,
+    nothingYet: 'Nada aún',
+    problem: 'No se puede recibir',
+    notJoined: 'No se ha unido a este buzón',
+    withdrawn: what => `Retirado, pero aún en este equipo: ${what}`,
+    showFiles: 'Mostrar los archivos',
+    states: { received: 'Recibido', waiting: 'Aún no recibido', withheld: 'Sin entregar' },
+    nothingHandedIn: 'Aún no has entregado nada',
+    howTo: path => `Suelta archivos en esta página, o guárdalos en ${path}`,
+    exists: (names, n) =>
+      `Tu carpeta ya contiene ${names}. Si ${n === 1 ? 'lo reemplazas, la versión anterior va' : 'los reemplazas, las versiones anteriores van'} a la papelera.`,
+    existsTitle: '¿Reemplazar lo que entregaste?',
+    replace: 'Reemplazar',
+    keepBoth: 'Conservar ambos'
+  },
   folders: {
     fromPhone: 'Desde un móvil',
     title: 'Carpetas del grupo',
