@@ -2,6 +2,7 @@
  * Writes the overlapping libraries that the screenshots show. The titles are invented, and the tracks are silent.
  */
 import type { Page } from 'playwright-core'
+import { docx, pdf, pptx, xlsx } from '../../test/support/documents.ts'
 import { writeFiles } from '../../test/support/page-samples.ts'
 import { taggedMp3 } from '../../test/support/tagged-mp3.ts'
 import { cover, landscape } from './artwork.ts'
@@ -58,13 +59,27 @@ export async function writePhotos(
 }
 
 /** Writes a project that differs from the other students' in one file. */
-export async function writeCoursework(folder: string, student: string): Promise<string> {
-  await writeFiles(`${folder}/weather-project`, {
-    'README.md': '# Weather project\n\nPlot the monthly rainfall of each station.\n',
-    'rainfall.csv': `station,month,mm\n${'harbour,1,84\n'.repeat(900)}`,
-    'plot.py': `# By ${student}\nimport csv\n\nrows = list(csv.DictReader(open('rainfall.csv')))\n`
-  })
-  return folder
+/** The documents of a course, by owner. Most of them mention a finger table. */
+export const COURSE: Record<string, Record<string, string | Buffer>> = {
+  'Marta Ruiz': {
+    'Course/Lectures/Lecture 7 - Chord.pdf': pdf([
+      'Chord',
+      'Consistent hashing',
+      'Each node keeps a finger table with m entries, so a lookup halves the distance.'
+    ]),
+    'Course/Lectures/Lecture 8 - Kademlia.pptx': pptx([
+      'Kademlia',
+      'Unlike a finger table, a bucket holds several contacts for each range of distances.'
+    ]),
+    'Course/Exercises/Sheet 4.docx': docx([
+      'Draw the finger table of node 8 after node 26 has joined the ring.'
+    ]),
+    'Course/Labs/finger-table.py': 'def successor(key):\n    raise NotImplementedError\n'
+  },
+  'Carla Núñez': {
+    'Notes/Week 7.md': '# Week 7\n\nA stale finger table makes a lookup slower, but never wrong.\n',
+    'Notes/Hop counts.xlsx': xlsx(['Lookups with a complete finger table take 5 hops on average'])
+  }
 }
 
 async function toJpeg(svg: string, canvas: Page): Promise<Buffer> {

@@ -5,7 +5,8 @@ import { join } from 'node:path'
 import type { Browser, Page } from 'playwright-core'
 import { eventually, type ProcessNode, Testnet } from '../../src/testnet/index.ts'
 import { findChromium, launchChromium, openPage, searchFor } from '../../test/support/chromium.ts'
-import { writeCoursework, writeMusic, writePhotos } from './libraries.ts'
+import { writeFiles } from '../../test/support/page-samples.ts'
+import { COURSE, writeMusic, writePhotos } from './libraries.ts'
 
 const IMAGES = join(import.meta.dirname, '../../docs/images')
 const VIEW = { viewport: { width: 1366, height: 800 } }
@@ -94,24 +95,40 @@ async function captureGroup(browser: Browser, canvas: Page): Promise<void> {
   await capture(page, 'home')
 }
 
-/** Captures a search among nearly equal projects, one of them from an offline member. */
+/** Captures a search inside a course's documents, and the teacher's inbox. */
 async function captureClass(browser: Browser): Promise<void> {
   await using net = await Testnet.start({ nodes: 0, isolation: 'process', node: { dial: true } })
-  const teacher = (await net.add([], { name: 'teacher' })) as ProcessNode
-  await teacher.group.create('Programming 101')
-  for (const name of ['ana', 'ben', 'cleo']) {
+  for (const name of ['Marta Ruiz', 'Ben Okafor', 'Carla Núñez', 'Dev', 'Eva Lind']) {
     const node = (await net.add([], { name })) as ProcessNode
-    await node.group.join((await teacher.group.invite(name)).link)
-    await run(node, 'share', '--wait', await writeCoursework(join(node.folder, 'Coursework'), name))
-  }
-  await eventually(async () => (await teacher.search({ text: 'plot', strategy: 'index' })).hits.length === 3)
-  await run(net.node(3) as ProcessNode, 'stop')
+    if (node.index === 0) await node.group.create('Distributed Systems')
+    else await node.group.join((await net.node(0).group.invite(name)).link)
 
-  await using page = await openPage(browser, teacher, faults, { viewport: { width: 1280, height: 430 } })
-  await searchFor(page, 'weather project')
-  await page.getByText(/files? found\./).waitFor()
-  await page.getByRole('button', { name: 'Contents of weather-project' }).first().click()
-  await capture(page, 'class')
+    const [first] = Object.keys(COURSE[name] ?? {})
+    if (first === undefined) continue
+    await writeFiles(node.folder, COURSE[name]!)
+    await run(node, 'share', '--wait', '--text', join(node.folder, first.split('/')[0]!))
+  }
+  const [teacher, ben, carla, dev, eva] = net.nodes as ProcessNode[]
+  const { id } = await teacher!.groupFolders.create('Homework 1', { inbox: true })
+  await teacher!.groupFolders.create('Field trip')
+
+  const handIns = [[ben, 'report.docx', 'results.csv'], [carla, 'report.pdf'], [dev]] as const
+  for (const [node, ...names] of handIns) {
+    const { own } = await eventually(() => node!.groupFolders.join(id))
+    await writeFiles(own!.path, Object.fromEntries(names.map(name => [name, `${name} by ${node!.index}`])))
+    await run(node!, 'scan')
+  }
+  await run(eva!, 'stop')
+
+  await using search = await openPage(browser, ben!, faults, { viewport: { width: 1280, height: 720 } })
+  await searchFor(search, 'finger table')
+  await search.getByText('Week 7.md').waitFor()
+  await capture(search, 'text')
+
+  await using inbox = await openPage(browser, teacher!, faults, { viewport: { width: 1280, height: 540 } })
+  await inbox.locator('.sidebar').getByRole('link', { name: 'Homework 1' }).click()
+  await inbox.getByText('2 of 4 have handed in').waitFor()
+  await capture(inbox, 'inbox')
 }
 
 const chromium = await findChromium()

@@ -1,0 +1,164 @@
+/**
+ * An inbox on the page, and the layout of every view with long names.
+ */
+import assert from 'node:assert/strict'
+import { readdir, readFile, rm } from 'node:fs/promises'
+import type { Locator, Page } from 'playwright-core'
+import { eventually, type ProcessNode } from '../../src/testnet/index.ts'
+import { findChromium, PHONE } from '../support/chromium.ts'
+import { button, GroupPages, inspect, SOON } from '../support/group-pages.ts'
+import { writeFiles } from '../support/page-samples.ts'
+
+const chromium = await findChromium()
+const [TEACHER, BEN, ABSENT] = [0, 1, 2]
+const NAMES = ['Prof. Rivera de la Fuente y Sol', 'ben', 'Wolfeschlegelsteinhausenberger']
+const LONG = 'Donaudampfschifffahrtsgesellschaftskapitänspatentprüfungsordnung'
+
+describe(`an inbox in the web interface${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}`, function () {
+  this.timeout(180_000)
+  const resources = new AsyncDisposableStack()
+  let pages: GroupPages
+  let pupil: Page
+  let inbox: string
+
+  const node = (index: number): ProcessNode => pages.net.node(index) as ProcessNode
+  const row = (page: Page, name: string): Locator =>
+    page.locator('main .row').filter({ has: page.getByRole('heading', { name, exact: true }) })
+  const handIn = (name: string, text: string): Promise<void> =>
+    pupil
+      .locator('.inbox input[type=file]')
+      .setInputFiles({ name, mimeType: 'text/plain', buffer: Buffer.from(text) })
+  const teacherHas = (files: Record<string, string>): Promise<unknown> =>
+    eventually(async () => {
+      const folder = pages.path(TEACHER, 'downloads/Homework 1/ben')
+      const names = (await readdir(folder)).filter(name => name.endsWith('.txt'))
+      const texts = await Promise.all(names.map(name => readFile(`${folder}/${name}`, 'utf8')))
+      assert.deepEqual(Object.fromEntries(names.map((name, i) => [name, texts[i]])), files)
+    }, SOON)
+
+  before(async function () {
+    if (chromium === undefined) return this.skip()
+    pages = await GroupPages.start(
+      chromium,
+      resources,
+      NAMES.map(name => ({ name, dial: true }))
+    )
+    await node(TEACHER).group.create('Distributed Systems, winter term, second year')
+    for (const i of [BEN, ABSENT])
+      await node(i).group.join((await node(TEACHER).group.invite(`pupil ${i}`)).link)
+    inbox = `/#/browse?at=group-folder:${(await node(TEACHER).groupFolders.create('Homework 1', { inbox: true })).id}`
+    pupil = await pages.open(BEN, { bypassCSP: true })
+  })
+  afterEach(() => pages.assertClean())
+  after(() => resources.disposeAsync())
+
+  it('is joined from the sidebar, and shows that a file has arrived', async () => {
+    await pupil.locator('.sidebar').getByRole('link', { name: 'Homework 1' }).click()
+    await button(pupil.locator('.empty-state'), 'Join').click()
+    await button(pupil, 'Join the folder').click()
+    await pupil.getByText('You have not handed in anything').waitFor()
+
+    await handIn('essay.txt', 'draft')
+
+    await row(pupil, 'essay.txt').getByText('Received', { exact: true }).waitFor()
+    await teacherHas({ 'essay.txt': 'draft' })
+    await inspect(pupil, 'inbox-pupil')
+  })
+
+  it('asks whether a file of the same name replaces the first, and does what was chosen', async () => {
+    await handIn('essay.txt', 'cancelled')
+    await button(pupil, 'Cancel').click()
+
+    await handIn('essay.txt', 'corrected')
+    await button(pupil, 'Replace').click()
+    await teacherHas({ 'essay.txt': 'corrected' })
+
+    await handIn('essay.txt', 'other')
+    await button(pupil, 'Keep both').click()
+    await teacherHas({ 'essay.txt': 'corrected', 'essay (2).txt': 'other' })
+  })
+
+  it('shows its creator one row per member, which leads to the files', async () => {
+    await rm(pages.path(BEN, 'downloads/Homework 1/ben/essay (2).txt'))
+    await node(BEN).cli('scan')
+    await using teacher = await pages.open(TEACHER, { bypassCSP: true })
+    await teacher.goto(node(TEACHER).api + inbox)
+
+    await teacher.getByText('1 of 2 has handed in').waitFor()
+    for (const text of ['2 files', 'still on this computer: essay (2).txt · essay.txt'])
+      await row(teacher, 'ben').getByText(text).waitFor()
+    for (const text of ['Nothing yet', 'Has not joined this inbox'])
+      await row(teacher, NAMES[ABSENT]!).getByText(text).waitFor()
+    await inspect(teacher, 'inbox-teacher')
+
+    await row(teacher, 'ben').getByRole('link', { name: 'ben' }).click()
+    await teacher.getByLabel('Select essay.txt', { exact: true }).waitFor()
+  })
+
+  for (const locale of ['en-GB', 'es-ES'])
+    it(`keeps every view and its menus inside the window (${locale})`, async () => {
+      const course = await writeFiles(pages.path(TEACHER, LONG), {
+        [`${LONG}.txt`]: 'a finger table',
+        'b/c.md': 'c'
+      })
+      await node(TEACHER).cli('share', '--wait', '--text', course)
+      await node(BEN).cli(
+        'share',
+        '--wait',
+        await writeFiles(pages.path(BEN, `My ${LONG}`), { 'a.txt': 'a' })
+      )
+      await node(BEN).get({ target: `${node(TEACHER).peerId}/${LONG}` })
+      await using page = await pages.open(BEN, { locale })
+      const views = {
+        '/#/': 'main .row',
+        '/#/?q=finger': 'main mark',
+        [`/#/browse?at=${node(TEACHER).peerId}&path=${LONG}`]: '.lines li',
+        [inbox]: '.inbox .row',
+        '/#/transfers': 'main .row',
+        '/#/shares': 'main .row',
+        '/#/network': 'main svg',
+        '/#/group': '.members li',
+        '/#/settings': '.setting'
+      }
+
+      for (const [path, content] of Object.entries(views)) {
+        await page.goto(node(BEN).api + path)
+        await page.locator(content).first().waitFor()
+        for (const width of [1366, 800, PHONE.viewport.width]) {
+          await page.setViewportSize({ width, height: 600 })
+          await assertFits(page, width, `${path} at ${width} px`)
+        }
+      }
+    })
+
+  it('does not break its title inside a word on a phone', async () => {
+    await using page = await pages.open(BEN, { ...PHONE, locale: 'es-ES' })
+    await page.goto(node(BEN).api + inbox)
+    await row(page, 'essay.txt').waitFor()
+
+    assert.equal(await page.locator('h1 bdi').evaluate(title => title.getClientRects().length), 1)
+  })
+
+  it('says that a file has not arrived while its creator is offline', async () => {
+    await node(TEACHER).stop()
+    await handIn('late.txt', 'late')
+
+    await pupil.getByText(/is offline/).waitFor()
+    await row(pupil, 'late.txt').getByText('Not received yet').waitFor()
+  })
+})
+
+async function assertFits(page: Page, width: number, view: string): Promise<void> {
+  const isInside = (): Promise<unknown> => page.evaluate(`document.documentElement.scrollWidth <= ${width}`)
+  await eventually(isInside, { within: 2_000, what: `${view} to fit` })
+
+  const menus = page.locator('main .menu-button:visible')
+  for (const opener of (await menus.count()) > 0 ? [menus.last()] : []) {
+    await opener.press('Enter')
+    const menu = page.locator('.menu:popover-open')
+    await menu.locator('a, button').first().waitFor()
+    const box = (await menu.boundingBox())!
+    assert.ok(box.x >= 0 && box.y >= 0 && box.x + box.width <= width && box.y + box.height <= 600, view)
+    await page.keyboard.press('Escape')
+  }
+}
