@@ -126,12 +126,15 @@ export function NetworkLink() {
       href={pathTo('group')}
       title={name}
       aria-label={label}
+      aria-description={group?.isRemoved ? undefined : online}
       aria-current={currentRoute.value === 'group' ? 'page' : undefined}
     >
       <Kind of="group" />
       <span>
         <bdi class="cut">{name}</bdi>
-        {!group?.isRemoved && <small class="cut">{group ? `${w.frame.group} · ${online}` : online}</small>}
+        {!group?.isRemoved && (
+          <small class="cut" data-text={group ? `${w.frame.group} · ${online}` : online} />
+        )}
       </span>
       <Icon of={ChevronRight} />
     </a>

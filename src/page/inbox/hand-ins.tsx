@@ -42,6 +42,7 @@ export function HandIns({ folder }: { folder: GroupFolder }) {
         <EmptyState kind="inbox" title={inbox.nothingHandedIn} text={<bdi>{inbox.howTo(own.path)}</bdi>} />
       ) : (
         <>
+          <h2 class="unseen">{inbox.yourFiles}</h2>
           <ul class="list">
             {visible.map(handIn => (
               <HandInRow key={handIn.path} id={folder.id} own={own.path} {...handIn} />

@@ -48,11 +48,14 @@ export function MemberRows({ folder, members }: { folder: GroupFolder; members: 
   if (members.length === 0) return <EmptyState kind="inbox" title={w.nobody} text={w.forYou} />
 
   return (
-    <ul class="list" aria-label={`${group.members}: ${folder.name}`}>
-      {members.map(each => (
-        <MemberRow key={each.peerId} place={GROUP_FOLDER_PREFIX + folder.id} {...each} />
-      ))}
-    </ul>
+    <>
+      <h2 class="unseen">{group.members}</h2>
+      <ul class="list">
+        {members.map(each => (
+          <MemberRow key={each.peerId} place={GROUP_FOLDER_PREFIX + folder.id} {...each} />
+        ))}
+      </ul>
+    </>
   )
 }
 

@@ -432,6 +432,7 @@ export const en = {
 
   inbox: {
     haveHandedIn: (n: number, all: number) => `${n} of ${all} ${n === 1 ? 'has' : 'have'} handed in`,
+    yourFiles: 'Your files',
     nothingYet: 'Nothing yet',
     problem: 'Cannot receive',
     notJoined: 'Has not joined this inbox',

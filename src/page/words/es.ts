@@ -421,6 +421,7 @@ export const es: UiStrings = {
 
   inbox: {
     haveHandedIn: (n, all) => `${n} de ${all} ${n === 1 ? 'ha' : 'han'} entregado`,
+    yourFiles: 'Tus archivos',
     nothingYet: 'Nada aún',
     problem: 'No se puede recibir',
     notJoined: 'No se ha unido a este buzón',
