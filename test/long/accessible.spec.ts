@@ -11,6 +11,7 @@ import { eventually, line, type ProcessNode, Testnet } from '../../src/testnet/i
 import { findChromium, launchChromium } from '../support/chromium.ts'
 import { picture, sound, writeFiles } from '../support/page-samples.ts'
 import { perTest } from '../support/per-test.ts'
+import { finishedDownloads } from '../support/transfers-page.ts'
 
 const WITHIN_MS = 30_000
 /** Exceeds the number of tab stops in any view. */
@@ -112,17 +113,14 @@ describe('the web UI, used by keyboard', () => {
     await eventually(isDownloaded, { within: WITHIN_MS, what: 'the file' })
 
     await goTo(page, 'Transfers')
-    await page
-      .getByText(/^Downloaded\./)
-      .first()
-      .waitFor()
+    await finishedDownloads(page).first().waitFor()
     await audit(page, 'transfers')
     await Promise.all([
       sharer.put({ path: folder, replicas: 1 }),
       downloader.put({ path: await noteOf(downloader), replicas: 1 })
     ])
     await goTo(page, 'My shares')
-    await page.getByText('1 of 1 backup.').waitFor()
+    await page.getByText('1 of 1 backup').waitFor()
     await tabTo(page, 'Share')
     await page.keyboard.press('Enter')
     await page.getByRole('dialog').waitFor()

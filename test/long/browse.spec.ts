@@ -18,6 +18,7 @@ import {
   searchFor
 } from '../support/chromium.ts'
 import { picture, sound, writeFiles } from '../support/page-samples.ts'
+import { listRow, pressInMenu } from '../support/transfers-page.ts'
 
 const within = { within: 30_000 }
 const TRACKS = ['1 tide.wav', '2 tide.wav', '10 tide.wav']
@@ -121,16 +122,16 @@ describe(`the web UI for browsing${chromium === undefined ? ' [skipped: no chrom
     }
 
     await page.getByRole('link', { name: /^Transfers/ }).click()
-    await expectTexts('.download .what > b', ['Lisbon'])
+    await expectTexts('.download h3', ['Lisbon'])
     for (const name of ['IMG_2.png', 'notes.txt'])
       await own.get({ target: `${photographer.peerId}/Pictures/Lisbon/${name}` })
     const opening = page.context().waitForEvent('page')
-    await page.getByRole('button', { name: 'Open: IMG_2.png' }).click()
+    await pressInMenu(listRow(page, 'IMG_2.png'), 'Open')
     const opened = await opening
     await opened.locator('img').waitFor()
     await opened.close()
     await rm(join(own.folder, 'downloads/notes.txt'))
-    await page.getByRole('button', { name: 'Open: notes.txt' }).click()
+    await pressInMenu(listRow(page, 'notes.txt'), 'Open')
     await page.getByText('notes.txt was moved, changed or deleted').waitFor()
   })
 

@@ -261,7 +261,7 @@ describe(`the web UI for group folders${chromium === undefined ? ' [skipped: no 
       async () => /[ L]\d+\.\d \d\d?\.\d/.test((await ana.locator('.graph .in').getAttribute('d')) ?? ''),
       SOON
     )
-    assert.equal(await button(ana, `${es.follow.stop}: Essays (node1)`).count(), 0)
+    assert.equal(await ana.locator('.transfers .follow').count(), 0)
 
     await writeFiles(pages.path(1, 'Notes'), { 'a.txt': 'a' })
     await pupil.share(pages.path(1, 'Notes'))

@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { findChromium } from '../support/chromium.ts'
 import { button, enter, GroupPages } from '../support/group-pages.ts'
 import { picture, writeFiles } from '../support/page-samples.ts'
+import { listRow } from '../support/transfers-page.ts'
 
 const chromium = await findChromium()
 
@@ -36,7 +37,7 @@ describe(`the web UI of a new group${chromium === undefined ? ' [skipped: no chr
     await ben.getByRole('link', { name: 'Kept up to date: Photos' }).waitFor()
     await ben.getByRole('link', { name: 'Transfers' }).press('Enter')
     await ben.getByText('Up to date as of').waitFor()
-    await ben.getByRole('link', { name: 'Open: Photos' }).press('Enter')
+    await listRow(ben, 'Photos').getByRole('link', { name: 'Photos' }).press('Enter')
     await ben.getByTitle('pier.png').waitFor()
     await writeFiles(photos, { 'port.png': picture(2, 64, 48) })
     await ben.getByTitle('port.png').waitFor()

@@ -13,6 +13,7 @@ import { eventually } from '../../src/testnet/index.ts'
 import { agree, findChromium } from '../support/chromium.ts'
 import { button, enter, GroupPages, inspect, SOON } from '../support/group-pages.ts'
 import { writeFiles } from '../support/page-samples.ts'
+import { listRow, openDetails, pressInMenu } from '../support/transfers-page.ts'
 
 const GROUP = '<img src=x onerror=alert(1)> García family and friends'
 const LABEL = '<i>Ben/..'
@@ -137,16 +138,18 @@ describe(`the web UI for groups and followed folders${chromium === undefined ? '
       await eventually(async () => (await member.search('lake')).hits.length > 0, SOON)
       await visit(ben, w.home.title)
       await enter(ben.getByRole('searchbox'), (await founder.link(pages.path(0, 'Notes'))).link)
-      await press(ben, `${w.follow.follow}: Notes`)
+      await pressInMenu(listRow(ben, 'Notes'), w.follow.follow)
       assert.equal(await agree(ben), w.follow.existingSure('Notes'))
-      await button(ben, `${w.follow.stop}: Notes`).waitFor()
+      await ben.locator('.follow', { hasText: 'Notes' }).waitFor()
       await visit(ben, w.home.title)
       await enter(ben.getByRole('searchbox'), 'photos')
       await ben.getByLabel(w.browse.select(FOLDER)).press('Space')
       await checkView(ben, 'hits')
       await button(ben, `${w.follow.follow}: ${FOLDER}`).press('Enter')
       await visit(ben, w.transfers)
-      await ben.getByRole('link', { name: `${w.open}: ${FOLDER}` }).waitFor()
+      const followed = listRow(ben, FOLDER).and(ben.locator('.follow'))
+      const downloaded = listRow(ben, FOLDER).and(ben.locator('.download'))
+      await followed.getByRole('link', { name: FOLDER }).waitFor()
       const copy = (await member.follows()).find(({ name }) => name === FOLDER)!.path
       await writeFiles(copy, { 'lake.txt': 'my edit' })
       await mkdir(pages.path(1, 'outside'))
@@ -164,7 +167,7 @@ describe(`the web UI for groups and followed folders${chromium === undefined ? '
         async () => (await member.follows()).every(({ state }) => state === 'up-to-date'),
         SOON
       )
-      assert.equal(await button(ben, `${w.removeShort}: ${FOLDER}`).count(), 0)
+      assert.equal(await downloaded.count(), 0)
 
       const client = await openClient(pages.path(1, 'data'), AbortSignal.timeout(SOON.within))
       await client.request('POST /users', { body: { name: 'guest', password: 'blue danube', role: 'user' } })
@@ -186,10 +189,11 @@ describe(`the web UI for groups and followed folders${chromium === undefined ? '
       await press(ana, `${w.removeShort}: ${LABEL}`)
       await press(ana, w.group.removeNow)
       await ana.getByText(w.group.removed, { exact: true }).waitFor()
-      await ben.getByText(w.follow.obstacles['author-unreachable']).first().waitFor()
-      await press(ben, `${w.follow.stop}: ${FOLDER}`)
+      await openDetails(followed)
+      await followed.getByText(w.follow.obstacles['author-unreachable']).waitFor()
+      await pressInMenu(followed, w.follow.stop)
       await press(ben, w.follow.stop)
-      await button(ben, `${w.removeShort}: ${FOLDER}`).waitFor()
+      await downloaded.waitFor()
       await visit(ben, w.group.removedFrom(GROUP))
       await ben.getByText(w.group.removedHelp).waitFor()
       await checkView(ben, 'removed')

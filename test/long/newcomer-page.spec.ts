@@ -8,6 +8,7 @@ import { eventually, type ProcessNode } from '../../src/testnet/index.ts'
 import { findChromium, PHONE, pressInHeader } from '../support/chromium.ts'
 import { button, enter, GroupPages, inspect, SOON } from '../support/group-pages.ts'
 import { picture, writeFiles } from '../support/page-samples.ts'
+import { listRow, openDetails } from '../support/transfers-page.ts'
 
 const chromium = await findChromium()
 const [BEN, CLEO, DAN, ANA] = [0, 1, 2, 3]
@@ -55,9 +56,12 @@ describe(`a newcomer on the page${chromium === undefined ? ' [skipped: no chromi
 
     await link(ben, 'Transfers').click()
     await button(ben, 'Update: Course').click()
-    for (const text of ['1 added, 1 changed, 1 removed', 'Replaced: exam.txt'])
-      await ben.getByText(text).waitFor()
+    await ben.getByText('1 added, 1 changed, 1 removed').waitFor()
+    await openDetails(listRow(ben, 'Course'))
+    await ben.getByText('Replaced: exam.txt').waitFor()
+    await button(ben, 'More actions: Course').click()
     await button(ben, 'Show in folder: Course').waitFor()
+    await ben.keyboard.press('Escape')
     assert.equal(await ben.locator('.download').count(), 1)
     assert.equal(await readFile(pages.path(BEN, 'downloads/Course/exam.txt'), 'utf8'), 'Friday')
     await inspect(ben, 'updated')

@@ -8,6 +8,7 @@ import type { Browser, Page } from 'playwright-core'
 import { eventually, line, type ProcessNode, Testnet } from '../../src/testnet/index.ts'
 import { findChromium, launchChromium, openPage, pressInHeader, searchFor } from '../support/chromium.ts'
 import { writeFiles } from '../support/page-samples.ts'
+import { listRow } from '../support/transfers-page.ts'
 
 const chromium = await findChromium()
 
@@ -96,7 +97,7 @@ describe(`the Spanish web UI${chromium === undefined ? ' [skipped: no chromium i
     await writeFile(downloads, '')
     await page.getByRole('button', { name: 'Descargar note.txt' }).click()
     await page.getByRole('link', { name: 'Error', exact: true }).click()
-    await page.getByRole('button', { name: 'Cancelar: note.txt' }).waitFor()
+    await listRow(page, 'note.txt').locator('.chip.bad').waitFor()
     await shows(/not a folder/, /La ruta no es una carpeta/)
   })
 })

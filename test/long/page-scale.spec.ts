@@ -85,7 +85,7 @@ describe(`the web UI with a peer's large share${chromium === undefined ? ' [skip
     }
     assert.equal(await page.evaluate('document.activeElement.ariaLabel'), `Select note ${FILES - 60}.txt`)
     await page.getByRole('link', { name: 'Transfers' }).dispatchEvent('click')
-    await page.getByText('No downloads.').waitFor()
+    await page.getByText('No downloads').waitFor()
     await page.goBack()
     await page.getByText(`note ${FILES - 60}.txt`).waitFor()
     await page.reload()

@@ -7,6 +7,7 @@ import { LocalNodes, WITHIN } from '../network/local-nodes.ts'
 import { findChromium, launchChromium, openPage, searchFor } from '../support/chromium.ts'
 import { writeFiles } from '../support/page-samples.ts'
 import { taggedMp3 } from '../support/tagged-mp3.ts'
+import { openDetails, pressInMenu } from '../support/transfers-page.ts'
 
 const hasFfmpeg = ['ffmpeg', 'ffprobe'].every(tool => spawnSync(tool, ['-version']).status === 0)
 const chromium = await findChromium()
@@ -111,9 +112,13 @@ describe('music tags', () => {
       .getByRole('link', { name: /^My shares/ })
       .first()
       .click()
+    const share = page.locator('.share')
+    await openDetails(share)
     await page.getByText('This folder contains mostly music.').waitFor()
-    await page.getByRole('button', { name: 'Share music tags' }).click()
+    await pressInMenu(share, 'Share music tags')
+    await share.locator('.menu-button').click()
     await page.getByRole('button', { name: 'Stop sharing music tags' }).waitFor()
+    await page.keyboard.press('Escape')
     await eventually(async () => (await node.search('nina')).hits.length === 5, WITHIN)
     await page.getByRole('link', { name: 'p2pnode' }).click()
     await searchFor(page, 'artist:nina')

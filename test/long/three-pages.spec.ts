@@ -8,6 +8,7 @@ import type { Browser, Page } from 'playwright-core'
 import { eventually, line, type ProcessNode, Testnet } from '../../src/testnet/index.ts'
 import { agree, findChromium, launchChromium } from '../support/chromium.ts'
 import { makeFilm } from '../support/film.ts'
+import { finishedDownloads, listRow, openDetails, pressInMenu } from '../support/transfers-page.ts'
 
 const WITHIN_MS = 30_000
 /** The video takes half a minute to download at this rate. */
@@ -150,12 +151,12 @@ describe(`the web UIs of three nodes${chromium === undefined ? ' [skipped: no ch
     await page.keyboard.press('Escape')
     await page.getByRole('dialog').waitFor({ state: 'detached' })
     await page.getByRole('link', { name: 'Transfers' }).click()
-    const cancel = page.getByRole('button', { name: 'Cancel: geyser.webm' })
-    await cancel.click()
+    const cancelled = listRow(page, 'geyser.webm')
+    await pressInMenu(cancelled, 'Cancel')
     // Events arrive in order, so the last update of the cancelled download comes before this one.
     await requester.get({ target: (await requester.search('diary')).hits[0]?.cid ?? '' })
-    await page.getByRole('button', { name: 'Remove: diary.txt' }).waitFor()
-    assert.equal(await cancel.count(), 0)
+    await finishedDownloads(page).getByText('diary.txt').waitFor()
+    assert.equal(await cancelled.count(), 0)
   })
 
   it('let a user request replicas of a file and see which peer stores one, and let that peer delete its replica', async () => {
@@ -163,16 +164,19 @@ describe(`the web UIs of three nodes${chromium === undefined ? ' [skipped: no ch
     await writeFile(path, 'three years')
     await requester.share(path)
     await page.getByRole('link', { name: 'My shares' }).click()
-    await page.getByRole('button', { name: 'Back up: thesis.pdf' }).click()
+    await pressInMenu(listRow(page, 'thesis.pdf'), 'Back up')
     await agree(page)
-    await page.getByText('1 of 3 backups.').waitFor()
+    await page.getByText('1 of 3 backups').waitFor()
+    await openDetails(page.locator('.copies .row'))
     await page.getByText(/^node1 has had a backup since/).waitFor()
     await page.getByLabel('Visible to: thesis.pdf').click()
     await page.getByText('Backups on other computers stay public').waitFor()
     await page.keyboard.press('Escape')
     await other.getByRole('link', { name: 'My shares' }).click()
-    await other.getByText('11 B, for node0.').waitFor()
-    await other.getByRole('button', { name: 'Delete this backup: thesis.pdf' }).click()
+    await listRow(other, 'thesis.pdf')
+      .filter({ hasText: /11 B.*node0/ })
+      .waitFor()
+    await pressInMenu(listRow(other, 'thesis.pdf'), 'Delete this backup')
     await agree(other)
     await other.getByText('0 B used, 1 MB free.').waitFor()
   })

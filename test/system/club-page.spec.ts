@@ -20,6 +20,7 @@ import {
 import { button, inspect, SOON } from '../support/group-pages.ts'
 import { picture, writeFiles } from '../support/page-samples.ts'
 import { taggedMp3 } from '../support/tagged-mp3.ts'
+import { finishedDownloads, listRow, pressInMenu, showUploads } from '../support/transfers-page.ts'
 
 const LAPTOP = { width: 1366, height: 768 }
 const MARKUP = '<img src=x><i>'
@@ -235,16 +236,22 @@ describe(`the web interface of a node among music-sharing peers${chromium === un
         ({ name, state }) => name.endsWith('Live') && state === 'done'
       )
       const order = isDone ? ['Aurora', 'Borealis', 'Cascade'] : ['Cascade', 'Aurora', 'Borealis']
-      const heads = await page.locator('.queue .origin').allTextContents()
+      const details = await page
+        .locator('.download', { has: page.getByRole('link', { name: 'cleo' }) })
+        .locator('.subject > p')
+        .allTextContents()
       assert.deepEqual(
-        heads.filter(text => text.includes('·')),
-        order.map(name => `cleo · ${name}`)
+        details.flatMap(text => /^(\w+) · /.exec(text)?.[1] ?? []),
+        order
       )
     }, SOON)
-    assert.equal(await page.locator('.queue h3').first().textContent(), 'Active')
+    await page.locator('.download').first().locator('.chip.busy').waitFor()
     await check('transfers')
-    for (const i of [1, 2, 3, 4]) await button(page, `Cancel: ${i}.bin`).click()
-    await shows(page, '.queue h3', ['Finished'])
+    for (const i of [1, 2, 3, 4]) await pressInMenu(listRow(page, `${i}.bin`), 'Cancel')
+    await eventually(async () => {
+      assert.equal(await finishedDownloads(page).count(), QUEUED.length)
+      assert.equal(await page.locator('.download').count(), QUEUED.length)
+    }, SOON)
     for (const [artist, name] of QUEUED) {
       assert.equal((await saved(artist, name)).length, 3)
       for (const [path, bytes] of Object.entries(album(artist, name, 3)))
@@ -252,7 +259,8 @@ describe(`the web interface of a node among music-sharing peers${chromium === un
     }
     await using uploader = await openPage(browser, cleo, faults)
     await uploader.getByRole('link', { name: /^Transfers/ }).click()
-    await uploader.getByText(/^ben · .* in total$/).waitFor()
+    await showUploads(uploader)
+    await uploader.locator('.group-head', { hasText: /^ben.* in total$/ }).waitFor()
     await uploader.getByText('Music/Aurora/Greatest Hits').waitFor()
   })
 
@@ -313,7 +321,7 @@ describe(`the web interface of a node among music-sharing peers${chromium === un
     assert.ok(!(await saved()).includes('Björk Covers'))
 
     await ben.cli('downloads', 'clear')
-    await fresh.getByRole('link', { name: 'Open: Björk Covers' }).click()
+    await listRow(fresh, 'Björk Covers').getByRole('link', { name: 'Björk Covers' }).click()
     await row(fresh, 'CD2').waitFor()
   })
 

@@ -11,6 +11,7 @@ import { eventually, line, type ProcessNode, ProgramRun, runCli, Testnet } from 
 import { agree, findChromium, launchChromium, pressInHeader, searchFor } from '../support/chromium.ts'
 import { freePort } from '../support/free-port.ts'
 import { perTest } from '../support/per-test.ts'
+import { finishedDownloads, listRow, pressInMenu } from '../support/transfers-page.ts'
 
 const WITHIN_MS = 30_000
 /** Names that the page must only display, never interpret. A name cannot contain `/`. */
@@ -239,7 +240,7 @@ describe('the web interface', () => {
       if (route.request().method() !== 'POST') return await route.continue()
       const response = await route.fetch()
       await getting.getByRole('link', { name: 'Transfers' }).click()
-      await getting.getByText(/^Downloaded. 11 B/).waitFor()
+      await finishedDownloads(getting).getByText('11 B', { exact: true }).waitFor()
       await getting.getByRole('link', { name: 'Home' }).click()
       await route.fulfill({ response })
     })
@@ -248,7 +249,7 @@ describe('the web interface', () => {
     await getting.keyboard.press('Enter')
     await getting.waitForResponse(response => response.request().method() === 'POST')
     await getting.waitForURL(/transfers/)
-    await getting.getByText(/^Downloaded. 11 B/).waitFor()
+    await finishedDownloads(getting).getByText('11 B', { exact: true }).waitFor()
     await sending.getByText('node1 received everything.').waitFor()
     assert.equal(await readFile(join(downloader.folder, 'downloads/mail/letter.txt'), 'utf8'), 'dear friend')
   }).timeout(120_000)
@@ -280,7 +281,7 @@ describe('the web interface', () => {
     await page.getByText('2 files copied and shared.').waitFor()
     await page.getByLabel('Visible to: postcard.txt').click()
     await shareWith(page, 'Local network')
-    await page.getByRole('button', { name: 'Stop sharing: payslip.txt' }).click()
+    await pressInMenu(listRow(page, 'payslip.txt'), 'Stop sharing')
     assert.match(await agree(page), /The copy made for sharing stays in .*dropped.payslip\.txt/)
     await page.getByText('payslip.txt').waitFor({ state: 'detached' })
 

@@ -9,6 +9,7 @@ import { eventually, type ProcessNode, Testnet } from '../../src/testnet/index.t
 import { findChromium, LAPTOP, launchChromium, openPage, searchFor } from '../support/chromium.ts'
 import { inspect } from '../support/group-pages.ts'
 import { picture, writeFiles } from '../support/page-samples.ts'
+import { showUploads } from '../support/transfers-page.ts'
 
 const chromium = await findChromium()
 const hasFfmpeg = spawnSync('ffmpeg', ['-version']).status === 0
@@ -209,6 +210,7 @@ describe(`The reader and the video player${chromium === undefined ? ' [skipped: 
     await ben.get({ target: `${ana.peerId}/Course/Text` })
     await using own = await openPage(browser, ana, faults)
     await own.goto(`${ana.api}/#/transfers`)
+    await showUploads(own)
     await own.getByText('Course/Text').waitFor()
     await inspect(own, 'uploads')
   })

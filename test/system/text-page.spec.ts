@@ -17,6 +17,7 @@ import {
 import { pdf } from '../support/documents.ts'
 import { inspect } from '../support/group-pages.ts'
 import { picture, writeFiles } from '../support/page-samples.ts'
+import { listRow, openDetails, pressInMenu } from '../support/transfers-page.ts'
 
 const chromium = await findChromium()
 const ATTACK = '<img src=x onerror="throw 1">'
@@ -174,16 +175,17 @@ describe(`Search inside documents on the page${chromium === undefined ? ' [skipp
     await inspect(page, 'text-dialog')
     await page.getByRole('dialog').getByRole('button', { name: 'Share', exact: true }).click()
 
-    const row = page.locator('.row', { hasText: 'Thesis' })
+    const row = listRow(page, 'Thesis')
+    await openDetails(row)
     await row.getByText('1 document can be found by its text.').waitFor()
     await row.getByText('1 document could not be fully read').click()
     await row.getByText('scan.pdf: It is damaged.').waitFor()
     await inspect(page, 'text-shares')
 
-    await row.getByRole('button', { name: 'Turn off search inside documents' }).click()
+    await pressInMenu(row, 'Turn off search inside documents')
     await row.getByText('can be found by its text').waitFor({ state: 'detached' })
     assert.deepEqual((await ben.search('text:kademlia')).hits, [])
-    await row.getByRole('button', { name: 'Allow search inside documents' }).click()
+    await pressInMenu(row, 'Allow search inside documents')
     await row.getByText('1 document can be found by its text.').waitFor()
   })
 })

@@ -5,8 +5,9 @@ import { useEffect, useState } from 'preact/hooks'
 import type { Served } from '../../node/api/api.ts'
 import { callApi } from '../api/client.ts'
 import { downloads, isTransferring, sendsRevision } from '../api/live.ts'
+import { iconKindOf, Kind } from '../ui/kind-icon.tsx'
 import { extensionLabelOf } from '../ui/kinds.ts'
-import { FileKindBadge } from '../ui/parts.tsx'
+import { Row } from '../ui/row.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
 
 export function OtherServedContent() {
@@ -29,27 +30,16 @@ export function OtherServedContent() {
   ]
   if (rows.length === 0) return null
   return (
-    <section class="copies" aria-label={w.title}>
-      <header>
-        <h2>{w.title}</h2>
-      </header>
-      <ul class="rows">
+    <section class="sublist" aria-label={w.title}>
+      <h2>{w.title}</h2>
+      <ul class="list">
         {rows.map(({ name, size, help }, i) => (
-          <li class="row" key={i}>
-            <FileKindBadge
-              kind={extensionLabelOf(name) === '' ? 'folder' : 'other'}
-              label={extensionLabelOf(name)}
-            />
-            <div class="what">
-              <b>
-                <bdi>{name}</bdi>
-              </b>
-              <p>
-                {size !== null && `${f.bytes(size)}. `}
-                {help}
-              </p>
-            </div>
-          </li>
+          <Row
+            key={i}
+            icon={<Kind of={iconKindOf(name, extensionLabelOf(name) === '')} />}
+            name={name}
+            detail={size === null ? help : `${f.bytes(size)} · ${help}`}
+          />
         ))}
       </ul>
     </section>

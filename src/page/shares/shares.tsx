@@ -2,29 +2,54 @@
  * The "My shares" view: this node's shares and their audiences.
  */
 
+import {
+  ChevronDown,
+  DatabaseBackup,
+  FolderUp,
+  Globe,
+  Link,
+  Lock,
+  LockOpen,
+  Pause,
+  Play,
+  RefreshCw,
+  Tags,
+  TextSearch,
+  Users,
+  Wifi,
+  X
+} from 'lucide'
 import { useEffect, useState } from 'preact/hooks'
 import type { Audience, Share } from '../../node/api/api.ts'
 import { callApi, isAdmin, isViewer } from '../api/client.ts'
 import { groupSubfolders } from '../api/folders.ts'
 import { peers, replicasRevision, shares, status } from '../api/live.ts'
+import { ActionButton } from '../ui/action-button.tsx'
 import { ifAgreed } from '../ui/ask.tsx'
-import { type ErrorText, explainError, explainWarning } from '../ui/attempt.ts'
-import { BrowseLink } from '../ui/browse-link.tsx'
+import { explainWarning } from '../ui/attempt.ts'
+import { Chip } from '../ui/chip.tsx'
 import { copyText } from '../ui/copy.tsx'
+import { Icon, type IconNode } from '../ui/icon.tsx'
+import { iconKindOf, Kind } from '../ui/kind-icon.tsx'
 import { extensionLabelOf } from '../ui/kinds.ts'
 import { ShowInFolder } from '../ui/local-actions.tsx'
 import { PaginationButtons, paginate } from '../ui/pagination.tsx'
-import { FileKindBadge, ProgressStrip } from '../ui/parts.tsx'
+import { ProgressStrip } from '../ui/parts.tsx'
+import { pathToFolder } from '../ui/routes.ts'
+import { Row } from '../ui/row.tsx'
 import { pieceStatesFromFraction } from '../ui/shapes.ts'
-import { showErrorToast, showWarningToast } from '../ui/toast.tsx'
+import { showErrorToast, showToast, showWarningToast } from '../ui/toast.tsx'
+import { EmptyState, Notice, Title } from '../ui/view.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
 import { AudienceDialog, audienceLabel } from './audience.tsx'
 import { exclusionText } from './exclusion-text.ts'
 import { ConfirmDeletions, LocateShare, RecoverFilesPrompt } from './moved.tsx'
 import { OtherServedContent } from './other-served-content.tsx'
+import { openSharePicker } from './picking.ts'
 import { ReplicaLists } from './replica-lists.tsx'
 import { replicas, requestReplicas } from './replicas.ts'
 import { SendPanel } from './send-panel.tsx'
+import { currentSend } from './sending.ts'
 import { ShareDocuments } from './share-documents.tsx'
 import { textStrings } from './text-words.ts'
 import { UnpublishedFiles } from './unpublished-files.tsx'
@@ -52,22 +77,23 @@ export function MyShares() {
   useEffect(() => void replicasRevision.value++, [peers.value.length])
   return (
     <div class="my-shares">
-      <h1 class="unseen">{w.myShares}</h1>
+      <Title text={w.myShares} detail={all.length > 0 && w.youShare(all.length)} />
       <SendPanel />
       <section class="mine-here">
-        <header>
-          <h2>{w.youShare(all.length)}</h2>
-          {!isViewer.value && <p>{isAdmin.value ? w.shareHelp : w.userDropHelp}</p>}
-        </header>
-        <ul class="rows">
+        {all.length === 0 ? (
+          currentSend.value === undefined && <NoShares />
+        ) : (
+          <h2 class="unseen">{w.youShare(all.length)}</h2>
+        )}
+        <ul class="list">
           {visible.map(share => (
             <ShareRow key={share.id} share={share} />
           ))}
         </ul>
         <PaginationButtons label={w.myShares} from={from} count={all.length} onPageChange={setPage} />
         {errors.length > 0 && (
-          <div class="errors">
-            <h3 class="trouble">{w.notShared(errors.length + more)}</h3>
+          <Notice class="errors">
+            <h3>{w.notShared(errors.length + more)}</h3>
             <ul>
               {errors.slice(0, MAX_ERRORS_SHOWN).map(({ id, path, absolute, ...error }) => (
                 <li key={`${id} ${path}`}>
@@ -117,7 +143,7 @@ export function MyShares() {
                   {w.received.confirm}
                 </button>
               )}
-          </div>
+          </Notice>
         )}
         {isAdmin.value && <OtherServedContent />}
         <ReplicaLists />
@@ -126,161 +152,177 @@ export function MyShares() {
   )
 }
 
+function NoShares() {
+  const w = uiStrings.value
+  return (
+    <EmptyState
+      kind="folder"
+      title={w.youShare(0)}
+      text={!isViewer.value && (isAdmin.value ? w.shareHelp : w.userDropHelp)}
+    >
+      {isAdmin.value && <ActionButton icon={FolderUp} label={w.pickFolder} run={openSharePicker} />}
+    </EmptyState>
+  )
+}
+
 function ShareRow({ share }: { share: Share }) {
   const w = uiStrings.value
-  const [notice, setNotice] = useState<ErrorText>('')
   const { id, path, files, bytes, cid, state, progress, warning, remarks } = share
   const album = groupSubfolders.value.get(path)
   const { name } = album ?? share
-  const attempt = (work: Promise<unknown>): void => {
-    work.catch(error => setNotice(explainError(error)))
-  }
   const isFile =
     !album && (files === 1 || (files === 0 && state === 'paused')) && extensionLabelOf(name) !== ''
   const isMissing = state === 'paused' && share.pending === 0 && !share.reshared
   const isReplaced = !isMissing && share.reason === 'folder-replaced' && !share.kept?.isFetching
+  const needsAttention = isMissing || isReplaced || warning !== null || share.kept !== undefined
+  const detail = [stateOf(share, w), share.reshared && w.served.reshared].filter(Boolean).join(' · ')
+
+  const details = (
+    <>
+      {warning !== null && <p>{explainWarning({ message: warning, reason: share.reason })}</p>}
+      {remarks.map(remark => (
+        <p key={remark}>{explainWarning(remark, w.remarkOf(remark))}</p>
+      ))}
+      {isAdmin.value && (isMissing || isReplaced) && (
+        <div class="acts">
+          <LocateShare share={share} />
+          {isReplaced && <ConfirmDeletions id={id} name={name} />}
+        </div>
+      )}
+      {isAdmin.value && !(album && isMissing) && <RecoverFilesPrompt share={share} name={name} />}
+      <UnpublishedFiles share={share} />
+      {share.includeReceived && <p>{w.received.included}</p>}
+      {share.tags && <p>{w.tags.shared}</p>}
+      {isAdmin.value && share.suggestsTags && <p>{w.tags.suggested}</p>}
+      {share.documents && <ShareDocuments documents={share.documents} />}
+      {isAdmin.value && share.suggestsText && <p>{textStrings.value.suggested}</p>}
+      <p>
+        <bdi>{path}</bdi>
+      </p>
+    </>
+  )
+
+  return (
+    <Row
+      class="share"
+      icon={<Kind of={iconKindOf(name, !isFile)} />}
+      name={name}
+      href={isViewer.value ? undefined : pathToFolder(album?.place ?? 'shares', album || isFile ? '' : name)}
+      detail={<span title={detail}>{detail}</span>}
+      below={
+        progress !== null && (
+          <ProgressStrip pieces={pieceStatesFromFraction(progress.bytesDone / (bytes || 1), true)} />
+        )
+      }
+      person={<ShareState share={share} needsAttention={needsAttention} />}
+      state={<AudienceChip share={share} name={name} />}
+      action={
+        cid !== null &&
+        !isViewer.value && (
+          <ActionButton icon={Link} label={w.copyLink} name={name} run={() => copyLink(path)} />
+        )
+      }
+      menu={isAdmin.value && <ShareMenu share={share} name={name} isMissing={isMissing} />}
+      details={details}
+      isOpenAtFirst={needsAttention || remarks.length > 0}
+    />
+  )
+}
+
+/** Shows nothing for a share that is ready. */
+function ShareState({ share, needsAttention }: { share: Share; needsAttention: boolean }) {
+  const w = uiStrings.value
+  if (needsAttention) return <Chip tone="bad">{w.shareStates.attention}</Chip>
+  if (share.state === 'paused') return <Chip tone="plain">{w.list.states.paused}</Chip>
+  if (share.progress !== null)
+    return (
+      <Chip tone="busy" icon={RefreshCw}>
+        {w.shareStates.hashing}
+      </Chip>
+    )
+  return share.waiting?.length ? <Chip tone="wait">{w.saved.partial}</Chip> : null
+}
+
+function ShareMenu({ share, name, isMissing }: { share: Share; name: string; isMissing: boolean }) {
+  const w = uiStrings.value
+  const { id, path, cid, state, progress, tags, text } = share
   const canRequestReplicas =
     replicas.value.isSpaceOffered &&
     cid !== null &&
     share.to === 'all' &&
     !replicas.value.replicas.some(each => each.isOwn && each.cid === cid)
-  const stop = (): void => {
+  const stop = (): Promise<unknown> => {
     const sure = share.reshared ? w.unshareDownloadSure : w.unshareSure
     const question = DROPPED.test(path) ? w.unshareDropSure(name, path) : sure(name)
     const unshare = async (): Promise<void> => {
       // Unlike its id, the path of Downloads also covers the follows and queued downloads inside it.
-      const params = { id: share.reshared && isAdmin.value ? path : id }
+      const params = { id: share.reshared ? path : id }
       if ((await callApi('DELETE /shares/:id', { params })).isStillListed) showWarningToast(w.notWithdrawn)
     }
-    attempt(ifAgreed(withReplicaNote(question, share), w.unshare, unshare))
+    return ifAgreed(withReplicaNote(question, share), w.unshare, unshare)
   }
-  const release = (): void => {
+  const release = (): Promise<unknown> => {
     const publish = () => callApi('POST /shares', { body: { path, withPrivate: true } })
-    attempt(ifAgreed(w.received.releaseSure(name), w.received.releaseAll, publish))
+    return ifAgreed(w.received.releaseSure(name), w.received.releaseAll, publish)
   }
-  const switchReceived = (): void => {
+  const switchReceived = (): Promise<unknown> => {
     const includeReceived = share.includeReceived !== true
     const change = () => callApi('POST /shares', { body: { path, includeReceived } })
-    attempt(includeReceived ? ifAgreed(w.received.includeSure(name), w.received.include, change) : change())
+    return includeReceived ? ifAgreed(w.received.includeSure(name), w.received.include, change) : change()
   }
   const hasReceived = share.errors.some(({ reason }) => reason === 'received-privately')
-  const copyLink = async (): Promise<void> => {
-    const link = callApi('GET /link', { query: { target: path } }).then(({ plainLink }) => plainLink)
-    const { reach, group } = status.value ?? {}
-    const limit =
-      reach?.by === 'lan'
-        ? ` ${w.internet.linkLocal} ${group ? w.internet.seeGroup : w.internet.sendInstead}`
-        : ''
-    setNotice((await copyText(link)) ? w.linkCopied + limit : '')
-  }
+  const backUp = (): Promise<unknown> =>
+    ifAgreed(w.copies.ownHelp, w.copies.order, () => requestReplicas(path))
+
   return (
-    <li class="row">
-      <FileKindBadge kind={isFile ? 'other' : 'folder'} label={extensionLabelOf(name)} />
-      <div class="what">
-        <b title={path}>
-          <BrowseLink at={album?.place ?? 'shares'} path={album || isFile ? '' : name}>
-            <bdi>{name}</bdi>
-          </BrowseLink>
-        </b>
-        {progress !== null && (
-          <ProgressStrip pieces={pieceStatesFromFraction(progress.bytesDone / (bytes || 1), true)} />
-        )}
-        <p>{stateOf(share, w)}</p>
-        {share.reshared && <p>{w.served.reshared}</p>}
-        {share.includeReceived && <p>{w.received.included}</p>}
-        {share.tags && <p>{w.tags.shared}</p>}
-        {isAdmin.value && share.suggestsTags && <p>{w.tags.suggested}</p>}
-        {share.documents && <ShareDocuments documents={share.documents} />}
-        {isAdmin.value && share.suggestsText && <p>{textStrings.value.suggested}</p>}
-        {warning !== null && <p>{explainWarning({ message: warning, reason: share.reason })}</p>}
-        {remarks.map(remark => (
-          <p key={remark}>{explainWarning(remark, w.remarkOf(remark))}</p>
-        ))}
-        {isAdmin.value && (isMissing || isReplaced) && (
-          <div class="acts">
-            <LocateShare share={share} />
-            {isReplaced && <ConfirmDeletions id={id} name={name} />}
-          </div>
-        )}
-        {isAdmin.value && !(album && isMissing) && <RecoverFilesPrompt share={share} name={name} />}
-        <UnpublishedFiles share={share} attempt={attempt} />
-        {notice !== '' && <p>{notice}</p>}
-        <p class="acts">
-          {cid !== null && !isViewer.value && (
-            <button
-              type="button"
-              class="link"
-              aria-label={`${w.copyLink}: ${name}`}
-              onClick={() => attempt(copyLink())}
-            >
-              {w.copyLink}
-            </button>
-          )}
-          {!isMissing && <ShowInFolder id={id} name={name} />}
-          {isAdmin.value && canRequestReplicas && (
-            <button
-              type="button"
-              class="link"
-              aria-label={`${w.copies.order}: ${name}`}
-              onClick={() => attempt(ifAgreed(w.copies.ownHelp, w.copies.order, () => requestReplicas(path)))}
-            >
-              {w.copies.order}
-            </button>
-          )}
-          {isAdmin.value && hasReceived && (
-            <button type="button" class="link" onClick={release}>
-              {w.received.releaseAll}
-            </button>
-          )}
-          {isAdmin.value && (hasReceived || share.includeReceived) && (
-            <button type="button" class="link" onClick={switchReceived}>
-              {share.includeReceived ? w.received.exclude : w.received.include}
-            </button>
-          )}
-          {isAdmin.value && (share.hasMusic || share.tags) && (
-            <button
-              type="button"
-              class="link"
-              onClick={() => attempt(callApi('POST /shares', { body: { path, tags: !share.tags } }))}
-            >
-              {share.tags ? w.tags.stop : w.tags.start}
-            </button>
-          )}
-          {isAdmin.value && (share.hasDocuments || share.text) && (
-            <button
-              type="button"
-              class="link"
-              onClick={() => attempt(callApi('POST /shares', { body: { path, text: !share.text } }))}
-            >
-              {share.text ? textStrings.value.stop : textStrings.value.start}
-            </button>
-          )}
-          {isAdmin.value && state !== 'ready' && progress !== null && (
-            <button type="button" class="link" onClick={() => attempt(callApi('POST /shares/pause'))}>
-              {w.pause}
-            </button>
-          )}
-          {isAdmin.value && state === 'paused' && share.pending > 0 && (
-            <button type="button" class="link" onClick={() => attempt(callApi('POST /shares/resume'))}>
-              {w.resume}
-            </button>
-          )}
-          {isAdmin.value && (
-            <button type="button" class="link" aria-label={`${w.unshare}: ${name}`} onClick={stop}>
-              {w.unshare}
-            </button>
-          )}
-        </p>
-      </div>
-      {isAdmin.value ? (
-        <AudienceButton share={share} />
-      ) : (
-        <p>
-          <bdi>{`${w.seenBy}: ${audienceLabel(share.to)}`}</bdi>
-        </p>
+    <>
+      {!isMissing && <ShowInFolder id={id} name={name} />}
+      {canRequestReplicas && (
+        <ActionButton icon={DatabaseBackup} label={w.copies.order} name={name} run={backUp} />
       )}
-    </li>
+      {hasReceived && <ActionButton icon={LockOpen} label={w.received.releaseAll} run={release} />}
+      {(hasReceived || share.includeReceived) && (
+        <ActionButton
+          icon={share.includeReceived ? Lock : LockOpen}
+          label={share.includeReceived ? w.received.exclude : w.received.include}
+          run={switchReceived}
+        />
+      )}
+      {(share.hasMusic || tags) && (
+        <ActionButton
+          icon={Tags}
+          label={tags ? w.tags.stop : w.tags.start}
+          run={() => callApi('POST /shares', { body: { path, tags: !tags } })}
+        />
+      )}
+      {(share.hasDocuments || text) && (
+        <ActionButton
+          icon={TextSearch}
+          label={text ? textStrings.value.stop : textStrings.value.start}
+          run={() => callApi('POST /shares', { body: { path, text: !text } })}
+        />
+      )}
+      {state !== 'ready' && progress !== null && (
+        <ActionButton icon={Pause} label={w.pause} run={() => callApi('POST /shares/pause')} />
+      )}
+      {state === 'paused' && share.pending > 0 && (
+        <ActionButton icon={Play} label={w.resume} run={() => callApi('POST /shares/resume')} />
+      )}
+      <ActionButton icon={X} label={w.unshare} name={name} run={stop} />
+    </>
   )
+}
+
+async function copyLink(path: string): Promise<void> {
+  const w = uiStrings.value
+  const link = callApi('GET /link', { query: { target: path } }).then(({ plainLink }) => plainLink)
+  const { reach, group } = status.value ?? {}
+  const limit =
+    reach?.by === 'lan'
+      ? ` ${w.internet.linkLocal} ${group ? w.internet.seeGroup : w.internet.sendInstead}`
+      : ''
+
+  if (await copyText(link)) showToast(w.linkCopied + limit)
 }
 
 /** Whether other nodes hold unencrypted replicas of the share, or of a path in it. They keep serving them whatever happens to the share. */
@@ -307,29 +349,51 @@ function stateOf(
     const left = progress.etaS === null ? '' : w.readingLeft(w.f.duration(progress.etaS))
     return w.reading(w.f.number(hashed), w.files(hashed + pending), left)
   }
-  return `${w.files(files)}, ${w.f.bytes(bytes)}.`
+  return `${w.files(files)}, ${w.f.bytes(bytes)}`
 }
 
-function AudienceButton({ share }: { share: Share }) {
+function audienceIcon(to: Audience): IconNode {
+  if (to === 'all') return status.value?.group ? Users : Globe
+  return to === 'lan' ? Wifi : Lock
+}
+
+/** Shows who can see a share. An administrator presses it to change that. */
+function AudienceChip({ share, name }: { share: Share; name: string }) {
   const w = uiStrings.value
   const [isOpen, setOpen] = useState(false)
   const { id, to } = share
-  const { name } = groupSubfolders.value.get(share.path) ?? share
   const change = async (next: Audience): Promise<void> => {
     await callApi('PATCH /shares/:id', { params: { id }, body: { to: next } })
     setOpen(false)
   }
 
+  const label = (
+    <>
+      <Icon of={audienceIcon(to)} />
+      <bdi class="cut">{audienceLabel(to)}</bdi>
+    </>
+  )
+  const title = `${w.seenBy}: ${audienceLabel(to)}`
+  if (!isAdmin.value)
+    return (
+      <span class="chip audience" title={title}>
+        <span class="unseen">{w.seenBy}: </span>
+        {label}
+      </span>
+    )
+
   return (
     <>
       <button
         type="button"
-        class="audience"
+        class="chip audience"
+        title={title}
         aria-haspopup="dialog"
         aria-label={`${w.seenBy}: ${name}: ${audienceLabel(to)}`}
         onClick={() => setOpen(true)}
       >
-        <bdi>{audienceLabel(to)}</bdi>
+        {label}
+        <Icon of={ChevronDown} />
       </button>
       {isOpen && (
         <AudienceDialog

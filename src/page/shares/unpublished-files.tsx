@@ -5,23 +5,20 @@
 import type { Share } from '../../node/api/api.ts'
 import { callApi, isAdmin } from '../api/client.ts'
 import { ifAgreed } from '../ui/ask.tsx'
+import { showErrorToast } from '../ui/toast.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
 
 const MAX_SHOWN = 10
 
-export function UnpublishedFiles({
-  share,
-  attempt
-}: {
-  share: Share
-  attempt(work: Promise<unknown>): void
-}) {
+export function UnpublishedFiles({ share }: { share: Share }) {
   const w = uiStrings.value.waitingFiles
   const { waiting = [], moreWaiting = 0 } = share
   const more = Math.max(0, waiting.length - MAX_SHOWN) + moreWaiting
   const forget = (path: string): void => {
     const body = { path: `${share.path}/${path}` }
-    attempt(ifAgreed(w.forgetSure(path), w.forget, () => callApi('POST /shares/forget-disk', { body })))
+    ifAgreed(w.forgetSure(path), w.forget, () => callApi('POST /shares/forget-disk', { body })).catch(
+      showErrorToast
+    )
   }
   return (
     <>

@@ -3,26 +3,26 @@
  */
 import type { ComponentChild } from 'preact'
 import { useState } from 'preact/hooks'
-import { peerNameOf } from '../api/live.ts'
-import { BrowseLink } from '../ui/browse-link.tsx'
 import { PaginationButtons, paginate } from '../ui/pagination.tsx'
-import { Avatar } from '../ui/person.tsx'
+import { Person } from '../ui/person.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
 import type { TransferGroup } from './groups.ts'
 
 const COLLAPSED_ITEMS = 5
-/** The number of transfers that a group needs to get a heading. In smaller groups, each row shows its own peer and folder. */
+/** The number of waiting transfers that a group needs to get a heading with actions for all of them. */
 const MIN_FOR_HEADING = 3
 
 interface Props<Item> {
   label: string
   groups: ReadonlyArray<TransferGroup<Item>>
+  /** Keyed rows that the first page shows between the unfinished and the finished transfers. */
+  beforeFinished: readonly ComponentChild[]
   actions?(group: TransferGroup<Item>): ComponentChild
-  /** Renders an item as a keyed `li`. @param origin - the item's peer and folder; undefined if the group's heading shows them */
-  children(item: Item, group: TransferGroup<Item>, origin: ComponentChild): ComponentChild
+  /** Renders an item as a keyed `li`. */
+  children(item: Item, group: TransferGroup<Item>, hasHeading: boolean): ComponentChild
 }
 
-export function TransferGroupList<Item>({ label, groups, actions, children }: Props<Item>) {
+export function TransferGroupList<Item>({ label, groups, beforeFinished, actions, children }: Props<Item>) {
   const w = uiStrings.value
   const [page, setPage] = useState(0)
   const [open, setOpen] = useState<readonly string[]>([])
@@ -34,12 +34,14 @@ export function TransferGroupList<Item>({ label, groups, actions, children }: Pr
   )
   const { from, visible } = paginate(lines, page)
   const heading = (group: TransferGroup<Item>) => {
-    const { key, peer, items } = group
+    const { key, peer, folder, items } = group
     const isOpen = open.includes(key)
     return (
       <li key={key} class="group-head">
-        {peer !== '' && <Avatar peerId={peer} />}
-        <Origin group={group} />
+        {peer === '' ? w.queue.noPeer : <Person peerId={peer} size={20} />}
+        <bdi class="cut" title={folder}>
+          {[folder, w.entries(items.length)].filter(Boolean).join(' · ')}
+        </bdi>
         {items.length > COLLAPSED_ITEMS && (
           <button
             type="button"
@@ -54,46 +56,23 @@ export function TransferGroupList<Item>({ label, groups, actions, children }: Pr
       </li>
     )
   }
+
+  const rows = visible.map(({ item, group }, i) => {
+    const { length } = group.items
+    const hasHeading = length > COLLAPSED_ITEMS || (group.stage === 'waiting' && length >= MIN_FOR_HEADING)
+    const isFirst = group !== visible[i - 1]?.group
+    const row = children(item, group, hasHeading)
+    return hasHeading && isFirst ? [heading(group), row] : [row]
+  })
+  const unfinished = visible.filter(({ group }) => group.stage !== 'finished').length
+
   return (
     <>
       {/* One flat list, so that a row keeps the focus when it changes its group. */}
-      <ul class="queue">
-        {visible.flatMap(({ item, group }, i) => {
-          const before = visible[i - 1]?.group
-          const stage = (
-            <li key={group.stage}>
-              <h3>{w.queue.stages[group.stage]}</h3>
-            </li>
-          )
-          const hasHeading = group.items.length >= MIN_FOR_HEADING
-          return [
-            ...(group.stage === before?.stage ? [] : [stage]),
-            ...(group === before || !hasHeading ? [] : [heading(group)]),
-            children(item, group, hasHeading ? undefined : <Origin group={group} />)
-          ]
-        })}
+      <ul class="list queue">
+        {[...rows.slice(0, unfinished), from === 0 ? beforeFinished : [], ...rows.slice(unfinished)].flat()}
       </ul>
       <PaginationButtons label={label} from={from} count={lines.length} onPageChange={setPage} />
     </>
-  )
-}
-
-function Origin({ group: { peer, folder } }: { group: TransferGroup<unknown> }) {
-  return (
-    <p class="origin" title={folder}>
-      {peer === '' ? (
-        uiStrings.value.queue.noPeer
-      ) : (
-        <BrowseLink at={peer}>
-          <bdi>{peerNameOf(peer)}</bdi>
-        </BrowseLink>
-      )}
-      {folder !== '' && (
-        <>
-          {' '}
-          · <bdi>{folder}</bdi>
-        </>
-      )}
-    </p>
   )
 }

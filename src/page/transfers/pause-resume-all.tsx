@@ -1,23 +1,29 @@
+import { Pause, Play } from 'lucide'
 import { downloads, isTransferring, pauseOrResumeAll } from '../api/live.ts'
+import { Icon } from '../ui/icon.tsx'
 import { showErrorToast } from '../ui/toast.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
 
 /** Pauses or resumes every download. */
-export function PauseResumeAllButtons() {
+export function PauseResumeAllButtons({ hidesUnusable = false }: { hidesUnusable?: boolean }) {
   const w = uiStrings.value
   const applies = {
     pause: downloads.value.some(isTransferring),
     resume: downloads.value.some(({ state }) => state === 'paused')
   }
+  const verbs = (['pause', 'resume'] as const).filter(verb => applies[verb] || !hidesUnusable)
+
   return (
     <span class="acts">
-      {(['pause', 'resume'] as const).map(verb => (
+      {verbs.map(verb => (
         <button
-          key={verb}
+          // A button that turns into its opposite keeps the focus.
+          key={verbs.indexOf(verb)}
           type="button"
           aria-disabled={!applies[verb]}
           onClick={() => applies[verb] && void pauseOrResumeAll(verb).catch(showErrorToast)}
         >
+          <Icon of={verb === 'pause' ? Pause : Play} />
           {w.all[verb]}
         </button>
       ))}

@@ -1,7 +1,8 @@
 /**
- * Describes the progress of a download in one sentence. Pure.
+ * Describes the progress of a download in words. Pure.
  */
 import type { Download } from '../../node/api/api.ts'
+import type { SavedState } from '../ui/saved-state.ts'
 import { pieceStatesFromFraction } from '../ui/shapes.ts'
 import type { UiStrings } from '../words/en.ts'
 
@@ -51,6 +52,54 @@ export function downloadProgressText(download: Progress, w: UiStrings, awaited?:
   if (state === 'downloading' && size !== null && etaS !== null) return amount + w.left(w.f.duration(etaS))
   const stateText = state === 'done' ? '' : w.states[state]
   return `${stateText}${amount === '' || state === 'queued' ? '' : ` ${amount}.`}`
+}
+
+/** What the row of an unfinished download shows. */
+export interface DownloadSummary {
+  tone: SavedState['tone']
+  /** The text of the chip. */
+  label: string
+  detail: string
+  /** Why the download is waiting, as a sentence. */
+  wait?: string | undefined
+}
+
+/** @param awaited - the names of the download's `awaitedOfflineSources` */
+export function downloadSummary(
+  download: Progress & Pick<Download, 'sources'>,
+  w: UiStrings,
+  awaited: string[] | undefined
+): DownloadSummary {
+  const { state, size, bytesDone, etaS, sources, waitReason } = download
+  const { states } = w.list
+  const total = size === null ? '' : w.f.bytes(size)
+  const amount = total !== '' && bytesDone > 0 ? w.queue.amount(w.f.bytes(bytesDone), total) : total
+  if (state === 'failed') return { tone: 'bad', label: states.failed, detail: amount }
+
+  const wait = waitOf(download, w, awaited)
+  if (wait !== undefined) {
+    const [only, second] = awaited ?? []
+    if (only !== undefined && second === undefined && waitReason !== 'disk')
+      return { tone: 'wait', label: w.saved.waitingFor(only), detail: amount, wait }
+
+    const label = waitReason === 'limit' ? states.queued : states.finding
+    const detail = [amount, waitReason !== 'limit' && wait].filter(Boolean).join(' · ')
+    return { tone: waitReason === 'disk' ? 'bad' : 'wait', label, detail, wait }
+  }
+
+  if (state === 'paused') return { tone: 'plain', label: states.paused, detail: amount }
+  if (state === 'queued') return { tone: 'wait', label: states.queued, detail: amount }
+
+  const rate = sources.reduce((sum, source) => sum + source.rate, 0)
+  if (state === 'downloading' && (rate > 0 || bytesDone > 0)) {
+    const left = etaS === null || amount === '' ? '' : w.readingLeft(w.f.duration(etaS))
+    return { tone: 'busy', label: `${w.f.bytes(rate)}/s`, detail: amount + left }
+  }
+  return {
+    tone: 'busy',
+    label: w.states[state === 'done' ? 'verifying' : state].replace(/\.$/, ''),
+    detail: amount
+  }
 }
 
 /** Returns the reason why a download is waiting, in the same words as the command line. */

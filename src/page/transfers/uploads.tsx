@@ -1,18 +1,21 @@
 /**
  * The uploads of the Transfers view: the queue, and what each peer has downloaded from this node.
  */
+import { ArrowUp, Trash2 } from 'lucide'
 import { useEffect, useState } from 'preact/hooks'
 import type { FolderUpload, UploadHistory } from '../../node/api/upload-history-shapes.ts'
 import { callApi, isAdmin } from '../api/client.ts'
-import { peerDisplayName, peerNameOf, sendsRevision, uploads } from '../api/live.ts'
+import { peerDisplayName, sendsRevision, uploads } from '../api/live.ts'
+import { ActionButton } from '../ui/action-button.tsx'
 import { ErrorMessage, useAsyncValue } from '../ui/async-value.tsx'
 import type { ErrorText } from '../ui/attempt.ts'
-import { BrowseLink } from '../ui/browse-link.tsx'
+import { Chip } from '../ui/chip.tsx'
 import { Confirm } from '../ui/confirm.tsx'
-import { extensionLabelOf } from '../ui/kinds.ts'
+import { iconKindOf, Kind } from '../ui/kind-icon.tsx'
 import { PaginationButtons, paginate } from '../ui/pagination.tsx'
-import { FileKindBadge } from '../ui/parts.tsx'
-import { Avatar } from '../ui/person.tsx'
+import { Person } from '../ui/person.tsx'
+import { Row } from '../ui/row.tsx'
+import { EmptyState } from '../ui/view.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
 
 const POLL_MS = 2_000
@@ -35,24 +38,20 @@ export function Uploads() {
 
   return (
     <>
-      <div class="head">
-        <h2>{w.goingOut}</h2>
-        {isAdmin.value && history.length > 0 && (
-          <button type="button" onClick={() => setDeleting(true)}>
-            {w.uploads.clear}
-          </button>
-        )}
-      </div>
       <ErrorMessage text={problem} />
-      {problem === '' && active.length + waiting.length === 0 && <p class="empty">{w.nothingOut}</p>}
-      <ul class="queue">
+      {problem === '' && rows.length + waiting.length === 0 && (
+        <EmptyState kind="group" title={w.uploads.none} text={w.nothingOut} />
+      )}
+      <ul class="list queue">
         {waiting.map(({ peerId, name, position }) => (
-          <li key={`waiting ${peerId}`} class="row">
-            <Avatar peerId={peerId} />
-            <p class="what">
-              <bdi>{peerNameOf(peerId)}</bdi> · <bdi>{name}</bdi> · {w.waitsInQueue(position ?? 1)}
-            </p>
-          </li>
+          <Row
+            key={`waiting ${peerId}`}
+            icon={<Kind of={iconKindOf(name ?? '')} />}
+            name={name ?? ''}
+            detail={w.waitsInQueue(position ?? 1)}
+            person={<Person peerId={peerId} />}
+            state={<Chip tone="wait">{w.list.states.queued}</Chip>}
+          />
         ))}
         {visible.flatMap((row, i) => [
           row.peer !== visible[i - 1]?.peer && (
@@ -67,6 +66,11 @@ export function Uploads() {
       </ul>
       <PaginationButtons label={w.goingOut} from={from} count={rows.length} onPageChange={setPage} />
       {droppedRows > 0 && <p class="empty">{w.uploads.full}</p>}
+      {isAdmin.value && history.length > 0 && (
+        <p class="extra">
+          <ActionButton icon={Trash2} label={w.uploads.clear} run={() => setDeleting(true)} />
+        </p>
+      )}
       {isDeleting && (
         <Confirm
           title={w.sure(w.uploads.clear)}
@@ -114,17 +118,12 @@ function PeerHeading({ row: { peer, nickname, kind }, bytes }: { row: FolderUplo
   const w = uiStrings.value
   return (
     <li class="group-head">
-      <Avatar peerId={peer} />
-      <p class="origin">
-        {kind === 'browser' ? (
-          w.uploads.browser(peer)
-        ) : (
-          <BrowseLink at={peer}>
-            <bdi>{peerDisplayName({ peerId: peer, nickname })}</bdi>
-          </BrowseLink>
-        )}{' '}
-        · {w.uploads.total(w.f.bytes(bytes))}
-      </p>
+      {kind === 'browser' ? (
+        w.uploads.browser(peer)
+      ) : (
+        <Person peerId={peer} name={peerDisplayName({ peerId: peer, nickname })} size={20} />
+      )}
+      <span class="cut">{w.uploads.total(w.f.bytes(bytes))}</span>
     </li>
   )
 }
@@ -137,26 +136,26 @@ function UploadRow({
   const w = uiStrings.value
   const content =
     files > names.length ? w.home.andOthers(names.join(', '), files - names.length) : names.join(', ')
+  const detail = [folder, w.sentNow(w.f.bytes(bytes)), kind === 'send' && w.uploads.send]
+    .filter(Boolean)
+    .join(' · ')
+
   return (
-    <li class="row download grouped">
-      <FileKindBadge kind={files > 1 ? 'folder' : 'other'} label={extensionLabelOf(names[0] ?? '')} />
-      <div class="what">
-        <b title={content}>
-          <bdi>{content}</bdi>
-        </b>
-        {folder !== null && (
-          <p class="origin" title={folder}>
-            <bdi>{folder}</bdi>
-          </p>
-        )}
-      </div>
-      <div class="state">
-        <p>
-          {w.sentNow(w.f.bytes(bytes))}, {state === 'sending' ? `${w.f.bytes(rate)}/s` : w.f.time(sentAt)}.{' '}
-          {kind === 'send' && w.uploads.send}
-        </p>
-      </div>
-    </li>
+    <Row
+      class="upload"
+      icon={<Kind of={iconKindOf(names[0] ?? '', files > 1)} />}
+      name={content}
+      detail={<bdi title={detail}>{detail}</bdi>}
+      state={
+        state === 'sending' ? (
+          <Chip tone="busy" icon={ArrowUp}>
+            {w.f.bytes(rate)}/s
+          </Chip>
+        ) : (
+          <Chip tone="good">{w.f.time(sentAt)}</Chip>
+        )
+      }
+    />
   )
 }
 

@@ -2,10 +2,12 @@
  * Short messages that close by themselves.
  */
 import { signal } from '@preact/signals'
+import { X } from 'lucide'
 import type { ComponentChildren } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
 import { uiStrings } from '../words/ui-strings.ts'
 import { type ErrorText, explainError } from './attempt.ts'
+import { Icon } from './icon.tsx'
 
 export const TOAST_MS = 6_000
 export const ERROR_TOAST_MS = 20_000
@@ -69,10 +71,16 @@ export function Toast({ about, ms, onClose, children }: ToastProps) {
       onFocusIn={() => setHeld(true)}
       onFocusOut={() => setHeld(false)}
     >
-      {children}
-      <button type="button" class="link" onClick={onClose}>
-        {ms === undefined ? uiStrings.value.cancel : uiStrings.value.close}
-      </button>
+      <div class="message">{children}</div>
+      {ms === undefined ? (
+        <button type="button" onClick={onClose}>
+          {uiStrings.value.cancel}
+        </button>
+      ) : (
+        <button type="button" class="plain" aria-label={uiStrings.value.close} onClick={onClose}>
+          <Icon of={X} />
+        </button>
+      )}
     </div>
   )
 }

@@ -744,7 +744,12 @@ export const en = {
   },
 
   queue: {
-    stages: { running: 'Active', waiting: 'Waiting', finished: 'Finished' },
+    rates: 'Transfer rates',
+    emptyHelp: 'Search for a file, open a person’s folders, or enter a code that someone gave you.',
+    amount: (done: string, size: string) => `${done} of ${size}`,
+    editsKept: (names: string) => `Your version of ${names} was kept`,
+    followLink: 'Keep a folder up to date by its link',
+    done: 'Done',
     noPeer: 'No known source',
     startNext: 'Start next',
     clear: 'Clear finished',
@@ -899,7 +904,7 @@ export const en = {
   minutesAgo: (n: number) => (n === 0 ? 'now' : `${n} min`),
   graph: (down: string, up: string) =>
     `Transfer rates over the last five minutes. Download: ${down}/s. Upload: ${up}/s.`,
-  nothingIn: 'No downloads.',
+  nothingIn: 'No downloads',
   nothingOut: 'Nobody is downloading from you right now.',
   pause: 'Pause',
   resume: 'Resume',
@@ -931,13 +936,13 @@ export const en = {
       : `Waiting for ${f.number(names.length)} offline peers.`,
   fileMissing: (name: string) => `${name} was moved, changed or deleted after it was downloaded.`,
   inQueue: (name: string, before: number) => `Waiting in ${name}’s upload queue, behind ${others(before)}.`,
-  arrived: (size: string, folder: string) => `Downloaded. ${size} saved in ${folder}.`,
   savedPartly: (folder: string) => `Saved in ${folder}, except:`,
   savedAs: (name: string, path: string) => `${name} was saved as ${path}`,
   filesWait:
     'The owner could not offer some files, so they are missing or outdated. Update the folder later.',
   skippedFile: (path: string) => `${path} already exists and was not replaced`,
   uploads: {
+    none: 'No uploads yet',
     clear: 'Delete history',
     clearHelp: 'The list and its totals are deleted. Your files stay shared.',
     full: 'The history is full, so older uploads are not listed.',
@@ -949,7 +954,8 @@ export const en = {
   waitsInQueue: (place: number) => `Queued at position ${place}.`,
 
   youShare: (n: number) => (n === 0 ? 'No shares yet' : n === 1 ? '1 share' : `${f.number(n)} shares`),
-  shareHelp: 'Choose “Share” to share a folder in place, or drop files anywhere to share a copy.',
+  shareHelp: 'Share a folder in place, or drop files anywhere to share a copy.',
+  shareStates: { hashing: 'Hashing', attention: 'Needs attention' },
   seenBy: 'Visible to',
   audience: {
     all: 'Everyone',
@@ -1091,7 +1097,7 @@ export const en = {
     keptTitle: 'Backups that you keep for others',
     room: (used: string, free: string) => `${used} used, ${free} free.`,
     count: (copies: number, wanted: number) =>
-      `${copies} of ${wanted} ${wanted === 1 ? 'backup' : 'backups'}.`,
+      `${copies} of ${wanted} ${wanted === 1 ? 'backup' : 'backups'}`,
     states: {
       safe: '',
       copying: 'Copying…',
@@ -1105,7 +1111,6 @@ export const en = {
       away: (since: string) => `has had a backup since ${since}, but is offline.`
     },
     checked: (time: string) => `Last checked: ${time}.`,
-    keptFor: (size: string, name: string) => `${size}, for ${name}.`,
     dropOwn: 'Delete the backups',
     dropKept: 'Delete this backup',
     dropAuthor: (name: string) => `Delete all backups for ${name}`,

@@ -745,7 +745,12 @@ export const es: UiStrings = {
   },
 
   queue: {
-    stages: { running: 'En curso', waiting: 'En espera', finished: 'Terminadas' },
+    rates: 'Velocidad de transferencia',
+    emptyHelp: 'Busca un archivo, abre las carpetas de una persona o escribe un código que te hayan dado.',
+    amount: (done, size) => `${done} de ${size}`,
+    editsKept: names => `Se conservó tu versión de ${names}`,
+    followLink: 'Mantener una carpeta al día con su enlace',
+    done: 'Completada',
     noPeer: 'Sin fuente conocida',
     startNext: 'Priorizar',
     clear: 'Quitar terminadas',
@@ -916,7 +921,7 @@ export const es: UiStrings = {
   goingOutRate: 'de subida',
   minutesAgo: n => (n === 0 ? 'ahora' : `${n} min`),
   graph: (down, up) => `Velocidad en los últimos cinco minutos. Descarga: ${down}/s. Subida: ${up}/s.`,
-  nothingIn: 'No hay descargas.',
+  nothingIn: 'No hay descargas',
   nothingOut: 'Nadie está recibiendo nada de ti ahora.',
   pause: 'Pausar',
   resume: 'Reanudar',
@@ -949,13 +954,13 @@ export const es: UiStrings = {
   fileMissing: name => `${name} se movió, cambió o se eliminó después de descargarse.`,
   inQueue: (name, before) =>
     `En la cola de ${name}, detrás de ${before === 1 ? 'otra persona' : `otras ${f.number(before)} personas`}.`,
-  arrived: (size, folder) => `Descargado. ${size} guardados en ${folder}.`,
   savedPartly: folder => `Guardado en ${folder}, excepto:`,
   savedAs: (name, path) => `${name} se guardó como ${path}`,
   filesWait:
     'El propietario no pudo ofrecer algunos archivos, así que faltan o están desactualizados. Actualiza la carpeta más tarde.',
   skippedFile: path => `${path} ya existe y no se reemplazó`,
   uploads: {
+    none: 'Todavía no hay subidas',
     clear: 'Borrar historial',
     clearHelp: 'Se borran la lista y sus totales. Tus archivos siguen compartidos.',
     full: 'El historial está lleno, así que no se muestran las subidas más antiguas.',
@@ -972,8 +977,8 @@ export const es: UiStrings = {
       : n === 1
         ? '1 recurso compartido'
         : `${f.number(n)} recursos compartidos`,
-  shareHelp:
-    'Elige «Compartir» para compartir una carpeta donde está, o suelta archivos para compartir una copia.',
+  shareHelp: 'Comparte una carpeta donde está, o suelta archivos para compartir una copia.',
+  shareStates: { hashing: 'Leyendo', attention: 'Requiere atención' },
   seenBy: 'Quién lo ve',
   audience: {
     all: 'Todos',
@@ -1115,7 +1120,7 @@ export const es: UiStrings = {
       'Las copias que guardan otros equipos siguen siendo públicas hasta que elijas «Eliminar las copias».',
     keptTitle: 'Copias de seguridad que guardas para otros',
     room: (used, free) => `${used} en uso, ${free} libres.`,
-    count: (copies, wanted) => `${copies} de ${wanted} ${wanted === 1 ? 'copia' : 'copias'}.`,
+    count: (copies, wanted) => `${copies} de ${wanted} ${wanted === 1 ? 'copia' : 'copias'}`,
     states: {
       safe: '',
       copying: 'Copiando…',
@@ -1129,7 +1134,6 @@ export const es: UiStrings = {
       away: since => `tiene una copia (desde: ${since}), pero no responde.`
     },
     checked: time => `Última comprobación: ${time}.`,
-    keptFor: (size, name) => `${size}, para ${name}.`,
     dropOwn: 'Eliminar las copias',
     dropKept: 'Eliminar esta copia',
     dropAuthor: name => `Eliminar todas las copias de ${name}`,

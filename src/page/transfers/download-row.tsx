@@ -1,0 +1,300 @@
+/**
+ * The row of a download, from the queue to the saved file or folder.
+ */
+
+import { ArrowUpToLine, ExternalLink, Pause, Play, RefreshCw, RotateCw, X } from 'lucide'
+import { remoteFolderPath } from '../../base/hit-folders.ts'
+import type { Download, UpdateReport } from '../../node/api/api.ts'
+import { ApiError, callApi, checkTicket, isAdmin, isViewer, requestPreviewUrl } from '../api/client.ts'
+import { groupSubfolders } from '../api/folders.ts'
+import {
+  cancelDownload,
+  isOnline,
+  isTransferring,
+  pauseOrResume,
+  peerNameOf,
+  prioritizeDownload
+} from '../api/live.ts'
+import { FollowButton } from '../follow/follow-button.tsx'
+import { pastedLinks } from '../search/search.ts'
+import { ActionButton } from '../ui/action-button.tsx'
+import { explainWarning, TranslatedError } from '../ui/attempt.ts'
+import { Chip } from '../ui/chip.tsx'
+import { iconKindOf, Kind } from '../ui/kind-icon.tsx'
+import { MessageList } from '../ui/lines.tsx'
+import { canShowInFolder, ShowInFolder } from '../ui/local-actions.tsx'
+import { ProgressStrip } from '../ui/parts.tsx'
+import { Person } from '../ui/person.tsx'
+import { pathToFolder } from '../ui/routes.ts'
+import { Row, type RowProps } from '../ui/row.tsx'
+import { SavedChip } from '../ui/saved-chip.tsx'
+import { uiStrings } from '../words/ui-strings.ts'
+import { parentOf, type SavedRow, type TransferGroup } from './groups.ts'
+import { awaitedOfflineSources, downloadSummary, fractionDone, pieceStatesOf } from './progress.ts'
+import { startUpdate } from './updates.tsx'
+
+type Listed = Download & Partial<Pick<SavedRow, 'ids' | 'latest'>>
+type RowParts = Partial<RowProps> & { detail: string }
+
+interface DownloadRowProps {
+  download: Listed
+  group: TransferGroup<Download>
+  /** Whether a heading above the row names its folder. */
+  hasHeading: boolean
+}
+
+export function DownloadRow({ download, group: { stage, peer, folder }, hasHeading }: DownloadRowProps) {
+  const w = uiStrings.value
+  const { name } = groupSubfolders.value.get(download.path) ?? download
+  const isFolder = Boolean(download.isFolder ?? download.place?.isFolder)
+  const { detail, action, menu, ...parts } =
+    stage === 'finished'
+      ? savedParts(download, name, isFolder)
+      : pendingParts(download, name, stage === 'waiting')
+
+  const isElsewhere = /^([/\\]|\w:)/.test(folder)
+  const facts = [
+    !hasHeading && !isElsewhere && folder,
+    download.names && w.selectedFiles(download.names.length),
+    detail
+  ]
+  const line = facts.filter(Boolean).join(' · ')
+
+  return (
+    <Row
+      {...parts}
+      class="download"
+      icon={<Kind of={iconKindOf(name, isFolder)} />}
+      name={name}
+      detail={line && <bdi title={line}>{line}</bdi>}
+      person={peer !== '' && <Person peerId={peer} presence={isOnline(peer) ? undefined : 'offline'} />}
+      action={!isViewer.value && action}
+      menu={!isViewer.value && menu}
+    />
+  )
+}
+
+function pendingParts(download: Download, name: string, isWaiting: boolean): RowParts {
+  const w = uiStrings.value
+  const { id, state, path, error, reason, sources, readOnly } = download
+  const { tone, label, detail, wait } = downloadSummary(
+    download,
+    w,
+    awaitedOfflineSources(download, isOnline)?.map(peerNameOf)
+  )
+  const active = sources.filter(({ rate }) => rate > 0)
+  const queued = active.length === 0 ? sources.find(({ position }) => position !== undefined) : undefined
+
+  const change = (verb: 'pause' | 'resume') => () => pauseOrResume(id, verb)
+  const pause = isTransferring(download) && (
+    <ActionButton icon={Pause} label={w.pause} name={name} run={change('pause')} />
+  )
+  const startNext = isWaiting && state !== 'failed' && (
+    <ActionButton
+      icon={ArrowUpToLine}
+      label={w.queue.startNext}
+      name={name}
+      run={() => prioritizeDownload(id)}
+    />
+  )
+  const restart =
+    (state === 'paused' && (
+      <ActionButton icon={Play} label={w.resume} name={name} run={change('resume')} />
+    )) ||
+    (state === 'failed' && (
+      <ActionButton icon={RotateCw} label={w.retry} name={name} run={change('resume')} />
+    ))
+  const [action, ...others] = [restart, startNext, pause].filter(Boolean)
+
+  return {
+    detail,
+    below: (!isWaiting || fractionDone(download) > 0) && <ProgressStrip pieces={pieceStatesOf(download)} />,
+    state: <Chip tone={tone}>{label}</Chip>,
+    action: !readOnly && action,
+    menu: !readOnly && (
+      <>
+        {others}
+        <ActionButton icon={X} label={w.cancel} name={name} run={() => cancelDownload(id)} />
+      </>
+    ),
+    isOpenAtFirst: error !== null,
+    details: (
+      <>
+        {error !== null && (
+          <p class={state === 'failed' ? 'trouble' : undefined}>
+            <bdi>{explainWarning({ message: error, reason })}</bdi>
+          </p>
+        )}
+        <MessageList
+          lines={[
+            ...(wait === undefined || detail.includes(wait) ? [] : [wait]),
+            ...(queued?.position === undefined
+              ? []
+              : [w.inQueue(peerNameOf(queued.peerId), queued.position)]),
+            w.home.savedIn(parentOf(path))
+          ]}
+        />
+        {active.length > 0 && (
+          <div class="acts">
+            {w.fromPeers}
+            {active.map(({ peerId }) => (
+              <Person key={peerId} peerId={peerId} size={20} />
+            ))}
+          </div>
+        )}
+      </>
+    )
+  }
+}
+
+function savedParts(download: Listed, name: string, isFolder: boolean): RowParts {
+  const w = uiStrings.value
+  const { id, size, readOnly, decrypted, ids = [id], latest = download } = download
+  const { updated, skipped = [], waitingFiles } = latest
+  const conflicts = updated?.conflicts.length ?? 0
+  const isIncomplete = skipped.length > 0 || Boolean(waitingFiles || updated?.isOwnerUnavailable)
+  const link = isFolder ? pastedLinks.get(id) : undefined
+
+  const [action, ...others] = [
+    isFolder && updateButtonOf(download),
+    canShowInFolder() && <ShowInFolder key="show" id={id} name={name} />,
+    !isFolder && !decrypted && (
+      <ActionButton
+        key="open"
+        icon={ExternalLink}
+        label={w.open}
+        name={name}
+        run={() => openFile(download)}
+      />
+    )
+  ].filter(Boolean)
+  const remove = (): Promise<unknown> => Promise.all(ids.map(cancelDownload))
+
+  return {
+    href: isViewer.value ? undefined : pathToFolder(`download:${id}`),
+    detail: updated ? updateSummary(updated) : w.f.bytes(size ?? 0),
+    state: (
+      <SavedState
+        conflicts={conflicts}
+        isIncomplete={isIncomplete}
+        isWholeFolder={isFolder && !download.names}
+      />
+    ),
+    action,
+    menu: (others.length > 0 || !readOnly) && (
+      <>
+        {others}
+        {link !== undefined && <FollowButton target={link} name={name} />}
+        {!readOnly && <ActionButton icon={X} label={w.removeShort} name={name} run={remove} />}
+      </>
+    ),
+    isOpenAtFirst: conflicts > 0 || isIncomplete,
+    details: <Saved download={latest} />
+  }
+}
+
+function SavedState({
+  conflicts,
+  isIncomplete,
+  isWholeFolder
+}: {
+  conflicts: number
+  isIncomplete: boolean
+  isWholeFolder: boolean
+}) {
+  const w = uiStrings.value
+  if (isIncomplete && conflicts === 0) return <Chip tone="wait">{w.saved.partial}</Chip>
+  return isWholeFolder || conflicts > 0 ? (
+    <SavedChip conflicts={conflicts} />
+  ) : (
+    <Chip tone="good">{w.queue.done}</Chip>
+  )
+}
+
+function updateButtonOf({ name, path, place, names, filtered }: Download) {
+  if (place === undefined || names !== undefined || filtered || !isAdmin.value) return null
+
+  const update = { path, target: remoteFolderPath(place.peerId, place.path), parents: false, output: path }
+  // An update of a missing folder would download it again.
+  const start = async (): Promise<void> => {
+    await callApi('GET /folders', { query: { path } }).catch(error => {
+      throw asMissing(error, 'bad-input', name)
+    })
+    await startUpdate(update)
+  }
+  return <ActionButton icon={RefreshCw} label={uiStrings.value.update.action} name={name} run={start} />
+}
+
+/** Opens a downloaded file. The browser shows it if it can, and otherwise saves it. */
+async function openFile({ id, path }: Download): Promise<void> {
+  const name = path.slice(parentOf(path).length + 1)
+  try {
+    const url = await requestPreviewUrl(`download:${id}/${name}`)
+    await checkTicket(url)
+    window.open(`${url}&pdf=true`, '_blank', 'noopener')
+  } catch (error) {
+    throw asMissing(error, 'not-found', name)
+  }
+}
+
+/** @param code - the code with which the route reports a missing path */
+function asMissing(error: unknown, code: string, name: string): unknown {
+  const isMissing = error instanceof ApiError && error.code === code
+  return isMissing ? new TranslatedError(uiStrings.value.fileMissing(name)) : error
+}
+
+/** Shows where a finished download was saved, and which of its files were skipped or renamed. */
+function Saved({
+  download: { name, path, trash, renamed = [], skipped = [], waitingFiles, updated }
+}: {
+  download: Download
+}) {
+  const w = uiStrings.value
+  const notes = [...skipped.map(w.skippedFile), ...renamed.map(file => w.savedAs(file.name, file.path))]
+  if (waitingFiles || updated?.isOwnerUnavailable) notes.unshift(w.filesWait)
+  const lines = [
+    skipped.length > 0 ? w.savedPartly(parentOf(path)) : w.home.savedIn(parentOf(path)),
+    ...(updated ? changeLines(updated, path) : []),
+    ...(path.split(/[/\\]/).at(-1) === name || renamed.some(file => file.path === path)
+      ? []
+      : [w.savedAs(name, path)]),
+    ...(trash === undefined ? [] : [w.replacedFilesIn(trash)]),
+    ...notes
+  ]
+  return <MessageList lines={lines} />
+}
+
+function updateSummary({
+  added,
+  replaced,
+  removed,
+  moved = [],
+  conflicts,
+  isOwnerUnavailable
+}: UpdateReport): string {
+  const w = uiStrings.value.update
+  const changed = replaced.length + moved.length
+  if (added + changed + removed.length + conflicts.length > 0) return w.done(added, changed, removed.length)
+  return isOwnerUnavailable ? w.unconfirmed : w.current
+}
+
+/** Names the files that an update has changed, relative to the updated folder. */
+function changeLines(
+  { addedPaths = [], replaced, removed, moved = [], conflicts, edited = [] }: UpdateReport,
+  root: string
+): string[] {
+  const { update: w, follow } = uiStrings.value
+  const inside = (path: string): string =>
+    path.length > root.length && path.startsWith(root) ? path.slice(root.length + 1) : path
+
+  return [
+    ...conflicts.map(({ path, savedAs }) =>
+      savedAs === null ? follow.conflictDeleted(inside(path)) : follow.conflict(inside(path), inside(savedAs))
+    ),
+    ...replaced.map(inside).map(w.replaced),
+    ...removed.map(inside).map(w.removed),
+    ...moved.map(({ from, to }) => w.moved(inside(from), inside(to))),
+    ...addedPaths.map(inside).map(w.added),
+    ...edited.map(inside).map(follow.edited)
+  ]
+}
