@@ -85,7 +85,7 @@ describe(`an inbox in the web interface${chromium === undefined ? ' [skipped: no
     await teacher.goto(node(TEACHER).api + inbox)
 
     await teacher.getByText('1 of 2 has handed in').waitFor()
-    for (const text of ['2 files', 'still on this computer: essay (2).txt · essay.txt'])
+    for (const text of ['2 files', 'essay.txt · Withdrawn, but still on this computer: essay (2).txt'])
       await row(teacher, 'ben').getByText(text).waitFor()
     for (const text of ['Nothing yet', 'Has not joined this inbox'])
       await row(teacher, NAMES[ABSENT]!).getByText(text).waitFor()

@@ -7,7 +7,6 @@ import type { Group } from '../../node/api/group-shapes.ts'
 import { callApi, isAdmin } from '../api/client.ts'
 import { shares, status } from '../api/live.ts'
 import { pastedInvitation } from '../ui/invitation.ts'
-import { pathTo } from '../ui/routes.ts'
 import { showToast, showWarningToast } from '../ui/toast.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
 import { GroupBackupPanel } from './backup.tsx'
@@ -37,11 +36,6 @@ export function GroupView() {
         </p>
         {isMember && status.value.neighbours === 0 && !group.isFounder && <p>{w.alone}</p>}
         {!isAdmin.value && <p>{w.adminOnly}</p>}
-        {isAdmin.value && isMember && (
-          <p>
-            <a href={pathTo('find')}>{w.toFolders}</a>
-          </p>
-        )}
       </header>
       {isMember && <Members key={group.id} group={group} />}
       {isAdmin.value && (!isMember || pastedInvitation.value !== '') && <JoinGroupForm />}

@@ -1,20 +1,23 @@
+import type { ComponentChild } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
 import type { Group, GroupMember } from '../../node/api/group-shapes.ts'
 import { peerName } from '../../typed/peer-name.ts'
 import { ApiError, callApi, isAdmin } from '../api/client.ts'
-import { groupRevision, peerNameOf, peers, status } from '../api/live.ts'
+import { groupRevision, type MemberDevice, peerNameOf, peers, status } from '../api/live.ts'
 import { ErrorMessage, useAsyncValue } from '../ui/async-value.tsx'
-import { BrowseLink } from '../ui/browse-link.tsx'
+import { Chip } from '../ui/chip.tsx'
 import { Confirm } from '../ui/confirm.tsx'
 import { PaginationButtons, paginate } from '../ui/pagination.tsx'
 import { Avatar } from '../ui/person.tsx'
 import { presenceText } from '../ui/presence.ts'
+import { pathToFolder } from '../ui/routes.ts'
+import { Row } from '../ui/row.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
 import { LastReplicaActions } from './last-replica-actions.tsx'
-import { DeviceActions } from './offers.tsx'
+import { AskAgain, isAlwaysAccepted, SendToDevice } from './offers.tsx'
 
 export function Members({ group }: { group: Group }) {
-  const { group: w, removeShort } = uiStrings.value
+  const w = uiStrings.value.group
   const { value, problem, trackAction, reload } = useAsyncValue(signal =>
     callApi('GET /group/members', { signal })
   )
@@ -46,59 +49,23 @@ export function Members({ group }: { group: Group }) {
           <bdi>{(hasOriginal ? w.lastCopyRemoved : w.lastCopyStranded)(name)}</bdi>
         </p>
       ))}
-      <ul class="members">
-        {visible.map(member => (
-          <li key={member.id}>
-            <div class="head">
-              <b>
-                <bdi>{titleOf(member)}</bdi>
-              </b>
-              {member.isRemoved && <span>{w.removed}</span>}
-              {isAdmin.value && group.isFounder && !member.isRemoved && !isOwn(member) && (
-                <button
-                  type="button"
-                  class="link"
-                  aria-label={`${removeShort}: ${titleOf(member)}`}
-                  onClick={() => setRemoving(member)}
-                >
-                  {removeShort}
-                </button>
-              )}
-            </div>
-            {group.isFounder && <Confirmations of={member} />}
-            {member.devices.every(({ isHidden }) => isHidden) && (
-              <p>{member.devices.length === 0 ? w.noDevices : w.hidden}</p>
-            )}
-            {member.devices.map(device => {
-              const { peerId, nickname, isConnected, isOnline, files, isHidden } = device
-              if (isHidden) return null
-              const isAvailable = !member.isRemoved && (isConnected || isOnline)
-              const name = <bdi>{nickname || peerNameOf(peerId)}</bdi>
-              return (
-                <p key={peerId}>
-                  <Avatar peerId={peerId} />
-                  {member.isRemoved ? name : <BrowseLink at={peerId}>{name}</BrowseLink>}
-                  <span>{peerId === self ? w.thisDevice : presenceText(device, uiStrings.value)}</span>
-                  {isAvailable && files !== undefined && <span>{uiStrings.value.entries(files)}</span>}
-                  {isAdmin.value && !member.isRemoved && peerId !== self && (
-                    <DeviceActions device={device} attempt={trackAction} />
-                  )}
-                  {isAdmin.value && !isAvailable && (
-                    <button
-                      type="button"
-                      class="link"
-                      aria-haspopup="dialog"
-                      aria-label={`${w.hide}: ${nickname || peerNameOf(peerId)}`}
-                      onClick={() => setHiding(peerId)}
-                    >
-                      {w.hide}
-                    </button>
-                  )}
-                </p>
-              )
-            })}
-          </li>
-        ))}
+      <ul class="list members">
+        {visible.flatMap(member => {
+          const shown = member.devices.filter(({ isHidden }) => !isHidden)
+          const mayRemove = isAdmin.value && group.isFounder && !member.isRemoved && !isOwn(member)
+          return (shown.length > 0 ? shown : [undefined]).map(device => (
+            <MemberRow
+              key={`${member.id} ${device?.peerId}`}
+              member={member}
+              device={device}
+              title={titleOf(member)}
+              showsConfirmations={group.isFounder}
+              attempt={trackAction}
+              onHide={() => setHiding(device?.peerId)}
+              onRemove={mayRemove ? () => setRemoving(member) : undefined}
+            />
+          ))
+        })}
       </ul>
       <PaginationButtons label={w.members} from={from} count={members.length} onPageChange={setPage} />
       {hiding !== undefined && (
@@ -120,6 +87,64 @@ export function Members({ group }: { group: Group }) {
         />
       )}
     </section>
+  )
+}
+
+interface MemberRowProps {
+  member: GroupMember
+  /** Undefined for a member without a device that is shown. */
+  device: MemberDevice | undefined
+  title: string
+  showsConfirmations: boolean
+  attempt(work: Promise<unknown>): void
+  onHide(): void
+  onRemove: (() => void) | undefined
+}
+
+function MemberRow({ member, device, title, showsConfirmations, attempt, onHide, onRemove }: MemberRowProps) {
+  const w = uiStrings.value
+  const isSelf = device?.peerId === status.value?.peerId
+  const isAvailable = !member.isRemoved && (device?.isConnected || device?.isOnline)
+  const name = device === undefined ? title : device.nickname || peerNameOf(device.peerId)
+  const recipient = isAdmin.value && !member.isRemoved && !isSelf ? device : undefined
+  const mayHide = isAdmin.value && device !== undefined && !isAvailable
+
+  const facts =
+    device === undefined
+      ? [member.devices.length === 0 ? w.group.noDevices : w.group.hidden]
+      : [
+          title !== name && title,
+          isSelf ? w.group.thisDevice : presenceText(device, w),
+          isAvailable && device.files !== undefined && w.entries(device.files)
+        ]
+  const opener = (label: string, about: string, open: () => void): ComponentChild => (
+    <button key={label} type="button" aria-haspopup="dialog" aria-label={`${label}: ${about}`} onClick={open}>
+      {label}
+    </button>
+  )
+  const actions = [
+    recipient && isAlwaysAccepted(recipient) && <AskAgain key="ask" device={recipient} attempt={attempt} />,
+    mayHide && opener(w.group.hide, name, onHide),
+    onRemove && opener(w.removeShort, title, onRemove)
+  ].filter(Boolean)
+
+  return (
+    <Row
+      icon={
+        <Avatar
+          peerId={device?.peerId ?? member.id}
+          name={name}
+          presence={isAvailable || isSelf ? undefined : 'offline'}
+        />
+      }
+      name={name}
+      href={device && !member.isRemoved ? pathToFolder(device.peerId) : undefined}
+      detail={<bdi>{facts.filter(Boolean).join(' · ')}</bdi>}
+      below={showsConfirmations && <Confirmations of={member} />}
+      state={member.isRemoved && <Chip tone="plain">{w.group.removed}</Chip>}
+      action={recipient && <SendToDevice device={recipient} />}
+      menu={actions.length > 0 && actions}
+    />
   )
 }
 

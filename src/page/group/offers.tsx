@@ -14,40 +14,35 @@ import { navigate } from '../ui/routes.ts'
 import { Notice } from '../ui/view.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
 
-export function DeviceActions({
+export function SendToDevice({ device }: { device: OfferSender }) {
+  const w = uiStrings.value.offers
+  const name = `${w.send}: ${peerDisplayName(device)}`
+  if (!isLocalhost)
+    return <FileButton label={w.send} name={name} onFiles={files => sendDroppedFiles(files, device)} />
+
+  return (
+    <button type="button" aria-label={name} aria-haspopup="dialog" onClick={() => openSendPickerFor(device)}>
+      {w.send}
+    </button>
+  )
+}
+
+export function isAlwaysAccepted(device: OfferSender): boolean {
+  return offerList.value.alwaysAccepted.some(({ peerId }) => peerId === device.peerId)
+}
+
+export function AskAgain({
   device,
   attempt
 }: {
   device: OfferSender
   attempt(work: Promise<unknown>): void
 }) {
-  const w = uiStrings.value.offers
-  const id = device.peerId
-  const name = `${w.send}: ${peerDisplayName(device)}`
+  const params = { id: device.peerId }
   return (
-    <>
-      {isLocalhost ? (
-        <button
-          type="button"
-          aria-label={name}
-          aria-haspopup="dialog"
-          onClick={() => openSendPickerFor(device)}
-        >
-          {w.send}
-        </button>
-      ) : (
-        <FileButton label={w.send} name={name} onFiles={files => sendDroppedFiles(files, device)} />
-      )}
-      {offerList.value.alwaysAccepted.some(({ peerId }) => peerId === id) && (
-        <button
-          type="button"
-          class="link"
-          onClick={() => attempt(callApi('DELETE /offers/senders/:id', { params: { id } }))}
-        >
-          {w.askAgain}
-        </button>
-      )}
-    </>
+    <button type="button" onClick={() => attempt(callApi('DELETE /offers/senders/:id', { params }))}>
+      {uiStrings.value.offers.askAgain}
+    </button>
   )
 }
 

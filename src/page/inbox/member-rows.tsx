@@ -106,5 +106,5 @@ function detailOf({ device, member }: InboxMember): string {
   const kept = names.slice(withdrawn).join(', ') + (total > NAMED_FILES ? ', …' : '')
   const taken =
     withdrawn > 0 && w.inbox.withdrawn(withdrawn === 1 ? (names[0] as string) : w.files(withdrawn))
-  return [taken, withdrawn < names.length && kept].filter(Boolean).join(' · ')
+  return [withdrawn < names.length && kept, taken].filter(Boolean).join(' · ')
 }

@@ -172,7 +172,6 @@ export const en = {
     backup: 'Save a backup',
     backupWhere: 'Choose where to save the backup',
     backupSaved: (path: string) => `Saved as ${path}. Keep it secret and store it on another disk.`,
-    toFolders: 'Go to the group folders',
     willSee: 'Members will see:',
     downloadsSeen: (n: number) => `${entries(n)} in your downloads folder`,
     seeNothing: 'You are not sharing anything yet, so members will see no files.',

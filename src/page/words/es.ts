@@ -167,7 +167,6 @@ export const es: UiStrings = {
     backup: 'Guardar una copia',
     backupWhere: 'Elige dónde guardar la copia',
     backupSaved: path => `Se guardó como ${path}. Mantenla en secreto y en otro disco.`,
-    toFolders: 'Ir a las carpetas del grupo',
     willSee: 'Los miembros verán:',
     downloadsSeen: n => `${entries(n)} en tu carpeta de descargas`,
     seeNothing: 'Aún no compartes nada, así que los miembros no verán ningún archivo.',
