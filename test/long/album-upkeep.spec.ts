@@ -21,6 +21,7 @@ import {
 } from '../support/laptops.ts'
 import { picture, writeFiles } from '../support/page-samples.ts'
 import { perTest } from '../support/per-test.ts'
+import { listRow, openDetails, pressInMenu } from '../support/transfers-page.ts'
 
 const chromium = await findChromium()
 const signal = new AbortController().signal
@@ -114,16 +115,18 @@ describe(`the web UI for managing folders${chromium === undefined ? ' [skipped: 
     await pick(page, w.up)
     await pick(page, 'Summer')
     await press(page, w.moved.here('Summer'))
+    await button(page, `${w.folders.addFiles}: Holiday`).waitFor()
+    await openDetails(listRow(page, 'Holiday'))
     await see(page, w.folders.own(join(net.root, 'Summer/Ana')))
 
     await ben.stop()
     await visit(page, 'García')
-    await press(page, `${w.group.hide}: Ben`)
+    await pressInMenu(listRow(page, 'Ben'), w.group.hide)
     await inspectIfRequested(page, 'hide')
     await press(page, w.group.hide)
     await see(page, w.group.hidden)
     await visit(page, w.home.title)
-    await see(page, 'Holiday')
+    await openDetails(listRow(page, 'Holiday'))
     await page.locator('.contributors li').waitFor({ state: 'detached' })
     for (const command of ['peers', 'group members', 'group folder ls'])
       assert.doesNotMatch((await ana.command(...command.split(' '))).out, /(?<!created by )Ben~/)

@@ -16,6 +16,7 @@ import { agree, findChromium, launchChromium, PHONE } from '../support/chromium.
 import { button, enter, GroupPages, inspect, SOON } from '../support/group-pages.ts'
 import { picture, writeFiles } from '../support/page-samples.ts'
 import { startDaemon } from '../support/running-daemon.ts'
+import { listRow, openDetails, pressInMenu } from '../support/transfers-page.ts'
 
 const chromium = await findChromium()
 const [GROUP, ALBUM] = ['García', 'Holiday']
@@ -118,20 +119,27 @@ describe(`the web UI for group folders${chromium === undefined ? ' [skipped: no 
         .getByText(w.group.joined(GROUP))
         .or(page.getByText(w.group.notReached(GROUP)))
         .waitFor()
-      await page.locator('.islands').getByText('Ana').waitFor()
+      await page.locator('.sidebar .company').getByText('Ana').waitFor()
     }
     await checkView(ana, 'group')
     await visit(ben.page, es.group.named(GROUP))
     await checkView(ben, 'group')
 
     // The album. Cy's subfolder already has a file.
-    await visit(ana.page, en.group.toFolders)
-    await see(ana.page, en.folders.none)
+    const seeInAlbum = (page: Page, text: string) =>
+      eventually(
+        async () => {
+          await openDetails(listRow(page, ALBUM))
+          return await page.getByText(text).first().isVisible()
+        },
+        { within: 60_000, what: text }
+      )
+    await visit(ana.page, en.home.title)
     await checkView(ana, 'empty')
     await press(ana.page, en.folders.create)
     await checkView(ana, 'create')
     await enter(ana.page.getByLabel(en.folders.name), ALBUM)
-    await see(ana.page, en.folders.nobody)
+    await seeInAlbum(ana.page, en.folders.nobody)
     for (const person of [ben, cy]) {
       const { page, w } = person
       await visit(page, w.home.title)
@@ -139,12 +147,12 @@ describe(`the web UI for group folders${chromium === undefined ? ' [skipped: no 
       await page.getByRole('dialog').getByText(w.folders.forGroup(GROUP)).waitFor()
       await checkView(person, 'join')
       await press(page, w.folders.joinNow)
-      await see(page, w.folders.states.empty)
+      await seeInAlbum(page, w.folders.states.empty)
     }
     await writeFiles(inAlbum(cy, 'Cy'), { 'list.txt': 'towels' })
-    await press(cy.page, `${en.folders.leave}: ${ALBUM}`)
+    await pressInMenu(listRow(cy.page, ALBUM), en.folders.leave)
     await press(cy.page, en.folders.leaveNow)
-    await see(ana.page, en.folders.states.left)
+    await seeInAlbum(ana.page, en.folders.states.left)
     await press(cy.page, `${en.folders.join}: ${ALBUM}`)
     await press(cy.page, en.folders.joinNow)
     await cy.page.getByLabel(en.folders.shareExisting).press('Space')
@@ -198,14 +206,14 @@ describe(`the web UI for group folders${chromium === undefined ? ' [skipped: no 
 
     // Ana removes Cy. The files stay.
     await visit(ana.page, en.group.named(GROUP))
-    await press(ana.page, `${en.removeShort}: Cy`)
+    await pressInMenu(listRow(ana.page, 'Cy'), en.removeShort)
     await press(ana.page, en.group.removeNow)
     await ana.page.getByRole('dialog').waitFor({ state: 'detached' })
     await ana.page.keyboard.press('/')
     await ana.page.locator('[type=search]:focus').waitFor()
-    await visit(ana.page, 'p2pnode')
+    await visit(ana.page, en.home.title)
     for (const person of [ana, ben]) {
-      await see(person.page, person.w.folders.states.removed)
+      await seeInAlbum(person.page, person.w.folders.states.removed)
       await checkView(person, 'home')
     }
     await waitForFile(ben, 'Cy/list.txt', 'towels, sun cream')

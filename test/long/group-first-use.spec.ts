@@ -31,7 +31,7 @@ describe(`the web UI of a new group${chromium === undefined ? ' [skipped: no chr
     await ben.getByText('You joined “<b>Family”.').waitFor()
     await ben.getByRole('link', { name: 'Group: <b>Family' }).waitFor()
 
-    await ben.getByRole('region', { name: 'People' }).getByRole('link', { name: 'node0' }).press('Enter')
+    await ben.getByRole('list', { name: 'People' }).getByRole('link', { name: 'node0' }).press('Enter')
     await ben.getByRole('link', { name: 'Photos' }).press('Enter')
     await button(ben, 'Keep up to date: Photos').press('Enter')
     await ben.getByRole('link', { name: 'Kept up to date: Photos' }).waitFor()

@@ -118,9 +118,9 @@ describe(`the web UI for Internet features${chromium === undefined ? ' [skipped:
       pages.open(1, { bypassCSP: true })
     ])
 
-    await ben.locator('.islands').getByRole('link', { name: 'cy' }).waitFor()
+    await ben.locator('.sidebar .company').getByRole('link', { name: 'cy' }).waitFor()
     assert.ok((await member.peers()).every(({ peerId }) => peerId !== third.peerId))
-    await ben.locator('.islands').getByRole('link', { name: 'cy' }).click()
+    await ben.locator('.sidebar .company').getByRole('link', { name: 'cy' }).click()
     await ben.getByRole('heading', { name: 'cy' }).waitFor()
     // These nodes do not dial automatically; otherwise they would have been connected from the start.
     await member.connect(third.address)
@@ -128,7 +128,7 @@ describe(`the web UI for Internet features${chromium === undefined ? ' [skipped:
     await see(ben, 'recipe.txt')
     await visit(ben, en.home.title)
     await third.stop()
-    await ben.locator('.islands .offline').getByText(en.group.lastSeen('')).waitFor()
+    await ben.locator('.sidebar .company li:has(.offline)').getByText(en.group.lastSeen('')).waitFor()
 
     await visit(ana, en.myShares)
     await button(ana, `${en.copyLink}: notes.txt`).click()
