@@ -101,7 +101,9 @@ function SearchStatus() {
         {search.isStopped.value && !hasResults.value && w.searchStopped}
         {isSearching && (count === 0 ? w.asking : <b>{w.soFar(counted)}</b>)}
         {!isSearching && count === 0 && hasResults.value && <b>{w.inside.only}</b>}
-        {!isSearching && count > 0 && <b>{w.over(counted)}</b>}{' '}
+        {!isSearching && count > 0 && (
+          <b class={search.insideRows.value.length > 0 ? 'unseen' : undefined}>{w.over(counted)}</b>
+        )}{' '}
         {!isSearching && hasRepeatedFiles.value && w.coverage.countedOnce}
         {isSearching && (
           <button type="button" class="link" onClick={search.stop}>

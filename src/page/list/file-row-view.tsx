@@ -140,7 +140,9 @@ export function FileRowView({
             </p>
             {passage && (
               <p class="passage">
-                {passage.page !== undefined && <span>{w.inside.page(passage.page)}</span>}
+                {passage.page !== undefined && (
+                  <span>{(iconKindOf(name) === 'slides' ? w.found.slide : w.inside.page)(passage.page)}</span>
+                )}
                 <Marked text={passage.text} words={marked} isProse />
               </p>
             )}

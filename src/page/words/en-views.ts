@@ -13,7 +13,7 @@ export const EN_VIEWS = {
     undelivered: (names: string, n: number, to: string): string =>
       `${names} ${n === 1 ? 'has' : 'have'} not reached ${to} yet.`
   },
-  found: { inNames: 'In names', openParent: 'Open its folder' },
+  found: { inNames: 'In names', slide: (n: number): string => `Slide ${n}`, openParent: 'Open its folder' },
   saved: {
     conflicts: (n: number): string => (n === 1 ? '1 conflict' : `${n} conflicts`),
     confirm: 'Confirm the update',

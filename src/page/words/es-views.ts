@@ -14,7 +14,11 @@ export const ES_VIEWS: typeof EN_VIEWS = {
     problem: 'Debes decidir',
     undelivered: (names: string, _: number, to: string): string => `${to} aún no ha recibido ${names}.`
   },
-  found: { inNames: 'En los nombres', openParent: 'Abrir su carpeta' },
+  found: {
+    inNames: 'En los nombres',
+    slide: (n: number): string => `Diap. ${n}`,
+    openParent: 'Abrir su carpeta'
+  },
   saved: {
     conflicts: (n: number): string => (n === 1 ? '1 conflicto' : `${n} conflictos`),
     confirm: 'Confirma los cambios',

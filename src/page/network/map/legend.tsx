@@ -51,7 +51,7 @@ function QueryForm({ flood }: { flood: Flood | undefined }) {
           {w.askFurther}
         </button>
       )}
-      <form class="field" onSubmit={submit}>
+      <form class="one-line" onSubmit={submit}>
         <input
           name="words"
           required
