@@ -1,63 +1,16 @@
 /**
- * The folders that this node keeps up to date.
+ * The state and the problems of a folder that this node keeps up to date.
  */
 
 import { useState } from 'preact/hooks'
 import type { Follow } from '../../node/api/api.ts'
 import { callApi } from '../api/client.ts'
-import { standaloneFollows } from '../api/folders.ts'
-import { followFolder, follows, latestDownloadOf, peerDisplayName, refreshState } from '../api/live.ts'
+import { refreshState } from '../api/live.ts'
 import { ErrorMessage } from '../ui/async-value.tsx'
 import { explainWarning, prefixErrorText, useErrorCapture } from '../ui/attempt.ts'
 import { Confirm } from '../ui/confirm.tsx'
-import { openIfInvitation } from '../ui/invitation.ts'
 import { ExpandableList, MessageList } from '../ui/lines.tsx'
-import { ShowInFolder } from '../ui/local-actions.tsx'
-import { FileKindBadge } from '../ui/parts.tsx'
-import { pathToFolder } from '../ui/routes.ts'
 import { uiStrings } from '../words/ui-strings.ts'
-
-export function FollowedFolders() {
-  const w = uiStrings.value.follow
-  const [problem, attempt] = useErrorCapture()
-  const add = async (form: HTMLFormElement): Promise<void> => {
-    const link = String(new FormData(form).get('link')).trim()
-    if (!openIfInvitation(link)) await followFolder(link)
-    form.reset()
-  }
-  return (
-    <section class="followed">
-      <h2>{w.title}</h2>
-      {standaloneFollows.value.length === 0 && <p class="empty">{w.none}</p>}
-      <ul class="rows">
-        {standaloneFollows.value.map(follow => (
-          <FollowRow key={follow.id} follow={follow} />
-        ))}
-      </ul>
-      <form
-        class="one-line"
-        onSubmit={event => {
-          event.preventDefault()
-          attempt(add(event.currentTarget))
-        }}
-      >
-        <label>
-          {w.byLink}
-          <input
-            name="link"
-            required
-            placeholder="p2p:…"
-            autocomplete="off"
-            autocapitalize="off"
-            spellcheck={false}
-          />
-        </label>
-        <button type="submit">{w.follow}</button>
-      </form>
-      <ErrorMessage text={problem} />
-    </section>
-  )
-}
 
 export function followStateText({ state, asOf, pending }: Follow): string {
   const { follow: w, f } = uiStrings.value
@@ -70,66 +23,6 @@ export function followStateText({ state, asOf, pending }: Follow): string {
   ]
     .filter(Boolean)
     .join(' ')
-}
-
-function FollowRow({ follow }: { follow: Follow }) {
-  const { follow: w, open } = uiStrings.value
-  const { id, name, path, author, only, state, obstacle, pending } = follow
-  const [isStopping, setStopping] = useState(false)
-  const stop = async (): Promise<void> => {
-    await callApi('DELETE /follows/:id', { params: { id } })
-    follows.value = follows.value.filter(other => other.id !== id)
-    await refreshState()
-  }
-  return (
-    <li class="row">
-      <FileKindBadge kind="folder" label="" />
-      <div class="what">
-        <div class="head">
-          <b title={name}>
-            <bdi>{name}</bdi>
-          </b>
-          <span class="acts">
-            {latestDownloadOf(id) !== undefined && (
-              <a href={pathToFolder(`follow:${id}`)} aria-label={`${open}: ${name}`}>
-                {open}
-              </a>
-            )}
-            <ShowInFolder id={id} name={name} />
-            <button
-              type="button"
-              class="link"
-              aria-label={`${w.stop}: ${name}`}
-              onClick={() => setStopping(true)}
-            >
-              {w.stop}
-            </button>
-          </span>
-        </div>
-        <p class={state === 'failed' || state === 'needs-confirmation' ? 'trouble' : 'state'}>
-          {followStateText(follow)}
-        </p>
-        <MessageList
-          lines={[
-            ...(obstacle === null ? [] : [w.obstacles[obstacle]]),
-            w.where(peerDisplayName(author), path),
-            w.readOnly,
-            ...(follow.keepDeleted ? [w.keepsDeleted] : []),
-            ...(only === undefined ? [] : [w.only(only.join(', '))])
-          ]}
-        />
-        <FollowProblems follow={follow} />
-      </div>
-      {isStopping && (
-        <Confirm title={w.stopNamed(name)} action={w.stop} run={stop} onClose={() => setStopping(false)}>
-          <p>
-            <bdi>{w.stopHelp(path)}</bdi>
-          </p>
-          {pending !== null && <p>{w.stopPending}</p>}
-        </Confirm>
-      )}
-    </li>
-  )
 }
 
 /** Shows the files that differ from the author's, and the decisions that the follow is waiting for. */
