@@ -204,7 +204,7 @@ describe(`the web UI for albums${chromium === undefined ? ' [skipped: no chromiu
     await page.getByRole('button', { name: '20.jpg' }).waitFor()
 
     await page.goto(`${ana.api}/#/`)
-    await page.getByText('1 online').waitFor()
+    await page.locator('.net[aria-description="1 online"]').waitFor()
     await searchFor(page, 'Holiday')
     await eventually(
       async () => assert.equal(await page.locator('.hit a.name[href*=group-folder]').count(), 1),

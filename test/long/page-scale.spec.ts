@@ -50,7 +50,7 @@ describe(`the web UI with a peer's large share${chromium === undefined ? ' [skip
 
   it('transfers less than 130 KB on first load', async () => {
     await using page = await open()
-    await page.locator('.islands li').waitFor()
+    await page.locator('.company li').waitFor()
     const loaded = await page.evaluate<{ name: string; encodedBodySize: number }[]>(
       "['navigation', 'resource'].flatMap(type => performance.getEntriesByType(type)).map(entry => entry.toJSON())"
     )

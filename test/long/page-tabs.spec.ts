@@ -163,7 +163,7 @@ describe(`the web UI in a browser${chromium === undefined ? ' [skipped: no chrom
     const base = `http://127.0.0.1:${(proxy.address() as AddressInfo).port}/p2p/`
     const page = await browser.newPage({ locale: 'en-GB' })
     await page.goto(`${base}#${(await post<{ code: string }>(own, '/login/codes')).code}`)
-    await page.locator('.islands').getByRole('link', { name: 'node1' }).click()
+    await page.locator('.company').getByRole('link', { name: 'node1' }).click()
     await page.getByRole('link', { name: 'Lakes' }).click()
     await page.getByRole('button', { name: 'lake.png' }).click()
     await page.getByRole('img', { name: 'lake.png' }).waitFor()
@@ -193,7 +193,7 @@ describe(`the web UI in a browser${chromium === undefined ? ' [skipped: no chrom
       await page.getByLabel('Name').fill(role)
       await page.getByLabel('Password').fill('blue danube')
       await page.keyboard.press('Enter')
-      await page.locator('.islands li').waitFor()
+      await page.locator('.company li').waitFor()
       return page
     }
     const statusOf = (page: Page, calls: string[]): Promise<number[]> =>
@@ -211,15 +211,18 @@ describe(`the web UI in a browser${chromium === undefined ? ' [skipped: no chrom
     ]
 
     const user = await logIn('user')
-    assert.deepEqual(await user.locator('.top > button').allTextContents(), ['Share'])
-    await user
-      .locator('input[type=file]')
-      .setInputFiles({ name: 'b.txt', mimeType: 'text/plain', buffer: Buffer.from('b') })
+    await user.locator('.bottom-bar > .menu-button').tap()
+    const actions = user.locator('.menu:popover-open button')
+    await actions.first().waitFor()
+    assert.deepEqual(await actions.allTextContents(), ['Share'])
+    const choosing = user.waitForEvent('filechooser')
+    await actions.tap()
+    await (await choosing).setFiles({ name: 'b.txt', mimeType: 'text/plain', buffer: Buffer.from('b') })
     await user.getByRole('radio', { name: 'Everyone' }).check()
     await user.getByRole('dialog').getByRole('button', { name: 'Share', exact: true }).tap()
     await user.getByText('1 file copied and shared.').waitFor()
     await user.getByText('1 file copied and shared.').waitFor({ state: 'detached' })
-    await user.locator('.islands').getByRole('link', { name: 'node1' }).tap()
+    await user.locator('.company').getByRole('link', { name: 'node1' }).tap()
     await user.getByRole('link', { name: 'Lakes' }).waitFor()
     await user.goto(`${own.api}/#/settings`)
     await user.getByLabel('Language').waitFor()
@@ -250,7 +253,7 @@ describe(`the web UI in a browser${chromium === undefined ? ' [skipped: no chrom
     await shows('node1')
     await page.goBack()
     await page.getByText('Table', { exact: true }).click()
-    await page.getByRole('link', { name: 'node1' }).click()
+    await page.getByRole('main').getByRole('link', { name: 'node1' }).click()
     await page.getByRole('link', { name: 'Lakes' }).waitFor()
     await peer.share(await writeFiles(join(peer.folder, 'Later'), { 'later.txt': 'later' }))
     await page.getByRole('link', { name: 'Later' }).waitFor()

@@ -55,7 +55,7 @@ describe(`an offline member's library in the web interface${chromium === undefin
 
   it('appears in search results as one row per album, with a separate row for a different encoding of the same album', async () => {
     await searchFor(page, 'larks')
-    await page.getByText('last seen').waitFor()
+    await page.getByRole('main').getByText('last seen').waitFor()
     const names = await page.locator('.line:not(.heading) .name').allTextContents()
     assert.deepEqual(names.toSorted(), ['Harbour', 'Larks - Meadow (2020)', 'Larks - Tides [V0]', 'Tides'])
     await row('Tides').getByText('You have it').waitFor()

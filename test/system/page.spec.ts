@@ -155,7 +155,7 @@ describe('the web interface', () => {
   it('requires a login code, previews a file without saving or sharing it, and downloads another', async () => {
     await share(sharer, 'Lakes', { 'lake.txt': 'cold and <b>clear</b>', 'shore.txt': 'warm' })
     const { page, faults } = await open(downloader)
-    await page.getByText('1 online').waitFor()
+    await page.locator('.net[aria-description="1 online"]').waitFor()
     assert.ok(!page.url().includes('#'), page.url())
 
     await page.getByRole('searchbox').fill('lake')
@@ -222,7 +222,7 @@ describe('the web interface', () => {
     await writeFile(join(path, 'letter.txt'), 'dear friend')
     await writeFile(join(path, '.env'), 'TOKEN=1')
     const { page: sending } = await open(sharer)
-    const choose = sending.getByRole('button', { name: 'Send', exact: true })
+    const choose = sending.getByRole('button', { name: 'Send once', exact: true })
     const picker = sending.getByRole('dialog')
     await choose.click()
     await picker.getByRole('button', { name: '↑ Up' }).click()
