@@ -15,6 +15,7 @@ export function ActionButton({ icon, label, name, run }: ActionButtonProps) {
   return (
     <button
       type="button"
+      title={label}
       aria-label={name === undefined ? undefined : `${label}: ${name}`}
       onClick={() => void start().catch(showErrorToast)}
     >
