@@ -50,8 +50,8 @@ describe(`the web interface in a class${chromium === undefined ? ' [skipped: no 
   const shows = (locator: Locator, texts: string[]): Promise<unknown> =>
     eventually(async () => assert.deepEqual((await locator.allTextContents()).sort(), texts), SOON)
   const search = async (text: string): Promise<void> => {
-    await page.getByRole('link', { name: 'p2pnode' }).click()
-    await page.locator('.company').waitFor()
+    await page.getByRole('link', { name: 'Home', exact: true }).click()
+    await page.locator('.news').waitFor()
     await searchFor(page, text)
     await page.getByText(/files? found\./).waitFor()
   }
@@ -89,12 +89,12 @@ describe(`the web interface in a class${chromium === undefined ? ' [skipped: no 
   })
 
   it("shows the group's folders first on Home, then a line for each share and tiles for albums and photos", async () => {
-    await shows(page.locator('.new-lines .name'), ['CS101', 'game', 'game'])
+    await shows(page.locator('.new-lines h3'), ['CS101', 'game', 'game'])
     await shows(page.locator('.covers .name'), ['Meadow', 'Trip'])
 
     for (const { viewport } of [PHONE, LAPTOP]) {
       await page.setViewportSize(viewport)
-      const box = await page.getByText('Homework').first().boundingBox()
+      const box = await page.locator('main').getByText('Homework').first().boundingBox()
       assert.ok(box !== null && box.y < viewport.height / 2)
     }
     await inspect(page, 'class-home')

@@ -126,6 +126,8 @@ describe(`an inbox in the web interface${chromium === undefined ? ' [skipped: no
         await page.locator(content).first().waitFor()
         for (const width of [1366, 800, PHONE.viewport.width]) {
           await page.setViewportSize({ width, height: 600 })
+          await page.locator(width < 1000 ? '.bottom-bar' : 'aside.sidebar').waitFor()
+          await page.evaluate('new Promise(done => requestAnimationFrame(() => requestAnimationFrame(done)))')
           await assertFits(page, width, `${path} at ${width} px`)
         }
       }
@@ -156,7 +158,10 @@ async function assertFits(page: Page, width: number, view: string): Promise<void
   for (const opener of (await menus.count()) > 0 ? [menus.last()] : []) {
     await opener.press('Enter')
     const menu = page.locator('.menu:popover-open')
-    await menu.locator('a, button').first().waitFor()
+    await eventually(() => menu.locator('a, button').first().isVisible(), {
+      within: 5_000,
+      what: `a menu of ${view}`
+    })
     const box = (await menu.boundingBox())!
     assert.ok(box.x >= 0 && box.y >= 0 && box.x + box.width <= width && box.y + box.height <= 600, view)
     await page.keyboard.press('Escape')

@@ -129,6 +129,8 @@ function onKey(
   const at = Number(item?.getAttribute('aria-posinset')) - 1
   const line = lines[at]
   if (line === undefined || altKey || (ctrlKey || metaKey) !== (key === 'a')) return false
+  if (item?.querySelector(':popover-open')) return false
+
   if (key === 'a') selection.set(lines, true)
   else if (key === 'Escape') selection.clear()
   else if (key === (line.isOpen ? 'ArrowLeft' : 'ArrowRight') && !line.lack) toggle(line)
