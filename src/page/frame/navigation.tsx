@@ -178,6 +178,7 @@ function Directory() {
   const w = uiStrings.value
   const [dialog, setDialog] = useState<'create' | 'connect'>()
   const close = (): void => setDialog(undefined)
+  useEffect(close, [hash.value])
   if (status.value === undefined) return null
 
   const { group } = status.value
