@@ -193,10 +193,10 @@ describe(`the web UI for albums${chromium === undefined ? ' [skipped: no chromiu
       [false, true, true]
     )
     await page.getByRole('link', { name: 'Show 1 other file' }).press('Enter')
-    await page.getByRole('link', { name: 'node1' }).waitFor()
+    await page.getByRole('main').getByRole('link', { name: 'node1' }).waitFor()
     await audit(page, 'members')
-    await page.getByRole('link', { name: 'node1' }).press('Enter')
-    await page.getByRole('button', { name: 'plan.txt' }).press('Enter')
+    await page.getByRole('main').getByRole('link', { name: 'node1' }).press('Enter')
+    await page.getByRole('button', { name: 'plan.txt', exact: true }).press('Enter')
     assert.equal(await page.getByRole('dialog').locator('.reader section').innerText(), 'plan')
 
     await page.goto(`${ana.api}/#/shares`)

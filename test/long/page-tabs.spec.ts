@@ -246,7 +246,7 @@ describe(`the web UI in a browser${chromium === undefined ? ' [skipped: no chrom
     await shows('Mine')
     await page.goto(`${own.api}/#/shares`)
     await page.getByRole('link', { name: 'Mine' }).click()
-    await page.getByRole('button', { name: 'a.txt' }).click()
+    await page.getByRole('button', { name: 'a.txt', exact: true }).click()
     await page.getByRole('region', { name: 'a.txt' }).waitFor()
     await page.goto(`${own.api}/#/network`)
     await page.locator('circle[data-peer]').click()
