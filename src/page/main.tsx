@@ -7,6 +7,7 @@ import { checkFirstRun } from './api/first-run.ts'
 import { trackNodeState } from './api/live.ts'
 import { App } from './app.tsx'
 import { ignoreDoubleClicks } from './ui/double-click.ts'
+import { loadLanguage } from './words/ui-strings.ts'
 import './style/page.css'
 
 // Unregister service workers that another program left on this port, because they would intercept this page's requests. Workers
@@ -22,7 +23,7 @@ void navigator.serviceWorker
   )
 
 async function start(): Promise<void> {
-  await openSession()
+  await Promise.all([openSession(), loadLanguage()])
   render(<App />, document.getElementById('page') as HTMLElement)
   await Promise.all([checkFirstRun(), trackNodeState()])
 }

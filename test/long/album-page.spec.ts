@@ -247,8 +247,11 @@ describe(`the web UI for albums${chromium === undefined ? ' [skipped: no chromiu
     )
     await writeFiles(own.path, { 'essay.txt': 'essay', 'sheet.txt': 'sheet' })
     await page.locator('.notice', { hasText: 'has not reached node0' }).getByText('Details').click()
-    for (const text of ['essay.txt: received', 'sheet.txt: not handed in'])
-      await page.getByText(text).waitFor()
+    for (const [name, state] of Object.entries({
+      'essay.txt': /^Received$/i,
+      'sheet.txt': /^Not handed in$/i
+    }))
+      await page.locator('.row', { hasText: name }).getByText(state).waitFor()
     await audit(page, 'inbox')
     await page.getByRole('button', { name: 'Hand it in' }).press('Enter')
     await page.getByText('Files that node0 has received: 2 of 2.').waitFor()

@@ -70,10 +70,10 @@ function Name() {
       <ErrorMessage text={problem} />
       <p class="acts">
         {Object.entries(LANGUAGES).map(
-          ([name, texts]) =>
+          ([name, label]) =>
             name !== language.value && (
               <button key={name} type="button" class="link" lang={name} onClick={() => setLanguage(name)}>
-                {texts.language}
+                {label}
               </button>
             )
         )}

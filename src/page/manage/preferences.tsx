@@ -18,9 +18,9 @@ export function Preferences() {
         <label>
           {w.languageLabel}{' '}
           <select value={language.value} onChange={({ currentTarget }) => setLanguage(currentTarget.value)}>
-            {Object.entries(LANGUAGES).map(([name, texts]) => (
+            {Object.entries(LANGUAGES).map(([name, label]) => (
               <option key={name} value={name} lang={name}>
-                {texts.language}
+                {label}
               </option>
             ))}
           </select>

@@ -24,7 +24,6 @@ export const en = {
   f,
   files,
   entries,
-  language: 'English',
 
   find: 'Search',
   transfers: 'Transfers',

@@ -21,7 +21,6 @@ export const es: UiStrings = {
   f,
   files,
   entries,
-  language: 'Español',
 
   find: 'Buscar',
   transfers: 'Transferencias',

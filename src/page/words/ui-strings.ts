@@ -3,13 +3,16 @@
  */
 import { computed, effect, signal } from '@preact/signals'
 import { en, type UiStrings } from './en.ts'
-import { es } from './es.ts'
 
 const KEY = 'p2pnode-language'
-export const LANGUAGES: Readonly<Record<string, UiStrings>> = { en, es }
+/** The name of each language, in that language. */
+export const LANGUAGES: Readonly<Record<string, string>> = { en: 'English', es: 'Español' }
 
-export const language = signal(preferredLanguage())
-export const uiStrings = computed<UiStrings>(() => LANGUAGES[language.value] ?? en)
+/** The Spanish strings are fetched only for a user who reads them. */
+const spanish = signal<UiStrings | undefined>(undefined)
+
+export const language = signal('en')
+export const uiStrings = computed<UiStrings>(() => (language.value === 'es' && spanish.value) || en)
 
 effect(() => {
   document.documentElement.lang = language.value
@@ -17,12 +20,22 @@ effect(() => {
 
 addEventListener('storage', ({ key }) => {
   // The key is null when another tab has cleared the storage.
-  if (key === KEY || key === null) language.value = preferredLanguage()
+  if (key === KEY || key === null) void loadLanguage()
 })
 
 export function setLanguage(name: string): void {
   localStorage.setItem(KEY, name)
-  language.value = name
+  void loadLanguage()
+}
+
+/** Switches to the preferred language once its strings have arrived. Never rejects: without them, the page stays in English. */
+export async function loadLanguage(): Promise<void> {
+  try {
+    if (preferredLanguage() === 'es') spanish.value ??= (await import('./es.ts')).es
+    language.value = preferredLanguage()
+  } catch (error) {
+    console.debug('the language could not be loaded', error)
+  }
 }
 
 function preferredLanguage(): string {
