@@ -1,0 +1,29 @@
+import assert from 'node:assert/strict'
+import { type SavedFacts, savedStateOf } from '../../../src/page/ui/saved-state.ts'
+import { en } from '../../../src/page/words/en.ts'
+
+function followed(changes: Partial<NonNullable<SavedFacts['follow']>>): SavedFacts {
+  const author = { peerId: 'a', nickname: 'Ana' }
+  return { follow: { state: 'up-to-date', obstacle: null, conflicts: [], pending: null, author, ...changes } }
+}
+
+describe('The state of a saved folder', () => {
+  const cases: Array<[SavedFacts, string]> = [
+    [{}, 'good: You have it'],
+    [{ hasUpdate: true }, 'wait: Update available'],
+    [{ hasUpdate: true, conflicts: 2 }, 'bad: 2 conflicts'],
+    [followed({}), 'good: Kept up to date'],
+    [followed({ conflicts: [{ path: 'a', savedAs: null }] }), 'bad: 1 conflict'],
+    [followed({ state: 'needs-confirmation' }), 'bad: Confirm the update'],
+    [followed({ state: 'updating' }), 'busy: Updating'],
+    [followed({ obstacle: 'author-unreachable' }), 'wait: Waiting for Ana'],
+    [followed({ obstacle: 'not-shared' }), 'plain: No updates'],
+    [followed({ unavailable: ['a'] }), 'wait: Some files are waiting']
+  ]
+
+  for (const [facts, expected] of cases)
+    it(`can be "${expected}"`, () => {
+      const { tone, text } = savedStateOf(facts, en)
+      assert.equal(`${tone}: ${text}`, expected)
+    })
+})
