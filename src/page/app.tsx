@@ -8,7 +8,7 @@ import { arrivals } from './api/folders.ts'
 import { peerDisplayName, status } from './api/live.ts'
 import { FindView } from './find/find.tsx'
 import { SearchField } from './find/search-field.tsx'
-import { BottomBar, NetworkLink, Sidebar } from './frame/navigation.tsx'
+import { BottomBar, DirectoryDialogs, NetworkLink, Sidebar } from './frame/navigation.tsx'
 import { Notices } from './frame/notices.tsx'
 import { ShareActions } from './frame/share-actions.tsx'
 import { playlistState } from './player/playback.ts'
@@ -77,6 +77,7 @@ export function App() {
       <UpdateConfirmation />
       <DropZone />
       {pickerMode.value !== undefined && <FolderPicker key={pickerMode.value} />}
+      <DirectoryDialogs />
       <CurrentQuestion />
     </>
   )

@@ -1,6 +1,8 @@
 /**
  * The sidebar, and the bar that replaces it on a phone.
  */
+
+import { signal } from '@preact/signals'
 import {
   ArrowDownUp,
   ChevronRight,
@@ -50,6 +52,10 @@ const ConnectPeerDialog = lazy(
   async () => (await import('../find/connect-peer-dialog.tsx')).ConnectPeerDialog
 )
 
+type DirectoryDialog = 'create' | 'connect'
+
+const dialog = signal<DirectoryDialog | undefined>(undefined)
+
 type Place = (typeof NAVIGATION_ROUTES)[number]
 
 const PLACE_ICONS: Readonly<Record<Place, IconNode>> = {
@@ -77,7 +83,7 @@ export function Sidebar() {
 export function BottomBar() {
   const w = uiStrings.value
   const [isOpen, setOpen] = useState(false)
-  useEffect(() => setOpen(false), [hash.value])
+  useEffect(() => setOpen(false), [hash.value, dialog.value])
 
   return (
     <nav class="bottom-bar" aria-label={w.places}>
@@ -176,21 +182,20 @@ function leaveResults({ ctrlKey, metaKey }: MouseEvent): void {
 /** The group's folders, the people and the settings. */
 function Directory() {
   const w = uiStrings.value
-  const [dialog, setDialog] = useState<'create' | 'connect'>()
-  const close = (): void => setDialog(undefined)
-  useEffect(close, [hash.value])
   if (status.value === undefined) return null
 
   const { group } = status.value
   const invite = group === null ? w.group.start : group.isFounder ? w.group.inviteTitle : w.group.allMembers
-  const opener = (name: typeof dialog, label: string, icon: IconNode): ComponentChildren => (
+  const opener = (name: DirectoryDialog, label: string, icon: IconNode): ComponentChildren => (
     <button
       type="button"
       class="plain"
       aria-haspopup="dialog"
       aria-label={label}
       title={label}
-      onClick={() => setDialog(name)}
+      onClick={() => {
+        dialog.value = name
+      }}
     >
       <Icon of={icon} />
     </button>
@@ -223,10 +228,19 @@ function Directory() {
       >
         <Labelled icon={Settings} text={w.manage.title} />
       </a>
-      {dialog === 'create' && <CreateFolder onClose={close} />}
-      {dialog === 'connect' && <ConnectPeerDialog onClose={close} />}
     </>
   )
+}
+
+/** Rendered outside the sidebar, so that an open dialog survives a change of the window's layout. */
+export function DirectoryDialogs() {
+  const close = (): void => {
+    dialog.value = undefined
+  }
+  useEffect(close, [hash.value])
+
+  if (dialog.value === undefined) return null
+  return dialog.value === 'create' ? <CreateFolder onClose={close} /> : <ConnectPeerDialog onClose={close} />
 }
 
 function GroupFolderLinks() {
