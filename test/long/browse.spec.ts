@@ -60,7 +60,7 @@ describe(`the web UI for browsing${chromium === undefined ? ' [skipped: no chrom
     )
     page = await openPage(browser, own, faults)
   })
-  beforeEach(() => page.getByRole('link', { name: 'p2pnode' }).click())
+  beforeEach(() => page.getByRole('link', { name: 'Home', exact: true }).click())
   afterEach(() => assert.deepEqual(faults.splice(0), []))
   after(() => resources.disposeAsync())
 
@@ -70,7 +70,7 @@ describe(`the web UI for browsing${chromium === undefined ? ' [skipped: no chrom
       what: names.join()
     })
   const browse = async (peer: string, ...folders: string[]): Promise<void> => {
-    await page.locator('.islands').getByRole('link', { name: peer }).click()
+    await page.locator('.company').getByRole('link', { name: peer }).click()
     for (const name of folders) await page.locator('.browse').getByRole('link', { name }).click()
   }
   const saved = (path: string): Promise<string[]> =>
@@ -191,7 +191,7 @@ describe(`the web UI for browsing${chromium === undefined ? ' [skipped: no chrom
     await eventually(() => page.evaluate('new Set(played).size === 3'), within)
     assert.deepEqual(await page.evaluate('[...new Set(played)]'), TRACKS)
 
-    await page.getByRole('link', { name: 'p2pnode' }).click()
+    await page.getByRole('link', { name: 'Home', exact: true }).click()
     await browse('node2', 'Music', 'Demos')
     await expectTexts('.items .name', ['1 broken.wav', '2 good.wav'])
     await page.getByRole('button', { name: 'Play all' }).click()
@@ -225,7 +225,7 @@ describe(`the web UI for browsing${chromium === undefined ? ' [skipped: no chrom
     assert.ok((await own.shares()).some(({ name }) => name === 'postcard.txt'))
 
     await phone.setViewportSize({ width: 390, height: 500 })
-    await phone.getByRole('link', { name: 'p2pnode' }).tap()
+    await phone.getByRole('link', { name: 'Home', exact: true }).tap()
     await pressInHeader(phone, 'Send')
     await phone.getByRole('button', { name: 'Send text' }).tap()
     await phone.getByRole('dialog').getByRole('textbox').fill('hello')

@@ -120,7 +120,7 @@ describe('music tags', () => {
     await page.getByRole('button', { name: 'Stop sharing music tags' }).waitFor()
     await page.keyboard.press('Escape')
     await eventually(async () => (await node.search('nina')).hits.length === 5, WITHIN)
-    await page.getByRole('link', { name: 'p2pnode' }).click()
+    await page.getByRole('link', { name: 'Home', exact: true }).click()
     await searchFor(page, 'artist:nina')
     await page.getByText(`Nina - ${title} (E)`).waitFor()
     await page.locator('.hit').getByRole('link', { name: 'E', exact: true }).waitFor()
