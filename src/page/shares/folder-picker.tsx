@@ -9,7 +9,8 @@ import type { Folder } from '../../node/api/file-shapes.ts'
 import { callApi } from '../api/client.ts'
 import { peerDisplayName } from '../api/live.ts'
 import { type ErrorText, explainError } from '../ui/attempt.ts'
-import { Dialog, FileKindBadge } from '../ui/parts.tsx'
+import { iconKindOf, Kind } from '../ui/kind-icon.tsx'
+import { Dialog } from '../ui/parts.tsx'
 import { navigate } from '../ui/routes.ts'
 import { uiStrings } from '../words/ui-strings.ts'
 import { AudienceDialog } from './audience.tsx'
@@ -158,7 +159,7 @@ export function PathPicker({
               type="button"
               onClick={() => (entry.isFolder ? setPath(entry.path) : reportFailure(onFile?.(entry.path)))}
             >
-              {entry.isFolder ? <FileKindBadge kind="folder" label="" /> : <span class="badge" />}
+              <Kind of={iconKindOf(entry.name, entry.isFolder)} />
               <bdi>{entry.name}</bdi>
               {!entry.isFolder && <span>{w.f.bytes(entry.size)}</span>}
             </button>
