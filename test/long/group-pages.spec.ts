@@ -167,7 +167,7 @@ describe(`the web UI for groups and followed folders${chromium === undefined ? '
         async () => (await member.follows()).every(({ state }) => state === 'up-to-date'),
         SOON
       )
-      assert.equal(await downloaded.count(), 0)
+      await downloaded.waitFor({ state: 'detached' })
 
       const client = await openClient(pages.path(1, 'data'), AbortSignal.timeout(SOON.within))
       await client.request('POST /users', { body: { name: 'guest', password: 'blue danube', role: 'user' } })
