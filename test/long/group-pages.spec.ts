@@ -13,7 +13,7 @@ import { eventually } from '../../src/testnet/index.ts'
 import { agree, findChromium } from '../support/chromium.ts'
 import { button, enter, GroupPages, inspect, SOON } from '../support/group-pages.ts'
 import { writeFiles } from '../support/page-samples.ts'
-import { listRow, openDetails, pressInMenu } from '../support/transfers-page.ts'
+import { finishedDownloads, listRow, openDetails, pressInMenu } from '../support/transfers-page.ts'
 
 const GROUP = '<img src=x onerror=alert(1)> García family and friends'
 const LABEL = '<i>Ben/..'
@@ -138,7 +138,7 @@ describe(`the web UI for groups and followed folders${chromium === undefined ? '
       await eventually(async () => (await member.search('lake')).hits.length > 0, SOON)
       await visit(ben, w.home.title)
       await enter(ben.getByRole('searchbox'), (await founder.link(pages.path(0, 'Notes'))).link)
-      await pressInMenu(listRow(ben, 'Notes'), w.follow.follow)
+      await pressInMenu(listRow(ben, 'Notes').and(finishedDownloads(ben)), w.follow.follow)
       assert.equal(await agree(ben), w.follow.existingSure('Notes'))
       await ben.locator('.follow', { hasText: 'Notes' }).waitFor()
       await visit(ben, w.home.title)

@@ -113,7 +113,7 @@ describe(`a newcomer on the page${chromium === undefined ? ' [skipped: no chromi
     const choosing = ben.waitForEvent('filechooser')
     await button(ben, 'Add files: Homework').click()
     await (await choosing).setFiles({ name: 'essay.pdf', mimeType: '', buffer: Buffer.from('%PDF-1.1') })
-    await ben.getByText('essay.pdf: received').waitFor()
+    await ben.getByText('Files that ana has received: 1 of 1.').waitFor()
   })
 
   it('is offered to locate an inbox that has been moved', async () => {
@@ -153,9 +153,9 @@ describe(`a newcomer on the page${chromium === undefined ? ' [skipped: no chromi
     await ben.setViewportSize(SCREEN)
     await eventually(async () => {
       await ben.reload()
-      await ben.locator('.news .name').nth(3).waitFor({ timeout: 3_000 })
+      await ben.locator('.news :is(.name, h3)').nth(3).waitFor({ timeout: 3_000 })
     }, SOON)
-    assert.equal(await ben.locator('.islands li').count(), 3)
+    assert.equal(await ben.locator('.sidebar .company li').count(), 3)
     assert.equal(await ben.evaluate('document.documentElement.scrollHeight'), SCREEN.height)
     await inspect(ben, 'home')
   })
@@ -189,14 +189,15 @@ describe(`a newcomer on the page${chromium === undefined ? ' [skipped: no chromi
   it('has Share, Send and the content of each tab on the first screen of a phone', async () => {
     await using phone = await pages.open(BEN, PHONE)
     for (const [tab, content] of Object.entries({
-      Home: '.group-folders li',
+      Home: 'main .row',
       Transfers: '.download',
       'My shares': '.mine-here li',
       Map: 'circle[data-peer]'
     })) {
+      if (tab === 'Map') await button(phone, 'More').tap()
       await phone.getByRole('navigation').getByRole('link', { name: tab }).tap()
-      for (const each of [phone.locator(content).first(), button(phone, 'Share'), button(phone, 'Send')])
-        assert.ok((await each.boundingBox())!.y < PHONE.viewport.height - 100, `${tab}: ${each}`)
+      assert.ok((await phone.locator(content).first().boundingBox())!.y < PHONE.viewport.height - 100, tab)
+      assert.ok((await button(phone, 'Share or send').boundingBox())!.y < PHONE.viewport.height, tab)
     }
   })
 })

@@ -4,6 +4,7 @@ import { en } from '../../src/page/words/en.ts'
 import { es } from '../../src/page/words/es.ts'
 import { findChromium } from '../support/chromium.ts'
 import { button, GroupPages, inspect } from '../support/group-pages.ts'
+import { pressInMenu } from '../support/transfers-page.ts'
 
 const chromium = await findChromium()
 
@@ -39,8 +40,8 @@ describe(`sending to a device from the web UI${chromium === undefined ? ' [skipp
     await sender.getByText(en.friendHas('')).waitFor()
     assert.equal(await readFile((await ben.downloads())[0]?.path ?? '', 'utf8'), 'seat 12')
     await receiver.getByRole('link', { name: 'family' }).click()
-    await button(receiver, es.offers.askAgain).click()
-    await button(receiver, es.offers.askAgain).waitFor({ state: 'detached' })
+    await pressInMenu(receiver.locator('.members .row:has(.menu-button)'), es.offers.askAgain)
+    await receiver.locator('.members .menu-button').waitFor({ state: 'detached' })
     pages.assertClean()
   })
 })

@@ -8,6 +8,7 @@ import { callApi, isAdmin } from './client.ts'
 import { latestResponseSetter } from './latest-response.ts'
 import {
   arrivalsRevision,
+  devices,
   foldersRevision,
   follows,
   peerDisplayName,
@@ -48,6 +49,12 @@ export const groupSubfolders = computed(() => {
   }
   return found
 })
+
+/** Whether this device hands in files to an inbox whose creator is offline. */
+export function isWaitingForCreator({ isInbox, own, problem, creator }: GroupFolder): boolean {
+  const canAdd = isInbox && own?.share != null && problem === undefined && isGroupMember.value
+  return canAdd && !devices.value.some(({ isOnline, peerId }) => isOnline && peerId === creator.peerId)
+}
 
 export function needsUserDecision({ conflicts, state }: Follow): boolean {
   return conflicts.length > 0 || state === 'needs-confirmation'

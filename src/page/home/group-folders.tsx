@@ -6,20 +6,26 @@ import { useEffect, useState } from 'preact/hooks'
 import type { Follow } from '../../node/api/api.ts'
 import type { GroupFolder } from '../../node/api/group-folder-shapes.ts'
 import { callApi } from '../api/client.ts'
-import { arrivals, groupFolders, isGroupMember, needsUserDecision, refreshFolders } from '../api/folders.ts'
+import {
+  arrivals,
+  groupFolders,
+  isGroupMember,
+  isWaitingForCreator,
+  needsUserDecision,
+  refreshFolders
+} from '../api/folders.ts'
 import {
   connectionState,
   foldersRevision,
   follows,
   hiddenDevices,
   peerDisplayName,
-  shares,
-  status
+  shares
 } from '../api/live.ts'
+import { audienceOf } from '../browse/group-folder.tsx'
 import { FollowProblems, followStateText } from '../follow/followed-folders.tsx'
 import { AddToFolder } from '../shares/add-to-folder.tsx'
 import { MissingGroupFolder, RecoverFilesPrompt } from '../shares/moved.tsx'
-import { InboxSubmissions, WithdrawnFiles } from '../transfers/inbox-submissions.tsx'
 import { ErrorMessage } from '../ui/async-value.tsx'
 import { explainWarning, useAction } from '../ui/attempt.ts'
 import { Chip } from '../ui/chip.tsx'
@@ -140,11 +146,7 @@ function FolderRow({ folder }: { folder: GroupFolder }) {
   const { id, name, isInbox, isJoined, creator, own, members, problem } = folder
   const [openDialog, setOpenDialog] = useState<'join' | 'leave'>()
   const close = (): void => setOpenDialog(undefined)
-  const audience = !isInbox
-    ? w.forGroup(status.value?.group?.name ?? '')
-    : creator.isSelf
-      ? w.forYou
-      : w.forCreator(peerDisplayName(creator))
+  const audience = audienceOf(folder)
   const leave = async (): Promise<void> => {
     await callApi('POST /group/folders/:id/leave', { params: { id } })
     await refreshFolders()
@@ -188,7 +190,6 @@ function FolderRow({ folder }: { folder: GroupFolder }) {
           <a href={pathTo('myShares')}>{uiStrings.value.remedies.myShares}</a>
         </p>
       )}
-      <InboxSubmissions folder={folder} />
       <Strays folder={folder} />
       {isJoined && isGroupMember.value && members.length === 0 && (!isInbox || creator.isSelf) && (
         <p>{w.nobody}</p>
@@ -212,7 +213,9 @@ function FolderRow({ folder }: { folder: GroupFolder }) {
   const summary =
     received > 0 && received === handIns.length
       ? w.handedIn(peerDisplayName(creator), received, received)
-      : audience
+      : isWaitingForCreator(folder)
+        ? w.creatorOffline(peerDisplayName(creator))
+        : audience
   const detail = !isGroupMember.value
     ? w.frozen
     : isJoined
@@ -319,7 +322,6 @@ function MemberLine({ member }: { member: Member }) {
         </b>
         <span>{state === 'joined' ? progressText(follow) : uiStrings.value.folders.states[state]}</span>
       </p>
-      <WithdrawnFiles member={member} />
       {problem !== undefined && <p class="trouble">{explainWarning(problem)}</p>}
       {follow !== null && state === 'joined' && <FollowProblems follow={follow} />}
     </li>

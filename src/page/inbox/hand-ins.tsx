@@ -4,8 +4,8 @@
 import { useState } from 'preact/hooks'
 import type { GroupFolder, InboxSubmission } from '../../node/api/group-folder-shapes.ts'
 import { callApi } from '../api/client.ts'
-import { isGroupMember, refreshFolders } from '../api/folders.ts'
-import { devices, peerDisplayName } from '../api/live.ts'
+import { isWaitingForCreator, refreshFolders } from '../api/folders.ts'
+import { peerDisplayName } from '../api/live.ts'
 import { GROUP_FOLDER_PREFIX } from '../browse/group-folder.tsx'
 import { exclusionText } from '../shares/exclusion-text.ts'
 import { Chip } from '../ui/chip.tsx'
@@ -21,19 +21,17 @@ const TONES = { received: 'good', waiting: 'wait', withheld: 'bad' } as const
 
 export function HandIns({ folder }: { folder: GroupFolder }) {
   const { folders: w, inbox } = uiStrings.value
-  const { creator, own, problem, handIns = [] } = folder
+  const { creator, own, handIns = [] } = folder
   const [page, setPage] = useState(0)
   if (own === null) return null
 
   const name = peerDisplayName(creator)
-  const canAdd = own.share !== null && problem === undefined && isGroupMember.value
-  const isOnline = devices.value.some(each => each.isOnline && each.peerId === creator.peerId)
   const received = handIns.filter(({ state }) => state === 'received').length
   const { from, visible } = paginate(handIns, page)
 
   return (
     <>
-      {canAdd && !isOnline && (
+      {isWaitingForCreator(folder) && (
         <Notice>
           <bdi>{w.creatorOffline(name)}</bdi>
         </Notice>

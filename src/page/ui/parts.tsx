@@ -3,7 +3,6 @@
  */
 import type { ComponentChildren } from 'preact'
 import { useLayoutEffect, useRef } from 'preact/hooks'
-import type { FileKind } from './kinds.ts'
 import { progressStripPaths } from './shapes.ts'
 
 /** A progress strip that shows a file's pieces in order. It is decorative, because the progress is also given as text. */
@@ -29,36 +28,6 @@ export function ActivityIndicator() {
     <svg class="wave" width="32" height="12" viewBox="0 0 32 12" aria-hidden="true">
       <path d="M-16 6q4-9 8 0t8 0 8 0 8 0 8 0 8 0 8 0" />
     </svg>
-  )
-}
-
-/** Shows the ratio `here` / `all` as up to three dots, of which that fraction is filled. */
-export function RatioDots({ here, all }: { here: number; all: number }) {
-  const shown = Math.min(all, 3)
-  const full = here === 0 ? 0 : Math.max(1, Math.floor((here / all) * shown))
-  return (
-    <span class="dots" aria-hidden="true">
-      {Array.from({ length: shown }, (_, i) => (
-        <i key={i} class={i < full ? 'dot full' : 'dot'} />
-      ))}
-    </span>
-  )
-}
-
-export function FileKindBadge({ kind, label }: { kind: FileKind; label: string }) {
-  return (
-    <span class="badge" aria-hidden="true">
-      {kind === 'folder' ? (
-        <svg width="24" height="24" viewBox="0 0 24 24" aria-hidden="true">
-          <path
-            class="folder"
-            d="M3 7a2 2 0 0 1 2-2h4l2.5 2.5H19a2 2 0 0 1 2 2V17a2 2 0 0 1-2 2H5a2 2 0 0 1-2-2z"
-          />
-        </svg>
-      ) : (
-        label
-      )}
-    </span>
   )
 }
 

@@ -494,7 +494,6 @@ export const en = {
     creatorOffline: (name: string) =>
       `${name} is offline. New files are delivered only while you are both online.`,
     handedIn: (name: string, n: number, all: number) => `Files that ${name} has received: ${n} of ${all}.`,
-    handIn: { received: 'received', waiting: 'not received yet', withheld: 'not handed in' },
     handInNow: 'Hand it in',
     staysWith: (name: string) => `Deleting a file does not take it back once ${name} has received it.`,
     addedToHandIn: (folder: string, n: number) =>

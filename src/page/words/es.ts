@@ -481,7 +481,6 @@ export const es: UiStrings = {
       'inbox-closed': 'Quien creó este buzón lo ha dejado, así que nadie recibe tus archivos.'
     },
     handedIn: (name, n, all) => `Archivos que ha recibido ${name}: ${n} de ${all}.`,
-    handIn: { received: 'recibido', waiting: 'aún no recibido', withheld: 'sin entregar' },
     handInNow: 'Entregarlo',
     staysWith: name => `Borrar un archivo no anula la entrega si ${name} ya lo ha recibido.`,
     addedToHandIn: (folder, n) =>
