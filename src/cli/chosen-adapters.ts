@@ -30,6 +30,6 @@ export async function checkAdapters(flags: Pick<StartFlags, 'interface'>, client
   if (others.length > 0)
     throw new CliError(
       'conflict',
-      t`the running node also uses ${others.map(({ name }) => name).join(', ')}; stop it, or restart it with the same --interface`
+      t`the running node also uses other network adapters (${others.map(({ name }) => name).join(', ')}); stop the node, or restart it with the same --interface option`
     )
 }

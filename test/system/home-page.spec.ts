@@ -32,7 +32,7 @@ describe(`Home${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}
   after(() => resources.disposeAsync())
 
   it('says that nobody is here, and then that nothing is new', async () => {
-    await page.getByText('Nobody is here yet').waitFor()
+    await page.getByText('Nobody else is online').waitFor()
     await inspect(page, 'home-empty')
 
     await ben.connect(ana.address)

@@ -267,8 +267,8 @@ export const SPANISH: Readonly<Record<string, string>> = {
     'el nodo en marcha es demasiado antiguo para --interface; reinícialo',
   'no connected network adapter is named {}; for --interface, choose from: {}':
     'ningún adaptador de red conectado se llama {}; para --interface, elige entre: {}',
-  'the running node also uses {}; stop it, or restart it with the same --interface':
-    'el nodo en marcha también usa {}; detenlo, o reinícialo con el mismo --interface',
+  'the running node also uses other network adapters ({}); stop the node, or restart it with the same --interface option':
+    'el nodo en marcha también usa otros adaptadores de red ({}); detén el nodo o reinícialo con la misma opción --interface',
   'a node is already running, so --listen, --no-lan and --relay have no effect':
     'ya hay un nodo en marcha: --listen, --no-lan y --relay no cambian nada',
   'code: ': 'código: ',

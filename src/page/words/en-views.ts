@@ -9,11 +9,15 @@ export const EN_VIEWS = {
     yesterday: 'Yesterday',
     nothing: 'Nothing new yet',
     nothingHelp: 'The folders that other people share appear here.',
-    problem: 'Needs a decision',
+    problem: 'Needs attention',
     undelivered: (names: string, n: number, to: string): string =>
       `${names} ${n === 1 ? 'has' : 'have'} not reached ${to} yet.`
   },
-  found: { inNames: 'In names', slide: (n: number): string => `Slide ${n}`, openParent: 'Open its folder' },
+  found: {
+    inNames: 'In names',
+    slide: (n: number): string => `Slide ${n}`,
+    openParent: 'Open containing folder'
+  },
   saved: {
     conflicts: (n: number): string => (n === 1 ? '1 conflict' : `${n} conflicts`),
     confirm: 'Confirm the update',
@@ -21,8 +25,8 @@ export const EN_VIEWS = {
     updating: 'Updating',
     waiting: 'Waiting',
     waitingFor: (name: string): string => `Waiting for ${name}`,
-    stopped: 'No updates',
-    partial: 'Some files are waiting',
+    stopped: 'Updates stopped',
+    partial: 'Incomplete',
     outdated: 'Update available'
   }
 }

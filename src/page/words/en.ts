@@ -411,7 +411,7 @@ export const en = {
     openNetwork: 'Open network',
     group: 'Group',
     looking: 'Looking for people',
-    nobody: 'Nobody is here yet',
+    nobody: 'Nobody else is online',
     sendOnce: 'Send once',
     shareFolder: 'Share a folder',
     shareOrSend: 'Share or send',
@@ -429,10 +429,10 @@ export const en = {
   },
 
   inbox: {
-    haveHandedIn: (n: number, all: number) => `${n} of ${all} ${n === 1 ? 'has' : 'have'} handed in`,
+    haveHandedIn: (n: number, all: number) => `${n} of ${all} ${n === 1 ? 'has' : 'have'} handed in files`,
     yourFiles: 'Your files',
     nothingYet: 'Nothing yet',
-    problem: 'Cannot receive',
+    problem: 'Cannot receive files',
     notJoined: 'Has not joined this inbox',
     withdrawn: (what: string) => `Withdrawn, but still on this computer: ${what}`,
     showFiles: 'Show the files',
@@ -511,7 +511,7 @@ export const en = {
   },
 
   findHint: 'Search, or enter a code',
-  nobodyYet: 'People on this network appear as soon as they start p2pnode.',
+  nobodyYet: 'People on this local network appear as soon as they start p2pnode.',
   invite: 'Connect by address',
   inviteHelp: 'Ask the other person to choose “Connect by address” and paste this address:',
   inviteUnreachable:

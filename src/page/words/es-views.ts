@@ -11,22 +11,22 @@ export const ES_VIEWS: typeof EN_VIEWS = {
     yesterday: 'Ayer',
     nothing: 'Aún no hay novedades',
     nothingHelp: 'Aquí aparecen las carpetas que comparten los demás.',
-    problem: 'Debes decidir',
+    problem: 'Requiere atención',
     undelivered: (names: string, _: number, to: string): string => `${to} aún no ha recibido ${names}.`
   },
   found: {
     inNames: 'En los nombres',
     slide: (n: number): string => `Diap. ${n}`,
-    openParent: 'Abrir su carpeta'
+    openParent: 'Abrir la carpeta contenedora'
   },
   saved: {
     conflicts: (n: number): string => (n === 1 ? '1 conflicto' : `${n} conflictos`),
-    confirm: 'Confirma los cambios',
+    confirm: 'Confirma la actualización',
     failed: 'Error al actualizar',
     updating: 'Actualizando',
     waiting: 'En espera',
     waitingFor: (name: string): string => `Esperando a ${name}`,
-    stopped: 'Sin actualizaciones',
+    stopped: 'Ya no se actualiza',
     partial: 'Faltan archivos',
     outdated: 'Hay cambios'
   }

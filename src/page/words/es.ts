@@ -400,7 +400,7 @@ export const es: UiStrings = {
     openNetwork: 'Red abierta',
     group: 'Grupo',
     looking: 'Buscando personas',
-    nobody: 'Todavía no hay nadie',
+    nobody: 'No hay nadie más en línea',
     sendOnce: 'Enviar una vez',
     shareFolder: 'Compartir una carpeta',
     shareOrSend: 'Compartir',
@@ -418,10 +418,10 @@ export const es: UiStrings = {
   },
 
   inbox: {
-    haveHandedIn: (n, all) => `${n} de ${all} ${n === 1 ? 'ha' : 'han'} entregado`,
+    haveHandedIn: (n, all) => `${n} de ${all} ${n === 1 ? 'ha' : 'han'} entregado archivos`,
     yourFiles: 'Tus archivos',
     nothingYet: 'Nada aún',
-    problem: 'No se puede recibir',
+    problem: 'Error de recepción',
     notJoined: 'No se ha unido a este buzón',
     withdrawn: what => `Retirado, pero aún en este equipo: ${what}`,
     showFiles: 'Mostrar los archivos',
@@ -500,7 +500,7 @@ export const es: UiStrings = {
   },
 
   findHint: 'Texto o código',
-  nobodyYet: 'Las personas de esta red aparecen en cuanto inician p2pnode.',
+  nobodyYet: 'Las personas de esta red local aparecen en cuanto inician p2pnode.',
   invite: 'Conectar por dirección',
   inviteHelp: 'Pide a la otra persona que elija «Conectar por dirección» y pegue esta dirección:',
   inviteUnreachable:

@@ -17,8 +17,8 @@ describe('The state of a saved folder', () => {
     [followed({ state: 'needs-confirmation' }), 'bad: Confirm the update'],
     [followed({ state: 'updating' }), 'busy: Updating'],
     [followed({ obstacle: 'author-unreachable' }), 'wait: Waiting for Ana'],
-    [followed({ obstacle: 'not-shared' }), 'plain: No updates'],
-    [followed({ unavailable: ['a'] }), 'wait: Some files are waiting']
+    [followed({ obstacle: 'not-shared' }), 'plain: Updates stopped'],
+    [followed({ unavailable: ['a'] }), 'wait: Incomplete']
   ]
 
   for (const [facts, expected] of cases)
