@@ -56,7 +56,7 @@ describe(`an inbox in the web interface${chromium === undefined ? ' [skipped: no
     await pupil.locator('.sidebar').getByRole('link', { name: 'Homework 1' }).click()
     await button(pupil.locator('.empty-state'), 'Join').click()
     await button(pupil, 'Join the folder').click()
-    await pupil.getByText('You have not handed in anything').waitFor()
+    await pupil.getByText('Your folder is empty').waitFor()
 
     await handIn('essay.txt', 'draft')
 
@@ -132,6 +132,21 @@ describe(`an inbox in the web interface${chromium === undefined ? ' [skipped: no
         }
       }
     })
+
+  it('tells members of one name apart', async () => {
+    const namesake = await pages.net.add([], { name: 'ben', dial: true })
+    await namesake.group.join((await node(TEACHER).group.invite('second ben')).link)
+    await using teacher = await pages.open(TEACHER)
+    await teacher.goto(node(TEACHER).api + inbox)
+
+    for (const { peerId } of [node(BEN), namesake]) {
+      await row(teacher, `ben~${peerId.slice(-4)}`).waitFor()
+      await teacher
+        .locator('.sidebar')
+        .getByTitle(`ben~${peerId.slice(-4)}`)
+        .waitFor()
+    }
+  })
 
   it('does not break its title inside a word on a phone', async () => {
     await using page = await pages.open(BEN, { ...PHONE, locale: 'es-ES' })

@@ -2,7 +2,7 @@
  * What the page and the commands say about a folder that is already saved or followed.
  */
 import assert from 'node:assert/strict'
-import { readdir, readFile, rm } from 'node:fs/promises'
+import { readdir, readFile, rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Page } from 'playwright-core'
 import { run } from '../../src/cli/main.ts'
@@ -12,6 +12,7 @@ import { findChromium, post, searchFor } from '../support/chromium.ts'
 import { aProcessContext } from '../support/cli-context.ts'
 import { button, GroupPages, inspect, SOON } from '../support/group-pages.ts'
 import { writeFiles } from '../support/page-samples.ts'
+import { listRow } from '../support/transfers-page.ts'
 
 const chromium = await findChromium()
 const [ANA, BEN] = [0, 1]
@@ -116,6 +117,28 @@ describe(`folders that are saved or followed${chromium === undefined ? ' [skippe
     await button(page, 'Update').click()
     await button(page.getByRole('dialog'), 'Update').click()
     await expectText('downloads/many/0.txt', 'the only file')
+  })
+
+  it('updates from Transfers the share that was saved, although another share now has its name', async () => {
+    const first = await writeFiles(pages.path(ANA, 'a/Biology'), { 'cells.txt': 'old' })
+    const { id } = await node(ANA).share(first)
+    await command(ANA, 'scan')
+    await command(BEN, 'get', `${node(ANA).peerId}/Biology`)
+    await command(ANA, 'share', '--wait', await writeFiles(pages.path(ANA, 'b/Biology'), { 'exam.txt': 'x' }))
+    await rename(first, pages.path(ANA, 'a/Cells'))
+    await post(node(ANA), `/shares/${id}/move`, { path: pages.path(ANA, 'a/Cells') })
+    await writeFiles(pages.path(ANA, 'a/Cells'), { 'cells.txt': 'new' })
+    await command(ANA, 'scan')
+
+    await page.goto(`${node(BEN).api}/#/transfers`)
+    await button(listRow(page, 'Biology'), 'Update: Biology').click()
+
+    await expectText('downloads/Biology/cells.txt', 'new')
+    const names = await readdir(pages.path(BEN, 'downloads/Biology'))
+    assert.deepEqual(
+      names.filter(name => !name.startsWith('.')),
+      ['cells.txt']
+    )
   })
 
   it('says that get used an existing folder, and names --update if it numbered files', async () => {

@@ -16,6 +16,7 @@ import type {
   Status,
   Upload
 } from '../../node/api/api.ts'
+import { peerName } from '../../typed/peer-name.ts'
 import { ApiError, callApi, isAdmin, sessionState, storageKey, streamEvents } from './client.ts'
 import { DownloadHistory } from './download-history.ts'
 import { latestResponseSetter } from './latest-response.ts'
@@ -355,7 +356,14 @@ function watchUploads(begins = false): void {
   }, UPLOAD_POLL_MS)
 }
 
-/** Returns a peer's display name: its nickname, or else the last four characters of its id. */
+/** The nicknames that several known peers use. */
+const sharedNicknames = computed(() => {
+  const known = new Map([...devices.value, ...peers.value].map(({ peerId, nickname }) => [peerId, nickname]))
+  const byName = Map.groupBy(known.values(), nickname => nickname)
+  return new Set([...byName].flatMap(([nickname, all]) => (all.length > 1 ? [nickname] : [])))
+})
+
+/** Returns a peer's nickname. The last four characters of its id follow if another peer has that nickname, or stand alone if it has none. */
 export function peerDisplayName({
   peerId,
   nickname
@@ -363,7 +371,8 @@ export function peerDisplayName({
   peerId: string
   nickname?: string | null | undefined
 }): string {
-  return nickname || peerId.slice(-4)
+  if (!nickname) return peerId.slice(-4)
+  return sharedNicknames.value.has(nickname) ? peerName({ peerId, nickname }) : nickname
 }
 
 export function peerNameOf(peer: string): string {

@@ -4,11 +4,10 @@
 import { useEffect, useLayoutEffect, useRef } from 'preact/hooks'
 import type { GroupFolder } from '../../node/api/group-folder-shapes.ts'
 import { groupFolders } from '../api/folders.ts'
-import { follows, peerDisplayName, shares, status } from '../api/live.ts'
+import { follows, shares } from '../api/live.ts'
 import type { Pager } from '../files/pager.ts'
-import { AddToFolder } from '../shares/add-to-folder.tsx'
+import { AddToFolder, audienceOf } from '../shares/add-to-folder.tsx'
 import { browserUploadTarget } from '../shares/dropped.ts'
-import { uiStrings } from '../words/ui-strings.ts'
 
 export const GROUP_FOLDER_PREFIX = 'group-folder:'
 /** The minimum interval between refreshes of the listing, in ms. */
@@ -52,17 +51,10 @@ export function useDropTarget(folder: GroupFolder | undefined): void {
   }, [folder?.id, folder?.name, audience])
 }
 
-/** Tells the user who receives the files that are added to the folder. */
-export function audienceOf({ isInbox, creator }: GroupFolder): string {
-  const w = uiStrings.value.folders
-  if (!isInbox) return w.forGroup(status.value?.group?.name ?? '')
-  return creator.isSelf ? w.forYou : w.forCreator(peerDisplayName(creator))
-}
-
 export function GroupFolderActions({ folder }: { folder: GroupFolder }) {
   return (
     <div class="acts" title={audienceOf(folder)}>
-      <AddToFolder folder={folder} audience={audienceOf(folder)} />
+      <AddToFolder folder={folder} />
     </div>
   )
 }

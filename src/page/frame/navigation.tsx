@@ -30,11 +30,13 @@ import {
 } from '../api/folders.ts'
 import { activeTransferCount, status } from '../api/live.ts'
 import { areResultsShown, clear as clearSearch } from '../search/search.ts'
+import { ShareActions } from '../shares/share-actions.tsx'
 import { Icon, type IconNode } from '../ui/icon.tsx'
 import { Kind } from '../ui/kind-icon.tsx'
 import { lazy } from '../ui/lazy.tsx'
 import { Menu } from '../ui/menu.tsx'
 import { Dialog } from '../ui/parts.tsx'
+import { onlineCount, PeopleList } from '../ui/people.tsx'
 import {
   currentRoute,
   hash,
@@ -44,8 +46,6 @@ import {
   routeParameters
 } from '../ui/routes.ts'
 import { uiStrings } from '../words/ui-strings.ts'
-import { onlineCount, PeopleList } from './people.tsx'
-import { ShareActions } from './share-actions.tsx'
 
 const CreateFolder = lazy(async () => (await import('../home/folder-dialogs.tsx')).CreateFolder)
 const ConnectPeerDialog = lazy(

@@ -3,7 +3,7 @@ import { useEffect, useState } from 'preact/hooks'
 import type { Group, GroupMember } from '../../node/api/group-shapes.ts'
 import { peerName } from '../../typed/peer-name.ts'
 import { ApiError, callApi, isAdmin } from '../api/client.ts'
-import { groupRevision, type MemberDevice, peerNameOf, peers, status } from '../api/live.ts'
+import { groupRevision, type MemberDevice, peerDisplayName, peerNameOf, peers, status } from '../api/live.ts'
 import { ErrorMessage, useAsyncValue } from '../ui/async-value.tsx'
 import { Chip } from '../ui/chip.tsx'
 import { Confirm } from '../ui/confirm.tsx'
@@ -105,7 +105,7 @@ function MemberRow({ member, device, title, showsConfirmations, attempt, onHide,
   const w = uiStrings.value
   const isSelf = device?.peerId === status.value?.peerId
   const isAvailable = !member.isRemoved && (device?.isConnected || device?.isOnline)
-  const name = device === undefined ? title : device.nickname || peerNameOf(device.peerId)
+  const name = device === undefined ? title : peerDisplayName(device)
   const recipient = isAdmin.value && !member.isRemoved && !isSelf ? device : undefined
   const mayHide = isAdmin.value && device !== undefined && !isAvailable
 

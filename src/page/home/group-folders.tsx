@@ -22,9 +22,8 @@ import {
   peerDisplayName,
   shares
 } from '../api/live.ts'
-import { audienceOf } from '../browse/group-folder.tsx'
 import { FollowProblems, followStateText } from '../follow/followed-folders.tsx'
-import { AddToFolder } from '../shares/add-to-folder.tsx'
+import { AddToFolder, audienceOf } from '../shares/add-to-folder.tsx'
 import { MissingGroupFolder, RecoverFilesPrompt } from '../shares/moved.tsx'
 import { ErrorMessage } from '../ui/async-value.tsx'
 import { explainWarning, useAction } from '../ui/attempt.ts'
@@ -240,11 +239,7 @@ function FolderRow({ folder }: { folder: GroupFolder }) {
       below={canAdd && share !== undefined && <RecoverFilesPrompt share={share} name={name} />}
       state={state}
       action={
-        isJoined ? (
-          <AddToFolder folder={folder} audience={audience} />
-        ) : (
-          isGroupMember.value && opener('join', w.join, 'main')
-        )
+        isJoined ? <AddToFolder folder={folder} /> : isGroupMember.value && opener('join', w.join, 'main')
       }
       menu={
         isJoined && (

@@ -4,6 +4,7 @@
 import { useState } from 'preact/hooks'
 import type { GroupFolder } from '../../node/api/group-folder-shapes.ts'
 import { isGroupMember } from '../api/folders.ts'
+import { peerDisplayName, status } from '../api/live.ts'
 import { uiStrings } from '../words/ui-strings.ts'
 import { addDroppedFiles } from './dropped.ts'
 import { FileButton } from './file-button.tsx'
@@ -12,8 +13,14 @@ import { ReceiveDialog } from './receive.tsx'
 /** The lifetime of a URL that uploads into a group folder. */
 const UPLOAD_LINK_TTL_MS = 60 * 60_000
 
-/** @param audience - tells the user who will receive the files */
-export function AddToFolder({ folder, audience }: { folder: GroupFolder; audience: string }) {
+/** Tells the user who receives the files that are added to the folder. */
+export function audienceOf({ isInbox, creator }: GroupFolder): string {
+  const w = uiStrings.value.folders
+  if (!isInbox) return w.forGroup(status.value?.group?.name ?? '')
+  return creator.isSelf ? w.forYou : w.forCreator(peerDisplayName(creator))
+}
+
+export function AddToFolder({ folder }: { folder: GroupFolder }) {
   const w = uiStrings.value.folders
   const [isReceiving, setReceiving] = useState(false)
   const { name, own, problem } = folder
@@ -39,7 +46,7 @@ export function AddToFolder({ folder, audience }: { folder: GroupFolder; audienc
       {isReceiving && (
         <ReceiveDialog
           title={`${w.addFiles}: ${name}`}
-          audience={audience}
+          audience={audienceOf(folder)}
           request={{ folder: own.path, expiresInMs: UPLOAD_LINK_TTL_MS }}
           onClose={() => setReceiving(false)}
         />

@@ -3,7 +3,6 @@
  */
 
 import { ArrowUpToLine, ExternalLink, Pause, Play, RefreshCw, RotateCw, X } from 'lucide'
-import { remoteFolderPath } from '../../base/hit-folders.ts'
 import type { Download, UpdateReport } from '../../node/api/api.ts'
 import { ApiError, callApi, checkTicket, isAdmin, isViewer, requestPreviewUrl } from '../api/client.ts'
 import { groupSubfolders } from '../api/folders.ts'
@@ -214,13 +213,12 @@ function SavedState({
 function updateButtonOf({ name, path, place, names, filtered }: Download) {
   if (place === undefined || names !== undefined || filtered || !isAdmin.value) return null
 
-  const update = { path, target: remoteFolderPath(place.peerId, place.path), parents: false, output: path }
   // An update of a missing folder would download it again.
   const start = async (): Promise<void> => {
     await callApi('GET /folders', { query: { path } }).catch(error => {
       throw asMissing(error, 'bad-input', name)
     })
-    await startUpdate(update)
+    await startUpdate({ path, target: path })
   }
   return <ActionButton icon={RefreshCw} label={uiStrings.value.update.action} name={name} run={start} />
 }

@@ -2,7 +2,7 @@
  * Updates saved folders, and asks before an update that the node holds for confirmation.
  */
 import { effect, signal } from '@preact/signals'
-import type { GetRequest, ListingItem } from '../../node/api/api.ts'
+import type { GetRequest } from '../../node/api/api.ts'
 import { allDownloads, cancelDownload, download } from '../api/live.ts'
 import { Confirm } from '../ui/confirm.tsx'
 import { pathTo } from '../ui/routes.ts'
@@ -35,10 +35,7 @@ function forget(id: string): void {
   requests.value = new Map([...requests.value].filter(([each]) => each !== id))
 }
 
-export async function startUpdate({
-  path: _,
-  ...options
-}: NonNullable<ListingItem['update']>): Promise<void> {
+export async function startUpdate({ path: _, ...options }: GetRequest & { path: string }): Promise<void> {
   const request: GetRequest = { ...options, update: true }
   const { id } = await download(request.target, request)
   requests.value = new Map(requests.value).set(id, request)

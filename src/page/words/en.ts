@@ -437,7 +437,7 @@ export const en = {
     withdrawn: (what: string) => `Withdrawn, but still on this computer: ${what}`,
     showFiles: 'Show the files',
     states: { received: 'Received', waiting: 'Not received yet', withheld: 'Not handed in' },
-    nothingHandedIn: 'You have not handed in anything',
+    nothingHandedIn: 'Your folder is empty',
     howTo: (path: string) => `Drop files on this page, or save them in ${path}`,
     exists: (names: string, n: number) =>
       `Your folder already contains ${names}. If you replace ${n === 1 ? 'it, the earlier version moves' : 'them, the earlier versions move'} to the trash.`,
@@ -1006,8 +1006,7 @@ export const en = {
     `Stop sharing ${name}? The copy made for sharing stays in ${path}.`,
   copyLink: 'Copy link',
   linkCopied: 'Link copied.',
-  notShared: (n: number) =>
-    n === 1 ? '1 file could not be shared' : `${f.number(n)} files could not be shared`,
+  notShared: (n: number) => `${entries(n)} could not be shared`,
   tryNow: 'Retry now',
   dropHere: {
     share: 'Drop files, then choose who can see them',

@@ -426,7 +426,7 @@ export const es: UiStrings = {
     withdrawn: what => `Retirado, pero aún en este equipo: ${what}`,
     showFiles: 'Mostrar los archivos',
     states: { received: 'Recibido', waiting: 'Aún no recibido', withheld: 'Sin entregar' },
-    nothingHandedIn: 'Aún no has entregado nada',
+    nothingHandedIn: 'Tu carpeta está vacía',
     howTo: path => `Suelta archivos en esta página, o guárdalos en ${path}`,
     exists: (names, n) =>
       `Tu carpeta ya contiene ${names}. Si ${n === 1 ? 'lo reemplazas, la versión anterior va' : 'los reemplazas, las versiones anteriores van'} a la papelera.`,
@@ -1027,7 +1027,7 @@ export const es: UiStrings = {
   copyLink: 'Copiar enlace',
   linkCopied: 'Enlace copiado.',
   notShared: n =>
-    n === 1 ? '1 archivo no se pudo compartir' : `${f.number(n)} archivos no se pudieron compartir`,
+    n === 1 ? '1 elemento no se pudo compartir' : `${f.number(n)} elementos no se pudieron compartir`,
   tryNow: 'Intentar ahora',
   dropHere: {
     share: 'Suelta y elige quién puede verlo',

@@ -2,20 +2,20 @@
  * What a member sees in another device's inbox: whether each of its own files has arrived.
  */
 import { useState } from 'preact/hooks'
-import type { GroupFolder, InboxSubmission } from '../../node/api/group-folder-shapes.ts'
-import { callApi } from '../api/client.ts'
-import { isWaitingForCreator, refreshFolders } from '../api/folders.ts'
-import { peerDisplayName } from '../api/live.ts'
-import { GROUP_FOLDER_PREFIX } from '../browse/group-folder.tsx'
-import { exclusionText } from '../shares/exclusion-text.ts'
-import { Chip } from '../ui/chip.tsx'
-import { iconKindOf, Kind } from '../ui/kind-icon.tsx'
-import { PaginationButtons, paginate } from '../ui/pagination.tsx'
-import { pathTo } from '../ui/routes.ts'
-import { Row } from '../ui/row.tsx'
-import { showErrorToast } from '../ui/toast.tsx'
-import { EmptyState, Notice } from '../ui/view.tsx'
-import { uiStrings } from '../words/ui-strings.ts'
+import type { GroupFolder, InboxSubmission } from '../../../node/api/group-folder-shapes.ts'
+import { callApi } from '../../api/client.ts'
+import { isWaitingForCreator, refreshFolders } from '../../api/folders.ts'
+import { peerDisplayName } from '../../api/live.ts'
+import { exclusionText } from '../../shares/exclusion-text.ts'
+import { Chip } from '../../ui/chip.tsx'
+import { iconKindOf, Kind } from '../../ui/kind-icon.tsx'
+import { PaginationButtons, paginate } from '../../ui/pagination.tsx'
+import { pathTo } from '../../ui/routes.ts'
+import { Row } from '../../ui/row.tsx'
+import { showErrorToast } from '../../ui/toast.tsx'
+import { EmptyState, Notice } from '../../ui/view.tsx'
+import { uiStrings } from '../../words/ui-strings.ts'
+import { GROUP_FOLDER_PREFIX } from '../group-folder.tsx'
 
 const TONES = { received: 'good', waiting: 'wait', withheld: 'bad' } as const
 
@@ -37,7 +37,15 @@ export function HandIns({ folder }: { folder: GroupFolder }) {
         </Notice>
       )}
       {handIns.length === 0 ? (
-        <EmptyState kind="inbox" title={inbox.nothingHandedIn} text={<bdi>{inbox.howTo(own.path)}</bdi>} />
+        <EmptyState
+          kind="inbox"
+          title={inbox.nothingHandedIn}
+          text={
+            <>
+              <bdi>{inbox.howTo(own.path)}.</bdi> <bdi>{w.staysWith(name)}</bdi>
+            </>
+          }
+        />
       ) : (
         <>
           <h2 class="unseen">{inbox.yourFiles}</h2>

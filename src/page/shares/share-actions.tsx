@@ -1,9 +1,9 @@
 import { FolderUp, Send } from 'lucide'
 import { isAdmin } from '../api/client.ts'
-import { promptForAudience } from '../shares/dropped.ts'
-import { openSendPicker, openSharePicker } from '../shares/picking.ts'
 import { Icon } from '../ui/icon.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
+import { promptForAudience } from './dropped.ts'
+import { openSendPicker, openSharePicker } from './picking.ts'
 
 /** The two ways to give files to others. An account that is no administrator can only share files of its own device. */
 export function ShareActions() {

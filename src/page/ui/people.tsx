@@ -3,11 +3,11 @@
  */
 import { computed } from '@preact/signals'
 import { devices, peerDisplayName, peers } from '../api/live.ts'
-import { BrowseLink } from '../ui/browse-link.tsx'
-import { Avatar, CutName } from '../ui/person.tsx'
-import { presenceText } from '../ui/presence.ts'
-import { routeParameters } from '../ui/routes.ts'
 import { uiStrings } from '../words/ui-strings.ts'
+import { BrowseLink } from './browse-link.tsx'
+import { Avatar, CutName } from './person.tsx'
+import { presenceText } from './presence.ts'
+import { routeParameters } from './routes.ts'
 
 export const people = computed(() => {
   const connected = new Set(peers.value.map(({ peerId }) => peerId))

@@ -1,18 +1,18 @@
 /**
  * What the creator of an inbox sees: one row per member.
  */
-import type { GroupFolder } from '../../node/api/group-folder-shapes.ts'
-import { devices, hiddenDevices, type MemberDevice, peerDisplayName } from '../api/live.ts'
-import { GROUP_FOLDER_PREFIX } from '../browse/group-folder.tsx'
-import { explainWarning } from '../ui/attempt.ts'
-import { Chip } from '../ui/chip.tsx'
-import { MessageList } from '../ui/lines.tsx'
-import { Avatar } from '../ui/person.tsx'
-import { presenceText } from '../ui/presence.ts'
-import { pathToFolder } from '../ui/routes.ts'
-import { Row } from '../ui/row.tsx'
-import { EmptyState } from '../ui/view.tsx'
-import { uiStrings } from '../words/ui-strings.ts'
+import type { GroupFolder } from '../../../node/api/group-folder-shapes.ts'
+import { devices, hiddenDevices, type MemberDevice, peerDisplayName } from '../../api/live.ts'
+import { explainWarning } from '../../ui/attempt.ts'
+import { Chip } from '../../ui/chip.tsx'
+import { MessageList } from '../../ui/lines.tsx'
+import { Avatar } from '../../ui/person.tsx'
+import { presenceText } from '../../ui/presence.ts'
+import { pathToFolder } from '../../ui/routes.ts'
+import { Row } from '../../ui/row.tsx'
+import { EmptyState } from '../../ui/view.tsx'
+import { uiStrings } from '../../words/ui-strings.ts'
+import { GROUP_FOLDER_PREFIX } from '../group-folder.tsx'
 
 /** The number of file names in a row's line of detail, which has no room for more. */
 const NAMED_FILES = 8

@@ -2,18 +2,18 @@
  * The view of an inbox, and of any group folder that this device has not joined.
  */
 import { useState } from 'preact/hooks'
-import type { GroupFolder } from '../../node/api/group-folder-shapes.ts'
-import { isGroupMember } from '../api/folders.ts'
-import { peerDisplayName } from '../api/live.ts'
-import { audienceOf, GROUP_FOLDER_PREFIX, useDropTarget } from '../browse/group-folder.tsx'
-import { JoinFolder } from '../home/folder-dialogs.tsx'
-import { AddToFolder } from '../shares/add-to-folder.tsx'
-import { explainWarning } from '../ui/attempt.ts'
-import { ShowInFolder } from '../ui/local-actions.tsx'
-import { Menu } from '../ui/menu.tsx'
-import { pathTo } from '../ui/routes.ts'
-import { EmptyState, Notice, Title } from '../ui/view.tsx'
-import { uiStrings } from '../words/ui-strings.ts'
+import type { GroupFolder } from '../../../node/api/group-folder-shapes.ts'
+import { isGroupMember } from '../../api/folders.ts'
+import { peerDisplayName } from '../../api/live.ts'
+import { JoinFolder } from '../../home/folder-dialogs.tsx'
+import { AddToFolder, audienceOf } from '../../shares/add-to-folder.tsx'
+import { explainWarning } from '../../ui/attempt.ts'
+import { ShowInFolder } from '../../ui/local-actions.tsx'
+import { Menu } from '../../ui/menu.tsx'
+import { pathTo } from '../../ui/routes.ts'
+import { EmptyState, Notice, Title } from '../../ui/view.tsx'
+import { uiStrings } from '../../words/ui-strings.ts'
+import { GROUP_FOLDER_PREFIX, useDropTarget } from '../group-folder.tsx'
 import { HandIns } from './hand-ins.tsx'
 import { inboxMembersOf, MemberRows } from './member-rows.tsx'
 
@@ -34,7 +34,7 @@ export function Inbox({ folder }: { folder: GroupFolder }) {
         }
       >
         <div class="acts">
-          <AddToFolder folder={folder} audience={audienceOf(folder)} />
+          <AddToFolder folder={folder} />
           <ShowInFolder id={id} name={name} />
           <Menu about={name}>
             <a href={pathTo('browse', { at: GROUP_FOLDER_PREFIX + id, view: 'list' })}>{inbox.showFiles}</a>
