@@ -77,7 +77,7 @@ export const COURSE: Record<string, Record<string, string | Buffer>> = {
     'Course/Labs/finger-table.py': 'def successor(key):\n    raise NotImplementedError\n'
   },
   'Carla Núñez': {
-    'Notes/Week 7.md': '# Week 7\n\nA stale finger table makes a lookup slower, but never wrong.\n',
+    'Notes/Week 7.md': 'A stale finger table makes a lookup slower, but never wrong.\n',
     'Notes/Hop counts.xlsx': xlsx(['Lookups with a complete finger table take 5 hops on average'])
   }
 }

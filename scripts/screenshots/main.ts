@@ -120,7 +120,7 @@ async function captureClass(browser: Browser): Promise<void> {
   }
   await run(eva!, 'stop')
 
-  await using search = await openPage(browser, ben!, faults, { viewport: { width: 1280, height: 720 } })
+  await using search = await openPage(browser, ben!, faults, { viewport: { width: 1280, height: 760 } })
   await searchFor(search, 'finger table')
   await search.getByText('Week 7.md').waitFor()
   await capture(search, 'text')

@@ -90,7 +90,10 @@ export function NewFolders({ rows }: { rows: readonly NewFolderRow[] }) {
   const [isAll, setAll] = useState(false)
 
   const max = SHOWN[isWideViewport.value ? 'wide' : 'narrow']
-  const lines = rows.filter(({ isTile }) => !isTile).slice(0, isAll ? undefined : max.lines)
+  const lines = rows
+    .filter(({ isTile }) => !isTile)
+    .sort((a, b) => Number(!a.update) - Number(!b.update))
+    .slice(0, isAll ? undefined : max.lines)
   const tiles = rows.filter(({ isTile }) => isTile).slice(0, isAll ? undefined : max.tiles)
   const shown = [...lines, ...tiles]
   const checkboxOf = (row: NewFolderRow): ComponentChildren => (

@@ -82,10 +82,10 @@ function parentsOf(row: FileListRow): string[] {
   return (row.origin ?? row).path.split('/').slice(0, -1)
 }
 
-/** Returns the nearest parent folders. The share's name is included only if it is the parent. */
+/** Returns the nearest parent folders. The share's name is included only if it is the parent, or beside a passage. */
 function usualParentsOf(row: FileListRow): string[] {
   const names = parentsOf(row)
-  return names.slice(names.length > 1 ? 1 : 0).slice(-SHOWN_PARENTS)
+  return names.slice(names.length > 1 && row.passage === undefined ? 1 : 0).slice(-SHOWN_PARENTS)
 }
 
 /** Returns the nearest parent folder, the nearest two, and so on. */
