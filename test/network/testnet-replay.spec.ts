@@ -89,7 +89,10 @@ describe('A script in virtual time', () => {
 
   for (let seed = FIRST_SEED; seed < FIRST_SEED + RUNS; seed++)
     it(`replays from its seed (${seed})`, async () => {
-      const [first, second] = [await traceOf(seed), await traceOf(seed)]
+      const first = await traceOf(seed)
+      // Other work in the process draws random numbers too.
+      const stranger = setInterval(() => Math.random(), 5)
+      const second = await traceOf(seed).finally(() => clearInterval(stranger))
       const at = first.findIndex((line, i) => line !== second[i])
       assert.equal(
         at,

@@ -7,6 +7,10 @@ import { AsyncLocalStorage } from 'node:async_hooks'
 const current = new AsyncLocalStorage<NodeContext>()
 
 export class NodeContext {
+  /** The number of contexts that have been created. */
+  static count = 0
+
+  readonly serial = NodeContext.count++
   readonly #pauses = new Set<object>()
   /** The timers and packets that wait for the node to resume, in order. */
   readonly #held: Array<() => void> = []
