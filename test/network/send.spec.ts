@@ -181,7 +181,7 @@ describe('a transfer code', function () {
     const ann = await nodes.start('ann')
     const [bob, carl] = [await nodes.start('bob', [ann]), await nodes.start('carl', [ann])]
     await bob.node.settings.set('download-rate', TWO_BLOCKS)
-    const sent = await send(ann, [await nodes.write('film', Buffer.alloc(5 * 1024 * 1024))])
+    const sent = await send(ann, [await nodes.write('film', randomBytes(5 * 1024 * 1024))])
     const getting = getSent(bob, sent.code)
     const isSending = () => {
       const last = sent.last()
