@@ -3,7 +3,7 @@
  * it. Any other drop prompts for an audience.
  */
 
-import { useEffect, useState } from 'preact/hooks'
+import { useLayoutEffect, useState } from 'preact/hooks'
 import { isAdmin, isViewer } from '../api/client.ts'
 import { lazy } from '../ui/lazy.tsx'
 import { MessageList } from '../ui/lines.tsx'
@@ -33,7 +33,8 @@ type Purpose = 'share' | 'send'
 export function DropZone() {
   const w = uiStrings.value
   const [hovered, setHovered] = useState<Purpose>()
-  useEffect(() => {
+  // The listeners must exist before the page is painted, or the browser would handle an early drop.
+  useLayoutEffect(() => {
     const controller = new AbortController()
     const { signal } = controller
     const hasFiles = (event: DragEvent): boolean => event.dataTransfer?.types.includes('Files') === true
