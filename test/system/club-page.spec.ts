@@ -228,13 +228,13 @@ describe(`the web interface of a node among music-sharing peers${chromium === un
     await button(page, 'Download selected').click()
     await page.getByRole('link', { name: /^Transfers/ }).click()
     await button(page, 'Clear finished').click()
-    await button(page, 'Start next: Greatest Hits Live').click()
-    await eventually(async () => assert.equal((await ben.downloads())[0]?.name, 'Greatest Hits Live'), SOON)
+    // The rows move while the queue settles, so a click at a position could miss the button.
+    await button(page, 'Start next: Greatest Hits Live').dispatchEvent('click')
     await eventually(async () => {
       // The album is tiny, so it finishes at once if it gets a slot, and is then listed last.
-      const isDone = (await ben.downloads()).some(
-        ({ name, state }) => name.endsWith('Live') && state === 'done'
-      )
+      const all = await ben.downloads()
+      const isDone = all.some(({ name, state }) => name.endsWith('Live') && state === 'done')
+      assert.ok(isDone || all[0]?.name === 'Greatest Hits Live', JSON.stringify(all.map(({ name }) => name)))
       const order = isDone ? ['Aurora', 'Borealis', 'Cascade'] : ['Cascade', 'Aurora', 'Borealis']
       const details = await page
         .locator('.download', { has: page.getByRole('link', { name: 'cleo' }) })
