@@ -151,6 +151,7 @@ function savedParts(download: Listed, name: string, isFolder: boolean): RowParts
   const { id, size, readOnly, decrypted, ids = [id], latest = download } = download
   const { updated, skipped = [], waitingFiles } = latest
   const conflicts = updated?.conflicts.length ?? 0
+  const change = updated && (conflicts === 1 ? changeLines(updated, latest.path)[0] : updateSummary(updated))
   const isIncomplete = skipped.length > 0 || Boolean(waitingFiles || updated?.isOwnerUnavailable)
   const link = isFolder ? pastedLinks.get(id) : undefined
 
@@ -171,7 +172,7 @@ function savedParts(download: Listed, name: string, isFolder: boolean): RowParts
 
   return {
     href: isViewer.value ? undefined : pathToFolder(`download:${id}`),
-    detail: updated ? updateSummary(updated) : w.f.bytes(size ?? 0),
+    detail: change ?? w.f.bytes(size ?? 0),
     state: (
       <SavedState
         conflicts={conflicts}
@@ -187,7 +188,7 @@ function savedParts(download: Listed, name: string, isFolder: boolean): RowParts
         {!readOnly && <ActionButton icon={X} label={w.removeShort} name={name} run={remove} />}
       </>
     ),
-    isOpenAtFirst: conflicts > 0 || isIncomplete,
+    isOpenAtFirst: conflicts > 1 || isIncomplete,
     details: <Saved download={latest} />
   }
 }
@@ -248,7 +249,11 @@ function Saved({
   download: Download
 }) {
   const w = uiStrings.value
-  const notes = [...skipped.map(w.skippedFile), ...renamed.map(file => w.savedAs(file.name, file.path))]
+  const inConflict = new Set(updated?.conflicts.map(({ savedAs }) => savedAs))
+  const notes = [
+    ...skipped.map(w.skippedFile),
+    ...renamed.filter(file => !inConflict.has(file.path)).map(file => w.savedAs(file.name, file.path))
+  ]
   if (waitingFiles || updated?.isOwnerUnavailable) notes.unshift(w.filesWait)
   const lines = [
     skipped.length > 0 ? w.savedPartly(parentOf(path)) : w.home.savedIn(parentOf(path)),
