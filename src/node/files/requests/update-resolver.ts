@@ -27,7 +27,7 @@ export interface UpdateResolverPorts {
   onError(error: unknown): void
 }
 
-/** The fields that replace those of a request, and what the user is told about its target. */
+/** Overrides for a download request, and notes about its target for the user. */
 export interface ResolvedRequest
   extends Pick<DownloadRequest, 'marks' | 'copyPath' | 'names' | 'ifConfirmed'> {
   target: ResolvedTarget
