@@ -46,6 +46,7 @@ describe(`the web UI of a new group${chromium === undefined ? ' [skipped: no chr
     await writeFiles(copy, { 'pier.png': 'my pier', 'port.png': 'my port' })
     await writeFiles(photos, { 'pier.png': 'new pier', 'port.png': 'new port' })
     await ben.getByRole('link', { name: 'Transfers' }).first().press('Enter')
+    await button(ben, 'Resolve: Photos').press('Enter')
     await button(ben, 'Keep mine: pier.png').press('Enter')
     await ben.getByText('Conflict: your version of pier.png').waitFor({ state: 'detached' })
     await button(ben, 'Take theirs: port.png').press('Enter')

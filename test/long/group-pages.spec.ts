@@ -155,6 +155,7 @@ describe(`the web UI for groups and followed folders${chromium === undefined ? '
       await mkdir(pages.path(1, 'outside'))
       await symlink(pages.path(1, 'outside'), join(copy, 'linked'))
       await writeFiles(photos, { 'lake.txt': 'warm', 'linked/x': 'x' })
+      await press(ben, `${w.queue.resolve}: ${FOLDER}`)
       await ben.getByText(w.follow.conflict('lake.txt', 'lake (2).txt')).waitFor()
       await ben.getByText(w.follow.skipped('linked/x')).waitFor()
       await rename(join(photos, 'old'), pages.path(0, 'old'))

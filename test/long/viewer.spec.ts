@@ -65,7 +65,7 @@ describe('a view-only account in the web UI', () => {
     assert.equal(await page.getByRole('searchbox').count(), 0)
     await page.getByRole('link', { name: 'My shares' }).click()
     await page.getByText('lake.txt').waitFor()
-    assert.deepEqual(await page.locator('main button:not(.opener)').allTextContents(), [])
+    assert.deepEqual(await page.locator('main button:not(.menu-button)').allTextContents(), [])
     await page.getByText('Visible to: Everyone').waitFor()
     await page.evaluate(`{
       const dataTransfer = new DataTransfer()

@@ -16,8 +16,10 @@ export async function pressInMenu(row: Locator, label: string): Promise<void> {
 
 /** Opens the details of a row, unless they are open. */
 export async function openDetails(row: Locator): Promise<void> {
-  const opener = row.locator('.opener')
-  if ((await opener.getAttribute('aria-expanded')) === 'false') await opener.click()
+  if ((await row.getAttribute('data-open')) !== 'false') return
+
+  await row.locator('.menu-button').click()
+  await row.locator('.opener').click()
 }
 
 /** Returns the rows of the downloads that have finished without a problem. */

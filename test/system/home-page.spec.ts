@@ -7,6 +7,7 @@ import type { ProcessNode } from '../../src/testnet/index.ts'
 import { findChromium, post } from '../support/chromium.ts'
 import { button, GroupPages, inspect } from '../support/group-pages.ts'
 import { writeFiles } from '../support/page-samples.ts'
+import { listRow } from '../support/transfers-page.ts'
 
 const chromium = await findChromium()
 
@@ -35,7 +36,11 @@ describe(`Home${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}
     await page.getByText('Nobody else is online').waitFor()
     await inspect(page, 'home-empty')
 
-    await ben.connect(ana.address)
+    await button(page, 'Connect by address').click()
+    await page.getByRole('dialog').getByRole('textbox').fill(ana.address)
+    await page.keyboard.press('Enter')
+    await page.getByRole('dialog').getByRole('status').getByText(/\w/).waitFor()
+    await page.keyboard.press('Escape')
     await page.getByText('Nothing new yet').waitFor()
   })
 
@@ -66,6 +71,23 @@ describe(`Home${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}
     await button(page, 'More actions: Course').click()
     await button(page, 'Keep up to date: Course').click()
     await page.getByRole('link', { name: 'Kept up to date: Course' }).waitFor()
+  })
+
+  it('leads from a conflict to both versions, and opens the details of a row by a click', async () => {
+    await writeFiles(pages.path(1, 'downloads/Notes'), { 'a.txt': 'mine' })
+    await writeFiles(pages.path(0, 'Notes'), { 'a.txt': 'theirs' })
+    await ana.cli('scan')
+    await button(page, 'Update: Notes').click()
+    await page.locator('.sidebar').getByRole('link', { name: 'Transfers' }).click()
+    const row = listRow(page, 'Notes')
+    const versions = row.getByText('the author’s version is a (2).txt')
+
+    await button(row, 'Resolve: Notes').click()
+    await versions.waitFor()
+    await inspect(page, 'transfers-conflict')
+
+    await row.getByText('Your version of a.txt was kept', { exact: true }).click()
+    await versions.waitFor({ state: 'detached' })
   })
 
   it('links to a Map that says that it searches only public files', async () => {

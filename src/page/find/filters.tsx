@@ -2,14 +2,19 @@
  * The filters that are added to the query.
  */
 
+import { SlidersHorizontal } from 'lucide'
 import type { ComponentChildren } from 'preact'
+import { useState } from 'preact/hooks'
 import type { ResultFilter } from '../search/filter.ts'
 import { isFilterActive, NO_FILTER } from '../search/filter.ts'
 import { applyFilter, filter } from '../search/search.ts'
+import { Icon } from '../ui/icon.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
 
 export function Filters({ children }: { children: ComponentChildren }) {
   const w = uiStrings.value
+  const [choice, setOpen] = useState<boolean>()
+  const isOpen = choice ?? (filter.value.hideMine || filter.value.size !== NO_FILTER.size)
   const set = (change: Partial<ResultFilter>): void => {
     applyFilter({ ...filter.value, ...change })
   }
@@ -29,6 +34,15 @@ export function Filters({ children }: { children: ComponentChildren }) {
           </label>
         ))}
       </fieldset>
+      <button
+        type="button"
+        class="plain more-filters"
+        aria-expanded={isOpen}
+        aria-label={w.moreFilters}
+        onClick={() => setOpen(!isOpen)}
+      >
+        <Icon of={SlidersHorizontal} />
+      </button>
       <label class="check">
         <input
           type="checkbox"

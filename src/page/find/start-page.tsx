@@ -3,6 +3,7 @@
  */
 
 import { FolderUp, Users } from 'lucide'
+import { useState } from 'preact/hooks'
 import { isAdmin, isViewer } from '../api/client.ts'
 import { firstRunStep } from '../api/first-run.ts'
 import { groupFolders, showsGroupFolders } from '../api/folders.ts'
@@ -22,6 +23,7 @@ import { LookupStatus } from './search-field.tsx'
 const Welcome = lazy(async () => (await import('../home/welcome.tsx')).Welcome)
 const GroupFolders = lazy(async () => (await import('../home/group-folders.tsx')).GroupFolders)
 const FolderAlerts = lazy(async () => (await import('../home/group-folders.tsx')).FolderAlerts)
+const ConnectPeerDialog = lazy(async () => (await import('./connect-peer-dialog.tsx')).ConnectPeerDialog)
 
 export function StartPage() {
   return firstRunStep.value === 'unknown' ? null : <Home />
@@ -30,6 +32,7 @@ export function StartPage() {
 function Home() {
   const w = uiStrings.value
   const newFolders = useNewFolders()
+  const [isConnecting, setConnecting] = useState(false)
   const isWelcoming = firstRunStep.value !== 'over'
   const isEmpty = newFolders.length === 0 && groupFolders.value.length === 0 && !isViewer.value
 
@@ -43,13 +46,16 @@ function Home() {
       <SavedSearchList />
       {showsGroupFolders.value && <FolderAlerts />}
       {newFolders.length > 0 && <NewFolders rows={newFolders} />}
-      {isEmpty && !isWelcoming && status.value !== undefined && <NothingNew />}
+      {isEmpty && !isWelcoming && status.value !== undefined && (
+        <NothingNew onConnect={() => setConnecting(true)} />
+      )}
       {showsGroupFolders.value && <GroupFolders />}
+      {isConnecting && <ConnectPeerDialog onClose={() => setConnecting(false)} />}
     </div>
   )
 }
 
-function NothingNew() {
+function NothingNew({ onConnect }: { onConnect(): void }) {
   const w = uiStrings.value
   const isAlone = people.value.length === 0
   if (peers.value.length > 0 && !hasAskedForNews.value) return null
@@ -71,6 +77,11 @@ function NothingNew() {
           <Icon of={Users} />
           {w.group.start}
         </a>
+      )}
+      {isAdmin.value && peers.value.length === 0 && !status.value?.group?.isRemoved && (
+        <button type="button" class="link" aria-haspopup="dialog" onClick={onConnect}>
+          {w.invite}
+        </button>
       )}
     </EmptyState>
   )

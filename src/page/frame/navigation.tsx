@@ -12,13 +12,11 @@ import {
   House,
   Inbox,
   Menu as Lines,
-  Plug,
   Plus,
   Settings,
   UserPlus,
   Waypoints
 } from 'lucide'
-import type { ComponentChildren } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
 import { isAdmin, isViewer } from '../api/client.ts'
 import {
@@ -36,7 +34,7 @@ import { Kind } from '../ui/kind-icon.tsx'
 import { lazy } from '../ui/lazy.tsx'
 import { Menu } from '../ui/menu.tsx'
 import { Dialog } from '../ui/parts.tsx'
-import { onlineCount, PeopleList } from '../ui/people.tsx'
+import { onlineCount, PeopleList, people } from '../ui/people.tsx'
 import {
   currentRoute,
   hash,
@@ -48,13 +46,8 @@ import {
 import { uiStrings } from '../words/ui-strings.ts'
 
 const CreateFolder = lazy(async () => (await import('../home/folder-dialogs.tsx')).CreateFolder)
-const ConnectPeerDialog = lazy(
-  async () => (await import('../find/connect-peer-dialog.tsx')).ConnectPeerDialog
-)
 
-type DirectoryDialog = 'create' | 'connect'
-
-const dialog = signal<DirectoryDialog | undefined>(undefined)
+const isCreatingFolder = signal(false)
 
 type Place = (typeof NAVIGATION_ROUTES)[number]
 
@@ -83,7 +76,7 @@ export function Sidebar() {
 export function BottomBar() {
   const w = uiStrings.value
   const [isOpen, setOpen] = useState(false)
-  useEffect(() => setOpen(false), [hash.value, dialog.value])
+  useEffect(() => setOpen(false), [hash.value, isCreatingFolder.value])
 
   return (
     <nav class="bottom-bar" aria-label={w.places}>
@@ -186,40 +179,40 @@ function Directory() {
 
   const { group } = status.value
   const invite = group === null ? w.group.start : group.isFounder ? w.group.inviteTitle : w.group.allMembers
-  const opener = (name: DirectoryDialog, label: string, icon: IconNode): ComponentChildren => (
-    <button
-      type="button"
-      class="plain"
-      aria-haspopup="dialog"
-      aria-label={label}
-      title={label}
-      onClick={() => {
-        dialog.value = name
-      }}
-    >
-      <Icon of={icon} />
-    </button>
-  )
   return (
     <>
       {showsGroupFolders.value && (
         <>
           <div class="section">
             <h2>{w.folders.title}</h2>
-            {isGroupMember.value && opener('create', w.folders.create, Plus)}
+            {isGroupMember.value && (
+              <button
+                type="button"
+                class="plain"
+                aria-haspopup="dialog"
+                aria-label={w.folders.create}
+                title={w.folders.create}
+                onClick={() => {
+                  isCreatingFolder.value = true
+                }}
+              >
+                <Icon of={Plus} />
+              </button>
+            )}
           </div>
           <GroupFolderLinks />
         </>
       )}
-      <div class="section">
-        <h2>{w.home.people}</h2>
-        {isAdmin.value && !group?.isRemoved && opener('connect', w.invite, Plug)}
-        {(group || isAdmin.value) && !group?.isRemoved && (
-          <a class="button plain" href={pathTo('group')} aria-label={invite} title={invite}>
-            <Icon of={UserPlus} />
-          </a>
-        )}
-      </div>
+      {(group !== null || people.value.length > 0) && (
+        <div class="section">
+          <h2>{w.home.people}</h2>
+          {(group || isAdmin.value) && !group?.isRemoved && (
+            <a class="button plain" href={pathTo('group')} aria-label={invite} title={invite}>
+              <Icon of={UserPlus} />
+            </a>
+          )}
+        </div>
+      )}
       <PeopleList />
       <a
         class="place node"
@@ -235,12 +228,11 @@ function Directory() {
 /** Rendered outside the sidebar, so that an open dialog survives a change of the window's layout. */
 export function DirectoryDialogs() {
   const close = (): void => {
-    dialog.value = undefined
+    isCreatingFolder.value = false
   }
   useEffect(close, [hash.value])
 
-  if (dialog.value === undefined) return null
-  return dialog.value === 'create' ? <CreateFolder onClose={close} /> : <ConnectPeerDialog onClose={close} />
+  return isCreatingFolder.value ? <CreateFolder onClose={close} /> : null
 }
 
 function GroupFolderLinks() {

@@ -152,7 +152,7 @@ interface FolderProps {
 }
 
 function FolderTile({ row, checkbox }: FolderProps) {
-  const w = uiStrings.value
+  const parent = baseNameOf(folderOf(row.path))
   return (
     <li>
       <a href={pathToFolder(row.place, row.path)} title={tooltipOf(row)}>
@@ -161,9 +161,11 @@ function FolderTile({ row, checkbox }: FolderProps) {
           <bdi>{row.name}</bdi>
         </b>
       </a>
-      <p class="in-folder">
-        <bdi>{baseNameOf(folderOf(row.path)) || w.files(row.files)}</bdi>
-      </p>
+      {parent && (
+        <p class="in-folder">
+          <bdi>{parent}</bdi>
+        </p>
+      )}
       <Holders row={row} />
       <span class="col-get">
         <DownloadButton row={row} />
@@ -193,6 +195,7 @@ function FolderLine({ row, checkbox }: FolderProps) {
         <span title={tooltipOf(row)}>
           {parent && <bdi>{parent} · </bdi>}
           {w.files(row.files)}, {w.f.bytes(row.size)}
+          {row.hasPart && !chip && !row.update && ` · ${w.list.hasPart}`}
         </span>
       }
       person={<Holders row={row} />}

@@ -78,18 +78,15 @@ function StartButton({ row, label }: { row: FileListRow; label: string | undefin
       ? w.getFolderNamed(name)
       : w.getNamed(name)
   return (
-    <>
-      {row.hasPart && <span class="part" role="img" aria-label={w.list.hasPart} title={w.list.hasPart} />}
-      <button
-        type="button"
-        class={label && 'main'}
-        aria-label={label === undefined ? accessibleName : undefined}
-        onClick={() => void queueDownloads([row])}
-      >
-        <Icon of={isLater ? Clock : DownloadIcon} />
-        {label ?? (isLater ? w.getLater : w.get)}
-      </button>
-    </>
+    <button
+      type="button"
+      class={label && 'main'}
+      aria-label={label === undefined ? accessibleName : undefined}
+      onClick={() => void queueDownloads([row])}
+    >
+      <Icon of={isLater ? Clock : DownloadIcon} />
+      {label ?? (isLater ? w.getLater : w.get)}
+    </button>
   )
 }
 

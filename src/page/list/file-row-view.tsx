@@ -18,7 +18,7 @@ import { Avatar } from '../ui/person.tsx'
 import { pathToFolder } from '../ui/routes.ts'
 import { isWideViewport } from '../ui/wide.ts'
 import { uiStrings } from '../words/ui-strings.ts'
-import { DownloadButton } from './download-button.tsx'
+import { DownloadButton, downloadChipOf } from './download-button.tsx'
 import { RowActions } from './row-actions.tsx'
 
 interface Props {
@@ -154,6 +154,9 @@ export function FileRowView({
         <PlayButton row={row} />
       </span>
       <span class="col-get">
+        {row.hasPart && !downloadChipOf(row) && row.update === undefined && (
+          <span class="part" role="img" aria-label={w.list.hasPart} title={w.list.hasPart} />
+        )}
         <DownloadButton row={row} />
       </span>
       <Menu about={name}>

@@ -8,9 +8,8 @@ import type { EventOf } from '../../node/api/operations.ts'
 import { ApiError, streamEvents } from '../api/client.ts'
 import { ifAgreed } from '../ui/ask.tsx'
 import { type ErrorText, explainError, explainWarning } from '../ui/attempt.ts'
-import { ActivityIndicator, Dialog, ProgressStrip } from '../ui/parts.tsx'
+import { ActivityIndicator, Dialog, ProgressBar } from '../ui/parts.tsx'
 import { Qr } from '../ui/qr.tsx'
-import { pieceStatesFromFraction } from '../ui/shapes.ts'
 import { uiStrings } from '../words/ui-strings.ts'
 import { OtherUrls } from './other-urls.tsx'
 
@@ -130,7 +129,7 @@ export function ReceiveDialog({
             <bdi>{name}</bdi>: {w.f.bytes(bytes)}
             {size !== null && ` / ${w.f.bytes(size)}`}
           </p>
-          {size !== null && <ProgressStrip pieces={pieceStatesFromFraction(bytes / (size || 1), true)} />}
+          {size !== null && <ProgressBar fraction={bytes / (size || 1)} />}
         </div>
       ))}
       <p role="status">

@@ -6,9 +6,8 @@ import { useEffect, useRef } from 'preact/hooks'
 import { peerDisplayName, status } from '../api/live.ts'
 import { explainWarning } from '../ui/attempt.ts'
 import { CopyButton } from '../ui/copy.tsx'
-import { ActivityIndicator, ProgressStrip } from '../ui/parts.tsx'
+import { ActivityIndicator, ProgressBar } from '../ui/parts.tsx'
 import { Qr } from '../ui/qr.tsx'
-import { pieceStatesFromFraction } from '../ui/shapes.ts'
 import { uiStrings } from '../words/ui-strings.ts'
 import { exclusionText } from './exclusion-text.ts'
 import { OtherUrls } from './other-urls.tsx'
@@ -162,7 +161,7 @@ function State({ sent: { progress, isOver, failure } }: { sent: SendState }) {
   if (receiver !== undefined)
     return (
       <>
-        <ProgressStrip pieces={pieceStatesFromFraction(receiver.bytes / (progress?.size || 1), true)} />
+        <ProgressBar fraction={receiver.bytes / (progress?.size || 1)} />
         <p>
           <bdi>{w.friendGets(name)}</bdi>
         </p>

@@ -34,10 +34,9 @@ import { iconKindOf, Kind } from '../ui/kind-icon.tsx'
 import { extensionLabelOf } from '../ui/kinds.ts'
 import { ShowInFolder } from '../ui/local-actions.tsx'
 import { PaginationButtons, paginate } from '../ui/pagination.tsx'
-import { ProgressStrip } from '../ui/parts.tsx'
+import { ProgressBar } from '../ui/parts.tsx'
 import { pathToFolder } from '../ui/routes.ts'
 import { Row } from '../ui/row.tsx'
-import { pieceStatesFromFraction } from '../ui/shapes.ts'
 import { showErrorToast, showToast, showWarningToast } from '../ui/toast.tsx'
 import { EmptyState, Notice, Title } from '../ui/view.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
@@ -209,11 +208,7 @@ function ShareRow({ share }: { share: Share }) {
       name={name}
       href={isViewer.value ? undefined : pathToFolder(album?.place ?? 'shares', album || isFile ? '' : name)}
       detail={<span title={detail}>{detail}</span>}
-      below={
-        progress !== null && (
-          <ProgressStrip pieces={pieceStatesFromFraction(progress.bytesDone / (bytes || 1), true)} />
-        )
-      }
+      below={progress !== null && <ProgressBar fraction={progress.bytesDone / (bytes || 1)} />}
       person={<ShareState share={share} needsAttention={needsAttention} />}
       state={<AudienceChip share={share} name={name} />}
       action={

@@ -22,15 +22,15 @@ import { Chip } from '../ui/chip.tsx'
 import { iconKindOf, Kind } from '../ui/kind-icon.tsx'
 import { MessageList } from '../ui/lines.tsx'
 import { canShowInFolder, ShowInFolder } from '../ui/local-actions.tsx'
-import { ProgressStrip } from '../ui/parts.tsx'
+import { ProgressBar } from '../ui/parts.tsx'
 import { Person } from '../ui/person.tsx'
 import { pathToFolder } from '../ui/routes.ts'
 import { Row, type RowProps } from '../ui/row.tsx'
 import { SavedChip } from '../ui/saved-chip.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
 import { parentOf, type SavedRow, type TransferGroup } from './groups.ts'
-import { awaitedOfflineSources, downloadSummary, fractionDone, pieceStatesOf } from './progress.ts'
-import { startUpdate } from './updates.tsx'
+import { awaitedOfflineSources, downloadSummary, fractionDone } from './progress.ts'
+import { keptEditsText, startUpdate } from './updates.tsx'
 
 type Listed = Download & Partial<Pick<SavedRow, 'ids' | 'latest'>>
 type RowParts = Partial<RowProps> & { detail: string }
@@ -103,11 +103,13 @@ function pendingParts(download: Download, name: string, isWaiting: boolean): Row
     (state === 'failed' && (
       <ActionButton icon={RotateCw} label={w.retry} name={name} run={change('resume')} />
     ))
-  const [action, ...others] = [restart, startNext, pause].filter(Boolean)
+  const all = [restart, startNext, pause].filter(Boolean)
+  // No button helps a download that is waiting for a source.
+  const [action, ...others] = download.waitReason === 'no-source' && !restart ? [undefined, ...all] : all
 
   return {
     detail,
-    below: (!isWaiting || fractionDone(download) > 0) && <ProgressStrip pieces={pieceStatesOf(download)} />,
+    below: (!isWaiting || fractionDone(download) > 0) && <ProgressBar fraction={fractionDone(download)} />,
     state: <Chip tone={tone}>{label}</Chip>,
     action: !readOnly && action,
     menu: !readOnly && (
@@ -151,11 +153,11 @@ function savedParts(download: Listed, name: string, isFolder: boolean): RowParts
   const { id, size, readOnly, decrypted, ids = [id], latest = download } = download
   const { updated, skipped = [], waitingFiles } = latest
   const conflicts = updated?.conflicts.length ?? 0
-  const change = updated && (conflicts === 1 ? changeLines(updated, latest.path)[0] : updateSummary(updated))
+  const change = updated && (conflicts > 0 ? keptEditsText(updated.conflicts) : updateSummary(updated))
   const isIncomplete = skipped.length > 0 || Boolean(waitingFiles || updated?.isOwnerUnavailable)
   const link = isFolder ? pastedLinks.get(id) : undefined
 
-  const [action, ...others] = [
+  const buttons = [
     isFolder && updateButtonOf(download),
     canShowInFolder() && <ShowInFolder key="show" id={id} name={name} />,
     !isFolder && !decrypted && (
@@ -168,6 +170,7 @@ function savedParts(download: Listed, name: string, isFolder: boolean): RowParts
       />
     )
   ].filter(Boolean)
+  const [action, ...others] = conflicts > 0 ? [undefined, ...buttons] : buttons
   const remove = (): Promise<unknown> => Promise.all(ids.map(cancelDownload))
 
   return {
@@ -188,8 +191,19 @@ function savedParts(download: Listed, name: string, isFolder: boolean): RowParts
         {!readOnly && <ActionButton icon={X} label={w.removeShort} name={name} run={remove} />}
       </>
     ),
-    isOpenAtFirst: conflicts > 1 || isIncomplete,
-    details: <Saved download={latest} />
+    isOpenAtFirst: isIncomplete,
+    detailsAction: conflicts > 0 ? w.queue.resolve : undefined,
+    details: (
+      <>
+        <Saved download={latest} />
+        {conflicts > 0 && (
+          <div class="problem">
+            <p>{w.queue.resolveHelp}</p>
+            <ShowInFolder id={id} name={name} />
+          </div>
+        )}
+      </>
+    )
   }
 }
 

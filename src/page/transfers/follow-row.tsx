@@ -29,6 +29,7 @@ import { Row } from '../ui/row.tsx'
 import { SavedChip } from '../ui/saved-chip.tsx'
 import { savedStateOf } from '../ui/saved-state.ts'
 import { uiStrings } from '../words/ui-strings.ts'
+import { keptEditsText } from './updates.tsx'
 
 export function FollowRow({ follow }: { follow: Follow }) {
   const w = uiStrings.value.follow
@@ -40,8 +41,9 @@ export function FollowRow({ follow }: { follow: Follow }) {
     await refreshState()
   }
 
-  const edits = uiStrings.value.items(follow.conflicts.map(({ path: file }) => file.replace(/^.*[\\/]/s, '')))
-  const needsDecision = savedStateOf({ follow }, uiStrings.value).tone === 'bad' || follow.kept !== undefined
+  const hasConflicts = follow.conflicts.length > 0
+  const isBlocked = savedStateOf({ follow: { ...follow, conflicts: [] } }, uiStrings.value).tone === 'bad'
+  const needsDecision = isBlocked || follow.kept !== undefined
   const details = (
     <>
       {obstacle !== null && <p>{w.obstacles[obstacle]}</p>}
@@ -63,7 +65,7 @@ export function FollowRow({ follow }: { follow: Follow }) {
       icon={<Kind of="folder" />}
       name={name}
       href={latestDownloadOf(id) && pathToFolder(`follow:${id}`)}
-      detail={follow.conflicts.length > 0 ? uiStrings.value.queue.editsKept(edits) : followStateText(follow)}
+      detail={hasConflicts ? keptEditsText(follow.conflicts) : followStateText(follow)}
       person={
         <Person
           peerId={author.peerId}
@@ -73,7 +75,13 @@ export function FollowRow({ follow }: { follow: Follow }) {
       }
       state={<SavedChip follow={follow} />}
       action={<ShowInFolder id={id} name={name} />}
-      menu={<ActionButton icon={X} label={w.stop} name={name} run={() => setStopping(true)} />}
+      detailsAction={hasConflicts ? uiStrings.value.queue.resolve : undefined}
+      menu={
+        <>
+          {hasConflicts && <ShowInFolder id={id} name={name} />}
+          <ActionButton icon={X} label={w.stop} name={name} run={() => setStopping(true)} />
+        </>
+      }
       details={details}
       isOpenAtFirst={needsDecision || (obstacle !== null && obstacle !== 'author-unreachable')}
     >

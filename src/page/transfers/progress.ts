@@ -3,21 +3,15 @@
  */
 import type { Download } from '../../node/api/api.ts'
 import type { SavedState } from '../ui/saved-state.ts'
-import { pieceStatesFromFraction } from '../ui/shapes.ts'
 import type { UiStrings } from '../words/en.ts'
 
 type Progress = Pick<
   Download,
-  'size' | 'bytesDone' | 'state' | 'etaS' | 'pieces' | 'waitingFor' | 'waitReason' | 'reason'
+  'size' | 'bytesDone' | 'state' | 'etaS' | 'waitingFor' | 'waitReason' | 'reason'
 >
 
 export function fractionDone({ size, bytesDone }: Pick<Download, 'size' | 'bytesDone'>): number {
   return size === null || size === 0 ? 0 : Math.min(1, bytesDone / size)
-}
-
-/** Returns the piece states for the progress strip. A folder reports only its total progress, so its pieces are derived from that. */
-export function pieceStatesOf(download: Progress): string {
-  return download.pieces ?? pieceStatesFromFraction(fractionDone(download), download.state === 'downloading')
 }
 
 /**

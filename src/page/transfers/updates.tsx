@@ -74,3 +74,9 @@ export function UpdateConfirmation() {
     </Confirm>
   )
 }
+
+/** Names the files in which the user's version was kept, for a row's line of detail. */
+export function keptEditsText(conflicts: ReadonlyArray<{ path: string }>): string {
+  const w = uiStrings.value
+  return w.queue.editsKept(w.items(conflicts.map(({ path }) => path.replace(/^.*[\\/]/s, ''))))
+}

@@ -3,23 +3,10 @@
  */
 import type { ComponentChildren } from 'preact'
 import { useLayoutEffect, useRef } from 'preact/hooks'
-import { progressStripPaths } from './shapes.ts'
 
-/** A progress strip that shows a file's pieces in order. It is decorative, because the progress is also given as text. */
-export function ProgressStrip({ pieces }: { pieces: string }) {
-  const { missing, arriving, checked } = progressStripPaths(pieces)
-  return (
-    <svg
-      class="strip"
-      viewBox={`0 0 ${pieces.length * 10 - 1} 10`}
-      preserveAspectRatio="none"
-      aria-hidden="true"
-    >
-      <path class="missing" d={missing} />
-      <path class="checked" d={checked} />
-      <path class="arriving" d={arriving} />
-    </svg>
-  )
+/** The bar is decorative, because the progress is also given as text. @param fraction - from 0 to 1 */
+export function ProgressBar({ fraction }: { fraction: number }) {
+  return <div class="progress" style={{ '--done': `${Math.min(1, fraction) * 100}%` }} />
 }
 
 /** An activity indicator, shown while the node is querying or waiting. */

@@ -1,7 +1,7 @@
 /**
  * The row of every list except folder listings: an icon, a name with one line of detail, a person, a state, one action and a menu.
  */
-import { ChevronDown } from 'lucide'
+import { Info } from 'lucide'
 import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
 import { uiStrings } from '../words/ui-strings.ts'
@@ -23,8 +23,10 @@ export interface RowProps {
   /** One button. A phone shows only its icon, if it has one. */
   action?: ComponentChildren
   menu?: ComponentChildren
-  /** Opens from the row. */
+  /** Opens from the menu, or by a click on the row. */
   details?: ComponentChildren
+  /** If set, the row's action is a button with this label, which opens the details. */
+  detailsAction?: string | undefined
   isOpenAtFirst?: boolean | undefined
   class?: string | undefined
   /** The dialogs of the row's actions. */
@@ -43,6 +45,7 @@ export function Row({
   action,
   menu,
   details,
+  detailsAction,
   isOpenAtFirst = false,
   class: className = '',
   children
@@ -50,9 +53,15 @@ export function Row({
   const [choice, setOpen] = useState<boolean>()
   const isOpen = Boolean(details) && (choice ?? isOpenAtFirst)
   const label = <bdi>{name}</bdi>
+  const toggle = (): void => setOpen(!isOpen)
+  const toggleOnBlankSpace = ({ target }: MouseEvent): void => {
+    const isControl = (target as Element).closest('a, button, input, label, dialog, .menu, .details') !== null
+    if (details && !isControl && getSelection()?.isCollapsed) toggle()
+  }
 
   return (
-    <li class={`row ${className}`}>
+    // biome-ignore lint/a11y/useKeyWithClickEvents: the menu has the same action for the keyboard
+    <li class={`row ${className}`} data-open={details ? isOpen : undefined} onClick={toggleOnBlankSpace}>
       {icon}
       <div class="subject">
         <h3 class="cut" title={name}>
@@ -64,19 +73,29 @@ export function Row({
       <div class="who">{person}</div>
       <div class="state">{state}</div>
       <div class="actions">
-        {action}
-        {details && (
+        {detailsAction === undefined ? (
+          action
+        ) : (
           <button
             type="button"
-            class="plain opener"
             aria-expanded={isOpen}
-            aria-label={`${uiStrings.value.details}: ${name}`}
-            onClick={() => setOpen(!isOpen)}
+            aria-label={`${detailsAction}: ${name}`}
+            onClick={toggle}
           >
-            <Icon of={ChevronDown} />
+            {detailsAction}
           </button>
         )}
-        {menu && <Menu about={name}>{menu}</Menu>}
+        {(menu || details) && (
+          <Menu about={name}>
+            {details && (
+              <button type="button" class="opener" onClick={toggle}>
+                <Icon of={Info} />
+                {isOpen ? uiStrings.value.hideDetails : uiStrings.value.showDetails}
+              </button>
+            )}
+            {menu}
+          </Menu>
+        )}
       </div>
       {isOpen && <div class="details">{details}</div>}
       {children}

@@ -1,5 +1,5 @@
 /**
- * Generates the Map's islands and the progress strips as SVG paths, deterministically. Pure.
+ * Generates the Map's islands as SVG paths, deterministically. Pure.
  */
 
 /** The number of points in an avatar's outline. An avatar with a radius below `SMALL_RADIUS` px gets fewer. */
@@ -44,22 +44,4 @@ function seededPhases(seed: string): number[] {
   }
   for (const letter of seed) next(letter.charCodeAt(0))
   return AVATAR_WAVES.map((_, i) => (next(i) / 2 ** 32) * 2 * Math.PI)
-}
-
-/**
- * Returns the cells of a progress strip as one path per state.
- *
- * @param pieces - one character per cell: `0` missing, `1` arriving, `2` verified
- */
-export function progressStripPaths(pieces: string): { missing: string; arriving: string; checked: string } {
-  const cells = (state: string): string =>
-    [...pieces].map((piece, i) => (piece === state ? `M${i * 10} 0h9v10h-9z` : '')).join('')
-  return { missing: cells('0'), arriving: cells('1'), checked: cells('2') }
-}
-
-/** Returns piece states for a transfer that reports only its total progress, as if the pieces arrived in order. */
-export function pieceStatesFromFraction(part: number, isMoving: boolean, cells = 60): string {
-  const done = Math.min(cells, Math.floor(part * cells))
-  const arriving = isMoving && done < cells ? 1 : 0
-  return '2'.repeat(done) + '1'.repeat(arriving) + '0'.repeat(cells - done - arriving)
 }

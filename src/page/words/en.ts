@@ -76,6 +76,8 @@ export const en = {
   },
   sure: (action: string) => `${action}?`,
   details: 'Details',
+  showDetails: 'Show details',
+  hideDetails: 'Hide details',
   languageLabel: 'Language',
   colours: 'Colours',
   colourNames: { auto: 'System default', light: 'Light', dark: 'Dark' },
@@ -511,7 +513,7 @@ export const en = {
   },
 
   findHint: 'Search, or enter a code',
-  nobodyYet: 'People on this local network appear as soon as they start p2pnode.',
+  nobodyYet: 'People on your network appear as soon as they start p2pnode.',
   invite: 'Connect by address',
   inviteHelp: 'Ask the other person to choose “Connect by address” and paste this address:',
   inviteUnreachable:
@@ -588,6 +590,7 @@ export const en = {
     other: 'Other'
   },
   kindLabel: 'File type',
+  moreFilters: 'More filters',
   hideMine: 'Hide what I have',
   sizeLabel: 'Size',
   sizes: { any: 'Any size', small: 'Under 10 MB', medium: '10 MB to 1 GB', large: 'Over 1 GB' },
@@ -686,7 +689,7 @@ export const en = {
       duration: 'Duration',
       size: 'Size'
     },
-    bestFirst: 'Best match first',
+    bestFirst: 'Best match',
     sortsLoaded:
       'Only the results found so far are sorted. Choose “Find more” below the list to load the rest.',
     filter: 'Filter by name',
@@ -745,6 +748,8 @@ export const en = {
     emptyHelp: 'Search for a file, open a person’s folders, or enter a code that someone gave you.',
     amount: (done: string, size: string) => `${done} of ${size}`,
     editsKept: (names: string) => `Your version of ${names} was kept`,
+    resolve: 'Resolve',
+    resolveHelp: 'Compare the versions in the folder, and delete the one that you do not need.',
     followLink: 'Keep a folder up to date by its link',
     done: 'Done',
     noPeer: 'No known source',

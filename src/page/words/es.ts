@@ -73,6 +73,8 @@ export const es: UiStrings = {
   },
   sure: action => `¿${action}?`,
   details: 'Detalles',
+  showDetails: 'Mostrar detalles',
+  hideDetails: 'Ocultar detalles',
   languageLabel: 'Idioma',
   colours: 'Tema',
   colourNames: { auto: 'Como el sistema', light: 'Claro', dark: 'Oscuro' },
@@ -403,7 +405,7 @@ export const es: UiStrings = {
     nobody: 'No hay nadie más en línea',
     sendOnce: 'Enviar una vez',
     shareFolder: 'Compartir una carpeta',
-    shareOrSend: 'Compartir',
+    shareOrSend: 'Añadir',
     more: 'Más'
   },
 
@@ -500,7 +502,7 @@ export const es: UiStrings = {
   },
 
   findHint: 'Texto o código',
-  nobodyYet: 'Las personas de esta red local aparecen en cuanto inician p2pnode.',
+  nobodyYet: 'Las personas de tu red aparecen en cuanto inician p2pnode.',
   invite: 'Conectar por dirección',
   inviteHelp: 'Pide a la otra persona que elija «Conectar por dirección» y pegue esta dirección:',
   inviteUnreachable:
@@ -580,6 +582,7 @@ export const es: UiStrings = {
     other: 'Otros'
   },
   kindLabel: 'Tipo de archivo',
+  moreFilters: 'Más filtros',
   hideMine: 'Ocultar lo que tengo',
   sizeLabel: 'Tamaño',
   sizes: {
@@ -746,6 +749,8 @@ export const es: UiStrings = {
     emptyHelp: 'Busca un archivo, abre las carpetas de una persona o escribe un código que te hayan dado.',
     amount: (done, size) => `${done} de ${size}`,
     editsKept: names => `Se conservó tu versión de ${names}`,
+    resolve: 'Resolver',
+    resolveHelp: 'Compara las versiones en la carpeta y elimina la que no necesites.',
     followLink: 'Mantener una carpeta al día con su enlace',
     done: 'Completada',
     noPeer: 'Sin fuente conocida',

@@ -5,7 +5,7 @@ import { filteredQuery, NO_FILTER } from '../../../src/page/search/filter.ts'
 import { exclusionText } from '../../../src/page/shares/exclusion-text.ts'
 import { graphPaths } from '../../../src/page/transfers/graph-paths.ts'
 import { kindOf, previewKindOf, splitByMatches } from '../../../src/page/ui/kinds.ts'
-import { avatarPath, progressStripPaths } from '../../../src/page/ui/shapes.ts'
+import { avatarPath } from '../../../src/page/ui/shapes.ts'
 import { en } from '../../../src/page/words/en.ts'
 import { es } from '../../../src/page/words/es.ts'
 import { PEER } from '../../support/api-samples.ts'
@@ -58,14 +58,6 @@ describe('SVG paths in the web interface', () => {
   it('give each peer a distinct, stable avatar', () => {
     assert.equal(avatarPath(PEER, 10), avatarPath(PEER, 10))
     assert.notEqual(avatarPath(PEER, 10), avatarPath(`${PEER}x`, 10))
-  })
-
-  it('draw a progress bar as three shapes, one each for missing, arriving and verified pieces', () => {
-    const { missing, arriving, checked } = progressStripPaths('2010')
-    assert.deepEqual(
-      [checked, missing, arriving].map(path => path.match(/M\d+/g)),
-      [['M0'], ['M10', 'M30'], ['M20']]
-    )
   })
 
   it('keep the rate graph within its height', () => {

@@ -100,7 +100,7 @@ function detailOf({ device, member }: InboxMember): string {
   if (member.state !== 'joined') return w.folders.states[member.state]
 
   const { files = [], total = 0, withdrawn = 0 } = member.received ?? {}
-  if (total === 0) return presenceText(device ?? {}, w)
+  if (total === 0) return presenceText(device ?? {}, w).replace(/^./, first => first.toUpperCase())
 
   const names = files.slice(0, NAMED_FILES).map(({ path }) => path)
   const kept = names.slice(withdrawn).join(', ') + (total > NAMED_FILES ? ', …' : '')
