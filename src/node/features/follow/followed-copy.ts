@@ -39,7 +39,7 @@ export interface CopyPorts extends ClaimPorts, BackupPorts {
   monitors: CopyMonitors
   holdings: RetainedVersionsPorts['holdings']
   destinations: Destinations
-  downloads: Pick<Downloads, 'recordsByDestination' | 'cancelUnfinished'>
+  downloads: Pick<Downloads, 'recordsByDestination' | 'cancelUnfinished' | 'clearDownloads'>
   /** Saves the follow, and resolves once it is durable. */
   save(): Promise<void>
 }
@@ -114,6 +114,8 @@ export class FollowedCopy implements CopyObserver {
         'path-missing'
       )
     await downloads.cancelUnfinished(saved.path)
+    const earlier = new Set(downloads.recordsByDestination(saved.path).map(({ id }) => id))
+    await downloads.clearDownloads(id => earlier.has(id))
     await reshares.copyRules({ copy, from: copy.root, to: path })
     destinations.follows.delete(saved.path)
     destinations.follows.add(path)

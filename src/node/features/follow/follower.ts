@@ -44,6 +44,7 @@ export interface FollowerPorts extends WatchPorts, Pick<LoopGuardPorts, 'loops'>
     | 'isStalled'
     | 'isSafeToInterrupt'
     | 'stalledMs'
+    | 'clearDownloads'
     | 'recordsByDestination'
     | 'cancelUnfinished'
   >
