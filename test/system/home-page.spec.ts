@@ -2,10 +2,11 @@
  * What Home shows, and what the page says about restricted shares.
  */
 import assert from 'node:assert/strict'
+import { readFile, rename, rm } from 'node:fs/promises'
 import type { Page } from 'playwright-core'
-import type { ProcessNode } from '../../src/testnet/index.ts'
-import { findChromium, post } from '../support/chromium.ts'
-import { button, GroupPages, inspect } from '../support/group-pages.ts'
+import { eventually, type ProcessNode } from '../../src/testnet/index.ts'
+import { findChromium, post, searchFor } from '../support/chromium.ts'
+import { button, GroupPages, inspect, SOON } from '../support/group-pages.ts'
 import { writeFiles } from '../support/page-samples.ts'
 import { listRow } from '../support/transfers-page.ts'
 
@@ -73,6 +74,23 @@ describe(`Home${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}
     await page.getByRole('link', { name: 'Kept up to date: Course' }).waitFor()
   })
 
+  it('lists a followed folder once after it was renamed', async () => {
+    const renamed = pages.path(1, 'downloads/Term 1')
+    await rename(pages.path(1, 'downloads/Course'), renamed)
+    await writeFiles(pages.path(0, 'Course'), { 'b.txt': 'b' })
+    await ana.cli('scan')
+    await eventually(() => readFile(`${renamed}/b.txt`), SOON)
+
+    const paths = (await ben.downloads()).filter(({ name }) => name === 'Course').map(({ path }) => path)
+    assert.deepEqual(new Set(paths), new Set([renamed]))
+  })
+
+  it('says that no documents were searched if no owner allows it', async () => {
+    await searchFor(page, 'powerhouse')
+    await page.getByText('No documents were searched.').waitFor()
+    await page.locator('.sidebar').getByRole('link', { name: 'Home' }).click()
+  })
+
   it('leads from a conflict to both versions, and opens the details of a row by a click', async () => {
     await writeFiles(pages.path(1, 'downloads/Notes'), { 'a.txt': 'mine' })
     await writeFiles(pages.path(0, 'Notes'), { 'a.txt': 'theirs' })
@@ -85,9 +103,17 @@ describe(`Home${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}
     await button(row, 'Resolve: Notes').click()
     await versions.waitFor()
     await inspect(page, 'transfers-conflict')
+    await page.setViewportSize({ width: 1100, height: 700 })
+    assert.ok((await button(row, 'Resolve: Notes').boundingBox())!.width > 50)
 
     await row.getByText('Your version of a.txt was kept', { exact: true }).click()
     await versions.waitFor({ state: 'detached' })
+
+    await rm(pages.path(1, 'downloads/Notes/a (2).txt'))
+    await button(row, 'Resolve: Notes').click()
+    await button(row, 'Update: Notes').click()
+    await row.getByText('You have it').waitFor()
+    assert.equal(await readFile(pages.path(1, 'downloads/Notes/a.txt'), 'utf8'), 'mine')
   })
 
   it('links to a Map that says that it searches only public files', async () => {

@@ -79,6 +79,10 @@ export function InsideCoverage() {
   const [exact, done] = [search.exactEvent.value, search.insideEvent.value]
   if (exact === undefined || search.searchPhase.value !== 'over') return null
   if (search.isInsideRefused.value) return <p>{w.inside.refused}</p>
+
+  const hasNoText = exact.inside === undefined && exact.documents === undefined
+  if (hasNoText && exact.coverage.providers > 0 && search.rows.value.length === 0)
+    return <p>{w.inside.notAllowed}</p>
   if (done?.documents === undefined) return null
 
   const reading = done.gaps.find(({ reason }) => reason === 'unlisted')

@@ -110,8 +110,8 @@ export function FolderAlerts() {
         )
       })}
       {urgent.length > 0 && (
-        <section class="group-folders">
-          <h2>{w.start.attention}</h2>
+        <section class="group-folders attention wait">
+          <h2 class="unseen">{w.start.attention}</h2>
           <FolderList folders={urgent} />
         </section>
       )}

@@ -2,6 +2,7 @@
  * The folders that the connected peers have shared most recently.
  */
 import { computed, signal } from '@preact/signals'
+import { Contrast } from 'lucide'
 import type { ComponentChildren } from 'preact'
 import { useEffect, useMemo, useState } from 'preact/hooks'
 import { baseNameOf, folderOf } from '../../base/hit-folders.ts'
@@ -17,6 +18,7 @@ import { RowActions } from '../list/row-actions.tsx'
 import { useSelection } from '../list/selection.ts'
 import { SelectionBar } from '../list/selection-bar.tsx'
 import { groupFolderAt } from '../search/albums.ts'
+import { Chip } from '../ui/chip.tsx'
 import { Kind } from '../ui/kind-icon.tsx'
 import { pathToFolder } from '../ui/routes.ts'
 import { Row } from '../ui/row.tsx'
@@ -179,6 +181,7 @@ function FolderTile({ row, checkbox }: FolderProps) {
 function FolderLine({ row, checkbox }: FolderProps) {
   const w = uiStrings.value
   const chip = downloadChipOf(row)
+  const isPartlySaved = row.hasPart && row.update === undefined
   const parent = baseNameOf(folderOf(row.path))
 
   return (
@@ -195,11 +198,19 @@ function FolderLine({ row, checkbox }: FolderProps) {
         <span title={tooltipOf(row)}>
           {parent && <bdi>{parent} · </bdi>}
           {w.files(row.files)}, {w.f.bytes(row.size)}
-          {row.hasPart && !chip && !row.update && ` · ${w.list.hasPart}`}
         </span>
       }
       person={<Holders row={row} />}
-      state={chip ?? dayOf(row.modified)}
+      state={
+        chip ??
+        (isPartlySaved ? (
+          <Chip tone="wait" icon={Contrast}>
+            {w.list.partlySaved}
+          </Chip>
+        ) : (
+          dayOf(row.modified)
+        ))
+      }
       action={!chip && <DownloadButton row={row} />}
       menu={<RowActions row={row} />}
     />

@@ -19,8 +19,8 @@ import { Viewer } from './viewer.tsx'
 import { VirtualList } from './virtual-list.tsx'
 
 /** The row heights, in px. */
-const ROW_HEIGHT = { compact: 40, stacked: 58, narrowResult: 74 }
-const PASSAGE_HEIGHT = { wide: 24, narrow: 38 }
+const ROW_HEIGHT = { compact: 40, stacked: 58, narrowResult: 78 }
+const PASSAGE_HEIGHT = { wide: 24, narrow: 42 }
 
 interface Props {
   label: string

@@ -28,15 +28,20 @@ export function groupFolderAt(
   path: string,
   among: 'joined' | 'any' = 'joined'
 ): GroupFolder | undefined {
-  const [top] = path.split('/')
+  const top = asDirectoryName(path.split('/')[0] ?? '')
   const [album, another] = groupFolders.value.filter(({ name, isJoined, members }) => {
     const parts = members.map(member => `${name} (${member.path?.replace(/^.*[\\/]/s, '')})`)
     const isMember =
       peerId === status.value?.peerId ||
       members.some(member => member.peerId === peerId && member.state === 'joined')
-    return (isJoined || among === 'any') && isMember && [name, ...parts].some(each => each === top)
+    return (isJoined || among === 'any') && isMember && [name, ...parts].map(asDirectoryName).includes(top)
   })
   return another === undefined ? album : undefined
+}
+
+/** A device replaces the characters that a directory's name cannot contain. */
+function asDirectoryName(name: string): string {
+  return name.replace(/[<>:"/\\|?*]/g, '_')
 }
 
 /** Replaces the subfolders of each group folder by one row that leads to it. */

@@ -47,7 +47,7 @@ export function DownloadRow({ download, group: { stage, peer, folder }, hasHeadi
   const { name } = groupSubfolders.value.get(download.path) ?? download
   const isFolder = Boolean(download.isFolder ?? download.place?.isFolder)
   const { detail, action, menu, ...parts } =
-    stage === 'finished'
+    download.state === 'done'
       ? savedParts(download, name, isFolder)
       : pendingParts(download, name, stage === 'waiting')
 
@@ -170,7 +170,7 @@ function savedParts(download: Listed, name: string, isFolder: boolean): RowParts
       />
     )
   ].filter(Boolean)
-  const [action, ...others] = conflicts > 0 ? [undefined, ...buttons] : buttons
+  const [action, ...others] = conflicts > 0 ? [] : buttons
   const remove = (): Promise<unknown> => Promise.all(ids.map(cancelDownload))
 
   return {
@@ -199,7 +199,7 @@ function savedParts(download: Listed, name: string, isFolder: boolean): RowParts
         {conflicts > 0 && (
           <div class="problem">
             <p>{w.queue.resolveHelp}</p>
-            <ShowInFolder id={id} name={name} />
+            <div class="acts">{buttons.toReversed()}</div>
           </div>
         )}
       </>

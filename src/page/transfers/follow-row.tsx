@@ -2,7 +2,7 @@
  * The row of a folder that is kept up to date, and the form that adds one by its link.
  */
 
-import { X } from 'lucide'
+import { Link, X } from 'lucide'
 import { useState } from 'preact/hooks'
 import type { Follow } from '../../node/api/api.ts'
 import { callApi } from '../api/client.ts'
@@ -19,6 +19,7 @@ import { ActionButton } from '../ui/action-button.tsx'
 import { ErrorMessage } from '../ui/async-value.tsx'
 import { useErrorCapture } from '../ui/attempt.ts'
 import { Confirm } from '../ui/confirm.tsx'
+import { Icon } from '../ui/icon.tsx'
 import { openIfInvitation } from '../ui/invitation.ts'
 import { Kind } from '../ui/kind-icon.tsx'
 import { MessageList } from '../ui/lines.tsx'
@@ -65,7 +66,7 @@ export function FollowRow({ follow }: { follow: Follow }) {
       icon={<Kind of="folder" />}
       name={name}
       href={latestDownloadOf(id) && pathToFolder(`follow:${id}`)}
-      detail={hasConflicts ? keptEditsText(follow.conflicts) : followStateText(follow)}
+      detail={hasConflicts ? keptEditsText(follow.conflicts) : followStateText(follow).replace(/\.$/, '')}
       person={
         <Person
           peerId={author.peerId}
@@ -108,7 +109,10 @@ export function FollowByLink() {
 
   return (
     <details class="extra">
-      <summary>{uiStrings.value.queue.followLink}</summary>
+      <summary>
+        <Icon of={Link} />
+        {uiStrings.value.queue.followLink}
+      </summary>
       <p>{w.none}</p>
       <form
         class="one-line"

@@ -4,7 +4,7 @@
 import { folderOf } from '../../base/hit-folders.ts'
 import type { Download } from '../../node/api/api.ts'
 
-const STAGES = ['running', 'waiting', 'finished'] as const
+const STAGES = ['running', 'waiting', 'conflicted', 'finished'] as const
 export type TransferStage = (typeof STAGES)[number]
 
 export interface TransferGroup<Item> {
@@ -26,13 +26,11 @@ export function downloadGroups(downloads: readonly Download[], root: string): Ar
   const done = downloads.filter(({ state }) => state === 'done').reverse()
   return grouped(
     [...open, ...done].map(item => {
-      const { state, sources, waitingFor, place, path } = item
+      const { sources, waitingFor, place, path } = item
       const folder = parentOf(path)
-      const isRunning =
-        state === 'downloading' || state === 'verifying' || (state === 'finding' && waitingFor === undefined)
       return {
         item,
-        stage: state === 'done' ? 'finished' : isRunning ? 'running' : 'waiting',
+        stage: stageOf(item),
         peer: (place ?? waitingFor?.[0] ?? sources[0])?.peerId ?? '',
         folder:
           path.startsWith(root) && /[\\/]/.test(path[root.length] ?? '')
@@ -41,6 +39,15 @@ export function downloadGroups(downloads: readonly Download[], root: string): Ar
       }
     })
   )
+}
+
+function stageOf(download: Download & Partial<Pick<SavedRow, 'latest'>>): TransferStage {
+  const { state, waitingFor, latest = download } = download
+  if (state === 'done') return latest.updated?.conflicts.length ? 'conflicted' : 'finished'
+
+  const isRunning =
+    state === 'downloading' || state === 'verifying' || (state === 'finding' && waitingFor === undefined)
+  return isRunning ? 'running' : 'waiting'
 }
 
 /** A finished download that stands for everything that was saved at or inside its path. */

@@ -2,7 +2,7 @@
  * The Transfers view: a tab for downloads and a tab for uploads.
  */
 
-import { ArrowUpToLine, ListX, X } from 'lucide'
+import { ArrowUpToLine, ChartLine, ListX, X } from 'lucide'
 import { useState } from 'preact/hooks'
 import type { Download } from '../../node/api/api.ts'
 import { isAdmin, isViewer } from '../api/client.ts'
@@ -19,6 +19,7 @@ import {
 } from '../api/live.ts'
 import { ActionButton } from '../ui/action-button.tsx'
 import { Confirm } from '../ui/confirm.tsx'
+import { Icon } from '../ui/icon.tsx'
 import { iconKindOf, Kind } from '../ui/kind-icon.tsx'
 import { Menu } from '../ui/menu.tsx'
 import { pathTo, routeParameters } from '../ui/routes.ts'
@@ -68,7 +69,10 @@ export function Transfers() {
       {showsUploads ? <Uploads /> : <Downloads listed={listed} />}
       {!showsUploads && isAdmin.value && <FollowByLink />}
       <details class="extra">
-        <summary>{w.queue.rates}</summary>
+        <summary>
+          <Icon of={ChartLine} />
+          {w.queue.rates}
+        </summary>
         <TransferRateGraph />
       </details>
     </div>

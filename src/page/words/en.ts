@@ -466,8 +466,8 @@ export const en = {
     existing: 'Your folder in that location already contains files. Share them, or choose another location.',
     frozen: 'No longer updated, because this node was removed from the group.',
     shareExisting: 'Share the files that are already there',
-    albumBy: (name: string) => `A shared folder by ${name}. You have not joined it.`,
-    inboxBy: (name: string) => `An inbox created by ${name}. You have not joined it.`,
+    albumBy: (name: string) => `A shared folder by ${name}. Not joined yet.`,
+    inboxBy: (name: string) => `An inbox by ${name}. Not joined yet.`,
     forGroup: (group: string) => `Everyone in ${group} can download what you add.`,
     forCreator: (name: string) => `Only ${name} receives what you add.`,
     forYou: 'Only you receive what the members add.',
@@ -519,7 +519,7 @@ export const en = {
   inviteUnreachable:
     'This node has no public address, so people on other networks cannot connect to it. Send with a code for “Anywhere”, use a group with the Internet option, or connect both nodes to a third node that has a public address.',
   inviteLan: 'This address works only on your local network:',
-  joinHelp: 'Or paste the address of their node:',
+  joinHelp: 'The other computer’s p2pnode address (not its web page):',
   join: 'Connect',
   joined: 'Connected.',
   userDropHelp: 'Dropped files are copied to this node and shared with everyone.',
@@ -613,9 +613,9 @@ export const en = {
     done: (added: number, changed: number, removed: number) =>
       `Updated: ${f.number(added)} added, ${f.number(changed)} changed, ${f.number(removed)} removed.`,
     unconfirmed: 'Nothing has changed, but the owner could not confirm that this is the current version.',
-    current: 'Already up to date.',
+    current: 'The last update found no changes',
     conflicts: (name: string, n: number) =>
-      `${name} was updated, but your edits conflict with the owner’s in ${files(n)}. Your version was kept.`,
+      `${name} was updated, but your edits conflict with the author’s in ${files(n)}. Your version was kept.`,
     action: 'Update',
     help: (path: string) => `The owner has changed this. Update your copy in ${path}`,
     sure: (name: string) => `Update ${name}?`,
@@ -652,6 +652,8 @@ export const en = {
       'Documents were not searched for these words. Use up to eight words, at least five letters before *, and at least two Chinese, Japanese or Korean characters.',
     searched: (n: number, providers: number) =>
       n === 0 ? 'No documents were searched.' : `Searched ${documents(n)} on ${computers(providers)}.`,
+    notAllowed:
+      'No documents were searched. A folder’s owner can allow searching inside its documents in My shares.',
     withoutText: (n: number) => `${computers(n)} ${n === 1 ? 'shares' : 'share'} no searchable text.`,
     unread: (n: number) => `${documents(n)} could not be read.`,
     stillReading: (who: string) => `Documents on ${who} are still being read.`,
@@ -708,6 +710,7 @@ export const en = {
     matchingFiles: (n: number) => (n === 1 ? '1 matching file' : `${f.number(n)} matching files`),
     matches: (n: number) => (n === 1 ? '1 match' : `${f.number(n)} matches`),
     more: (n: number) => `Open the folder to see ${f.number(n)} more`,
+    partlySaved: 'Partly downloaded',
     hasPart: 'You have some of these files',
     states: { queued: 'Queued', finding: 'Waiting', paused: 'Paused', failed: 'Failed' },
     large: (n: number, size: string) => `This will download ${files(n)} (${size}).`,
@@ -749,7 +752,7 @@ export const en = {
     amount: (done: string, size: string) => `${done} of ${size}`,
     editsKept: (names: string) => `Your version of ${names} was kept`,
     resolve: 'Resolve',
-    resolveHelp: 'Compare the versions in the folder, and delete the one that you do not need.',
+    resolveHelp: 'Compare the two versions in the folder and keep the one you want. Then choose Update.',
     followLink: 'Keep a folder up to date by its link',
     done: 'Done',
     noPeer: 'No known source',

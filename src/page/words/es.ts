@@ -508,7 +508,7 @@ export const es: UiStrings = {
   inviteUnreachable:
     'Este nodo no tiene dirección pública, así que nadie puede conectarse a él desde fuera. Envía con un código para «Cualquier lugar», usa un grupo con la opción de Internet o conecta ambos nodos a uno con dirección pública.',
   inviteLan: 'Esta dirección solo funciona en tu red local:',
-  joinHelp: 'O pega la dirección de su nodo:',
+  joinHelp: 'Dirección del nodo del otro equipo (no la de su página web):',
   join: 'Conectar',
   joined: 'Conectado.',
   userDropHelp: 'Los archivos que sueltas se copian a este nodo y se comparten con todos.',
@@ -610,7 +610,7 @@ export const es: UiStrings = {
     done: (added, changed, removed) =>
       `Actualizada. Añadidos: ${f.number(added)}; cambiados: ${f.number(changed)}; eliminados: ${f.number(removed)}.`,
     unconfirmed: 'No ha cambiado nada, pero el propietario no pudo confirmar que sea la versión actual.',
-    current: 'Ya estaba al día.',
+    current: 'La última actualización no encontró cambios',
     conflicts: (name, n) =>
       `${name} se actualizó, pero tus cambios chocan con los del propietario en ${files(n)}. Se conservó tu versión.`,
     action: 'Actualizar',
@@ -652,6 +652,8 @@ export const es: UiStrings = {
       n === 0
         ? 'No se buscó en ningún documento.'
         : `Se buscó en ${documents(n)} de ${providers === 1 ? '1 equipo' : `${f.number(providers)} equipos`}.`,
+    notAllowed:
+      'No se buscó dentro de los documentos. Quien comparte una carpeta puede permitirlo en Compartido.',
     withoutText: n =>
       `${n === 1 ? '1 equipo no permite' : `${f.number(n)} equipos no permiten`} buscar en sus documentos.`,
     unread: n => `No se ${n === 1 ? 'pudo' : 'pudieron'} leer ${documents(n)}.`,
@@ -709,6 +711,7 @@ export const es: UiStrings = {
     matchingFiles: n => (n === 1 ? '1 archivo coincide' : `${f.number(n)} archivos coinciden`),
     matches: n => (n === 1 ? '1 coincidencia' : `${f.number(n)} coincidencias`),
     more: n => `Abre la carpeta para ver ${f.number(n)} más`,
+    partlySaved: 'Descarga parcial',
     hasPart: 'Ya tienes algunos de estos archivos',
     states: { queued: 'En cola', finding: 'En espera', paused: 'En pausa', failed: 'Error' },
     large: (n, size) => `Vas a descargar ${files(n)} (${size}).`,
@@ -750,7 +753,8 @@ export const es: UiStrings = {
     amount: (done, size) => `${done} de ${size}`,
     editsKept: names => `Se conservó tu versión de ${names}`,
     resolve: 'Resolver',
-    resolveHelp: 'Compara las versiones en la carpeta y elimina la que no necesites.',
+    resolveHelp:
+      'Compara las dos versiones en la carpeta y conserva la que necesites. Después elige Actualizar.',
     followLink: 'Mantener una carpeta al día con su enlace',
     done: 'Completada',
     noPeer: 'Sin fuente conocida',
