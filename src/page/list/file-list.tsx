@@ -20,7 +20,7 @@ import { VirtualList } from './virtual-list.tsx'
 
 /** The row heights, in px. */
 const ROW_HEIGHT = { compact: 40, stacked: 58, narrowResult: 78 }
-const PASSAGE_HEIGHT = { wide: 24, narrow: 42 }
+const PASSAGE_HEIGHT = { wide: 24, narrow: 48 }
 
 interface Props {
   label: string
