@@ -35,6 +35,7 @@ export async function chooseDestination(request: DownloadRequest, ports: Ports):
     name: files.safeName(request.target.name ?? request.target.cid),
     target
   })
+
   if (request.sameFolder) {
     const path = await sameFolderPath(request, ports)
     if (await facts.isFollowed(path)) throw followConflictError(path, 'use follow --same-folder')
@@ -89,6 +90,7 @@ export function continuingPlacement(
     .filter(({ kind, name }) => kind !== 'file' || withoutShareIdSuffix(name) === plainName)
     .map(({ name }) => name)
   const name = names.find(each => each === target.name) ?? names.at(-1) ?? target.name
+
   return { ...request, target: { ...target, name }, parents: request.parents ?? hadParents }
 }
 
@@ -231,6 +233,7 @@ async function belowParents(
           pinned: place.pinned && upTo(place.pinned)
         }))
     }
+
     const plain = await firstUsable(join(parent, files.safeName(name)), isFree)
     parent = (await chooseDirectory({ wanted, plain, role: 'parent', isForMusic }, facts)).path
   }
@@ -254,6 +257,7 @@ async function forOffer(
     const last = placements.at(path).at(-1)
     return last === undefined ? !exists : last.origin.cid === cid && (last.path === path || !exists)
   })
+
   return numberedAs(named, target)
 }
 

@@ -94,6 +94,7 @@ async function ownReader(
   const file = await own.find(cid, self)
   if (file === undefined) return undefined
   if (file.blocks === 0) throw notAFileError(cid)
+
   const manifest = await manifestOfServedFile(file)
   return { name: file.name, manifest, read: block => file.read(block), close: () => {} }
 }
@@ -112,6 +113,7 @@ async function* bytesOf(
     if (!verifyBlock(manifest, block, bytes)) {
       throw new NodeError({ code: 'conflict', message: `${reader.name} changed while it was being read` })
     }
+
     const from = Math.max(0, start - block * BLOCK_BYTES)
     const to = Math.min(bytes.byteLength, end - block * BLOCK_BYTES)
     yield bytes.subarray(from, to)

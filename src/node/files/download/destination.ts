@@ -16,9 +16,11 @@ export async function destinationOf(
 ): Promise<Destination> {
   const sourceName = target.name ?? target.cid
   const name = files.safeName(sourceName)
+
   const isExact =
     output !== undefined && !/[/\\]$/.test(output) && (await files.stat(output))?.isFolder !== true
   if (isExact) return { name, target: nativePath(output) }
+
   const parent = output?.replace(/[/\\]+$/, '') ?? folder
   return { name, target: nativePath(`${parent}/${name}`), ...(name !== sourceName && { sourceName }) }
 }
@@ -44,9 +46,11 @@ export async function fileToSkip(
   files: Pick<PartFiles, 'stat'>
 ): Promise<TargetStats | undefined> {
   if (onExists !== 'skip' && onExists !== 'fail') return undefined
+
   const existing = await files.stat(target)
   if (existing === undefined) return undefined
   if (onExists === 'fail') throw new NodeError({ code: 'conflict', message: `${target} already exists` })
+
   // In an existing folder, files are skipped individually and the missing ones are fetched.
   return existing.isFolder ? undefined : existing
 }

@@ -24,16 +24,19 @@ export async function createLocalJobPorts(
 ): Promise<Pick<JobPorts, 'earlier' | 'findLocal' | 'plan' | 'findPublicBlock'>> {
   const { placed, holdings } = options
   if (record.update !== undefined) await prepareCopy(record, options, signal)
+
   const earlier = new PreviouslyDownloadedFiles(record, options, signal)
   const { key } = record
   const manifestOf: typeof options.files.manifestOf = (path, size, limit) =>
     options.files.manifestOf(path, size, limit, key)
   const ports = { ...options, files: { ...options.files, manifestOf }, earlier }
+
   const open = (folder?: string): LocalCopy => {
     const opened = openCopy(record, ports, folder)
     options.progress.updateRecord({ copy: opened.id })
     return opened
   }
+
   const planFolder = async ({ path, isNew, listing }: PlannedFolder): Promise<LocalCopyUpdater> => {
     const opened = open(path)
     if (opened.follow?.isAdopting && !isNew) {
@@ -41,15 +44,19 @@ export async function createLocalJobPorts(
       for (const entry of [...listing.files, ...listing.allFolders, ...listing.folders])
         entry.path = spell(entry.path)
     }
+
     const placement = new LocalCopyUpdater(record, opened, ports, signal)
     await placement.begin(versionChangesOf(record, opened, listing, placed), isNew)
+
     if (isReceivedPrivately(record))
       await options.ledger.beginDownload(
         record,
         placement.missingFiles().flatMap(({ row: { wanted } }) => (wanted?.size ? wanted.cid : []))
       )
+
     return placement
   }
+
   return {
     earlier,
     findLocal: async cid => (await local.find(cid)) ?? (await earlier.file(cid)),

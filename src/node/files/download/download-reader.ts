@@ -73,6 +73,7 @@ export class DownloadReader implements BlockReader {
       timeoutMs,
       ahead ? { isAhead: true } : Symbol('reader')
     )
+
     try {
       reading.#manifest = await reading.#waitUntil(signal, file => reading.#manifestOf(file), 'the metadata')
       return reading
@@ -94,6 +95,7 @@ export class DownloadReader implements BlockReader {
     this.#block = block
     this.#file?.setReadPosition(this.#key, block)
     const bytes = await this.#waitUntil(signal, file => this.#blockOf(file, block), `block ${block}`)
+
     // Prefetches the next block, because a player with a full buffer may not request it for a long time.
     if (this.#isOpen && this.#block === block && block + 1 < this.manifest.blocks)
       this.#file?.setReadPosition(this.#key, block + 1)
@@ -102,6 +104,7 @@ export class DownloadReader implements BlockReader {
 
   close(): void {
     if (!this.#isOpen) return
+
     this.#isOpen = false
     this.#file?.endReading(this.#key)
     this.#ports.onClose()
@@ -117,19 +120,24 @@ export class DownloadReader implements BlockReader {
     const item = this.#item
     let activeAt = clock.steadyNow()
     let wasQueued = isQueued(item)
+
     for (;;) {
       signal.throwIfAborted()
       stopped.throwIfAborted()
       if (item.record.isFolder && item.record.cid === this.#cid) throw notAFileError(this.#cid)
+
       const seen = item.changes.count
       const file = this.#resolveFileHandle()
       const found = file && (await probe(file))
       if (found !== undefined) return found
+
       throwIfStopped(item)
+
       // The timeout for finding a source restarts when the download leaves the queue.
       if (isActive(item) || isQueued(item) !== wasQueued) activeAt = clock.steadyNow()
       else if (clock.steadyNow() - activeAt > this.#timeoutMs) throw this.#buildTimeoutError(what)
       wasQueued = isQueued(item)
+
       using limit = timeLimit(clock, STALL_CHECK_MS, signal, stopped)
       await item.changes.waitForChange(seen, limit.signal)
     }
@@ -139,12 +147,14 @@ export class DownloadReader implements BlockReader {
     const { record, job } = this.#item
     const problem = record.cid === this.#cid ? job?.problem : undefined
     if (problem?.fault.code === 'bad-content') return problem
+
     if (!isQueued(this.#item))
       return new NodeError({
         code: 'no-source',
         reason: 'sources-unreachable',
         message: `timed out: no source sent ${what} of ${this.#cid}`
       })
+
     const message = `${record.name} is queued behind files that are being streamed; retry when one of the streams ends`
     return new NodeError({ code: 'busy', message })
   }
@@ -156,8 +166,10 @@ export class DownloadReader implements BlockReader {
   #resolveFileHandle(): FetchedFile | undefined {
     const { job } = this.#item
     if (this.#file !== undefined && job === this.#job) return this.#file
+
     const file = this.#item.file(this.#cid)
     if (file === undefined) return this.#file
+
     this.#job = job
     this.#file = file
     file.setReadPosition(this.#key, this.#block)
@@ -168,6 +180,7 @@ export class DownloadReader implements BlockReader {
     const placed = file.finalizedFile()
     if (placed?.manifest !== undefined) return placed.manifest
     if (placed !== undefined) return await finishedManifest(this.#item, placed.path, this.#ports)
+
     const served = file.servedFile()
     return served && (await manifestOfServedFile(served))
   }
@@ -175,6 +188,7 @@ export class DownloadReader implements BlockReader {
   async #blockOf(file: FetchedFile, block: number): Promise<Uint8Array | undefined> {
     const placed = file.finalizedFile()
     if (placed !== undefined) return await this.#ports.files.readBlock(placed.path, block)
+
     const served = file.servedFile()
     // The part file may just have been renamed; the next attempt then reads from the final path.
     return served?.has(block) ? await served.read(block).catch(() => undefined) : undefined
@@ -190,6 +204,7 @@ async function finishedManifest(
     (await loadSavedManifest(store, record, buildManifest)) ??
     (await files.manifestOf(path, record.size ?? 0, stopped))
   if (manifest?.root === record.cid) return manifest
+
   throw new NodeError({ code: 'conflict', message: `${path} has changed since it was downloaded` })
 }
 

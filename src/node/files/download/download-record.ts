@@ -308,9 +308,11 @@ export function satisfiesRequest(
   if (JSON.stringify(record.names?.toSorted()) !== JSON.stringify(names?.toSorted())) return false
   if (key !== undefined || record.finish === 'decrypt')
     return key !== undefined && record.key !== undefined && Buffer.compare(key, record.key) === 0
+
   if (record.state !== 'done') return true
   // An update is never reused, because its work and its report depend on the files currently on disk.
   if (update || record.updated !== undefined) return false
+
   const wasRenamed =
     record.path !== record.target || record.renamed?.some(({ reason }) => reason === 'exists')
   return !(onExists === 'overwrite' && wasRenamed)

@@ -90,6 +90,7 @@ export class DownloadRun {
   /** The sources that have responded and are still available. */
   get responsivePeers(): PeerKey[] {
     if (this.#job?.hasSource !== true) return []
+
     const delivering = this.#job.sources.filter(
       ({ state, bytes }) => state.status === 'active' || (bytes > 0 && !hasEnded(state))
     )
@@ -103,6 +104,7 @@ export class DownloadRun {
 
   isStalled(now: number): boolean {
     if (this.#job?.hasSource) return false
+
     const silentMs = now - Math.max(this.#expectedAt, this.#job?.lastProgressAt ?? -Infinity)
     return silentMs >= STALL_MS || (silentMs >= REFUSED_STALL_MS && this.isRefused)
   }
@@ -117,9 +119,11 @@ export class DownloadRun {
     const added = peers.filter(peer => !this.#expected.includes(peer))
     this.#expected = peers
     if (added.length === 0) return false
+
     const job = this.#job
     const isIdle = job?.state === 'finding' && !job.hasSource && (this.hasLostSources || this.isStalled(now))
     this.#expectedAt = now
+
     return isIdle && !job.sources.some(({ peer, state }) => added.includes(peer) && !hasEnded(state))
   }
 
@@ -135,6 +139,7 @@ export class DownloadRun {
 
   async fetch(record: DownloadRecord, ports: JobPorts, options: DownloadRunOptions): Promise<FinishedRun> {
     this.haltSignal.throwIfAborted()
+
     const running = this.#runJobs(record, ports, options)
     // Drops the result to save memory, because it has an entry for each file of a folder.
     this.#jobsEnded = Promise.allSettled([running]).then(() => undefined)
@@ -143,18 +148,22 @@ export class DownloadRun {
 
   async #runJobs(record: DownloadRecord, ports: JobPorts, options: DownloadRunOptions): Promise<FinishedRun> {
     this.#realTarget = await abortable(ports.destinations.realPath(record.target), this.haltSignal)
+
     const fullProviders = this.#expected.filter(peer => !ports.candidates.holders.includes(peer))
     const pool = new SourcePool(
       { ...record, peers: [...new Set([...(record.peers ?? []), ...fullProviders])] },
       ports
     )
     const isFirstRun = record.path === null
+
     try {
       const job = await this.#jobFor(record, pool, ports, options.flags)
       this.#job = job
       this.#servingJob = job
+
       if (job instanceof DownloadJob)
         for (const [reader, block] of options.readers) job.setReadPosition(reader, block)
+
       const result = await job.run(this.haltSignal)
       const wasThere = isFirstRun && record.update === undefined && isAllFound(result)
       return { result, placement: job.copyUpdater as LocalCopyUpdater, wasThere }
@@ -176,10 +185,12 @@ export class DownloadRun {
     const first = isKnown ? undefined : new RootNodeJob(record, pool)
     this.#job = first
     const root = await first?.run(ports, this.haltSignal)
+
     if (root?.isFolder) {
       if (owner === 'reader' || owner === 'preview' || finish === 'decrypt') throw notAFileError(cid)
       ports.progress.updateRecord({ isFolder: true })
     } else if (root !== undefined) await ports.onFilesListed(root.size ?? 0)
+
     if (record.isFolder) return new FolderJob(record, pool, ports)
     return new DownloadJob(record, pool, ports, {
       flags,

@@ -20,11 +20,13 @@ export async function finishDownload(
 ): Promise<void> {
   const { files, clock, destinations } = ports
   const [{ record }, { result, placement }] = [item, finished]
+
   if (!('files' in result) && result.outcome === 'written') await files.syncFolder(dirname(result.path))
   // The files are recorded as private before they enter the downloaded-file index, because a retry's result omits indexed files.
   if (isReceivedPrivately(record))
     await ports.ledger.finishDownload(record, await savedFilesOf(record, result, files, halted))
   await placement.saveToIndex()
+
   // A file that already existed at the destination may be private.
   const isFetched = 'files' in result || result.outcome === 'written'
   const saved = ports.placements.get(placement.copy.id)
@@ -39,7 +41,9 @@ export async function finishDownload(
         const { message, reason } = problemOf(error)
         item.setError({ message: `finished, but not shared: ${message}`, reason })
       })
+
   if ('files' in result && result.failure !== undefined) throw result.failure
+
   const stats = await files.stat(result.path)
   const fields = {
     ...resultFieldsOf(record, result),

@@ -25,12 +25,15 @@ export function resultFieldsOf(
     isNumbered || record.sourceName !== undefined
       ? [{ name, path, reason: isNumbered ? 'exists' : 'not-portable' }]
       : []
+
   const inside = ('files' in result ? result.renamed : []).map(
     (each): RenamedFile =>
       Object.hasOwn(record.apart ?? {}, each.name) ? { ...each, reason: 'exists' } : each
   )
   const renamed = [...root, ...inside]
+
   const skipped = 'files' in result ? result.skipped : result.outcome === 'skipped' ? [path] : []
+
   return {
     renamed: renamed.length > 0 ? renamed : undefined,
     skipped: skipped.length > 0 ? skipped : undefined,
@@ -51,8 +54,10 @@ export async function savedFilesOf(
 ): Promise<SavedFiles> {
   if ('files' in result)
     return result.files.map(({ placed, manifest }) => ({ path: placed, cid: manifest.root }))
+
   const { path, manifest, outcome } = result
   if (outcome === 'skipped') return []
+
   const plain = record.finish === 'decrypt' ? await files.manifestOf(path, manifest.size, signal) : undefined
   return [{ path, cid: (plain ?? manifest).root }]
 }
@@ -64,6 +69,7 @@ export function filesSavedSoFar(
 ): SavedFiles {
   const copy = placed.localCopy(copyId)
   if (copy === undefined) return []
+
   return placed
     .rowsWithState(copyId, ['pending'])
     .flatMap(row =>

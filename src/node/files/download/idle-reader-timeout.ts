@@ -29,10 +29,12 @@ export class IdleReaderTimeout {
   onReaderClosed(item: DownloadItem): void {
     this.cancelTimers(item)
     if (item.hasReaders || !item.runsOnlyForReaders) return
+
     const end = (): void => {
       this.cancelTimers(item)
       if (!item.hasReaders && item.runsOnlyForReaders && item.record.state !== 'done') this.#onEnd(item)
     }
+
     const { timers } = this.#clock
     this.#timers.set(item, [
       timers.after(STOP_FETCHING_MS, () => item.abandon()),

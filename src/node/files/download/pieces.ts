@@ -11,13 +11,16 @@ const SAMPLES_PER_SECTION = 64
  */
 export function progressMapOf(flags: Uint8Array, blocks: number): string | undefined {
   if (flags.length !== Math.ceil(blocks / 8)) return undefined
+
   const has = (block: number): number => ((flags[block >> 3] as number) >> (block & 7)) & 1
   return Array.from({ length: SECTIONS }, (_, i) => {
     const start = Math.floor((i * blocks) / SECTIONS)
     const end = Math.max(start + 1, Math.floor(((i + 1) * blocks) / SECTIONS))
     const step = Math.max(1, Math.floor((end - start) / SAMPLES_PER_SECTION))
+
     let [sampled, present] = [0, 0]
     for (let block = start; block < end; block += step, sampled++) present += has(block)
+
     return present === sampled ? '2' : present > 0 ? '1' : '0'
   }).join('')
 }

@@ -30,14 +30,17 @@ type Ports = Pick<DownloadsOptions, 'files' | 'store' | 'placed' | 'onError'>
 export async function migrateRecord(record: DownloadRecord, ports: Ports): Promise<DownloadRecord> {
   const { id, target, path, state, cid, only } = record
   const isFolder = record.isFolder === true
+
   if (path !== null && record.finish !== 'decrypt') {
     const root = resolve(isFolder ? path : dirname(path))
+
     const rows = new Map<string, DownloadedFileRow>()
     const listed = state === 'done' ? await listOf(record, ports) : []
     for (const file of listed) {
       const row = await rowOf(record, root, file, ports)
       rows.set(row.source, row)
     }
+
     for (const fetched of await fetchedBy(record, ports)) {
       const inside = relativePath(root, fetched.path)
       const isInherited = fetched.kind === 'inherited' || state !== 'done'
@@ -45,6 +48,7 @@ export async function migrateRecord(record: DownloadRecord, ports: Ports): Promi
       if (row !== undefined && isInherited)
         rows.set(inside, { ...row, placing: fetched.cid, state: 'pending' })
     }
+
     ports.placed.drop(id)
     const copy = {
       id,
@@ -58,6 +62,7 @@ export async function migrateRecord(record: DownloadRecord, ports: Ports): Promi
     ports.placed.create(copy)
     ports.placed.write(id, { rows: rows.values(), isDurable: true })
   }
+
   const migrated = { ...record, copy: id }
   await ports.store
     .save(migrated)
@@ -70,6 +75,7 @@ async function listOf(record: DownloadRecord, { store, onError }: Ports): Promis
   const { id, cid, path, size, isFolder, finishedAt, wasWritten, sources } = record
   const isWritten = wasWritten ?? sources.some(({ bytes }) => bytes > 0)
   if (!isFolder) return [[basename(path ?? ''), size ?? 0, finishedAt ?? 0, isWritten ? cid : null]]
+
   const saved = await store.loadData(id, 'files')
   try {
     const list: ListedFile[] = saved === undefined ? [] : JSON.parse(Buffer.from(saved).toString())
@@ -90,6 +96,7 @@ async function rowOf(
   const [listed, size, placedAt, cid, isForeign, stamp, digests] = file
   const savedPath = listed.replaceAll(sep, '/')
   if (savedPath.endsWith('/')) return { ...newRow(savedPath, savedPath.slice(0, -1)), note: 'empty' }
+
   const { source, path } = namesOf(record, root, savedPath)
   const stats = cid ? undefined : await files.lstat(join(root, savedPath)).catch(error => void onError(error))
   const written = {
@@ -98,6 +105,7 @@ async function rowOf(
     stamp: (isUntouchedSince(stats, size, placedAt) ? stats?.stamp : stamp) || null,
     digests: digests ? new Uint8Array(Buffer.from(digests, 'base64')) : null
   }
+
   return {
     ...newRow(source, path),
     isRenamed: record.isFolder === true && basename(source) !== basename(path),
@@ -117,10 +125,12 @@ function namesOf(
   savedPath: string
 ): { source: string; path: string } {
   if (!isFolder) return { source: SINGLE_FILE_SOURCE, path: basename(target) }
+
   const moves = new Map(renamed.map(each => [relativePath(root, each.path), each]))
   const parts = savedPath.split('/')
   const depth = parts.findLastIndex((_, i) => moves.has(parts.slice(0, i + 1).join('/'))) + 1
   const move = depth === 0 ? undefined : moves.get(parts.slice(0, depth).join('/'))
+
   const source = move === undefined ? savedPath : [move.name, ...parts.slice(depth)].join('/')
   const isBeside = move?.reason === 'exists' && depth === parts.length
   return { source, path: isBeside ? savedPath.replace(/ \(\d+\)(?=(\.[^./]*)*$)/, '') : savedPath }
@@ -139,6 +149,7 @@ async function fetchedBy(
       const [cid = '', path = ''] = line.split(' ')
       if (path !== '') all.push({ kind, cid, path: Buffer.from(path, 'base64').toString() })
     }
+
   return all.filter(({ path }) => path.includes(sep))
 }
 

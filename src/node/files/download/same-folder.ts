@@ -24,6 +24,7 @@ export async function sameFolderPath(
     throw badInputError('output', `${output} is not an existing folder; give -o the path of your copy`)
   if (folderIdentityOf(target) === undefined)
     throw badInputError('target', "--same-folder needs the owner's folder, as a link or as PEER/PATH")
+
   return resolve(output)
 }
 
@@ -41,10 +42,12 @@ export async function declareSameFolder(
     ({ origin }) => compareLocations(origin, source.origin) !== 'same'
   )
   const former = others.find(({ isDownload }) => !isDownload) ?? others[0]
+
   const saved: SavedTarget = { origin: former?.origin ?? source.origin, path, isFolder: true }
   if (former === undefined) saved.moves = 'declared'
   else if (!former.isSubfolder) saved.isSame = ({ id }) => id === former.placement.copy
   const parts = await findSavedParts(saved, ports)
+
   const hasDownloads =
     directory.occupants.length === 0 &&
     directory.below().some(each => compareLocations(each.origin, source.origin) !== 'inside')
@@ -56,6 +59,7 @@ export async function declareSameFolder(
       'output',
       `${path} is not a copy of this folder, but contains one; use: -o "${child}"`
     )
+
   if (holdsNone && hasDownloads)
     throw badInputError(
       'output',

@@ -24,10 +24,12 @@ export async function* waitForDownload(
   const since = clock.steadyNow()
   for (let seen: number | undefined; ; ) {
     signal.throwIfAborted()
+
     const { state } = item
     if (state.status === 'failed') throw failureOf(item)
     if (state.status === 'done')
       return yield { type: 'done', ...view.renderOutcome(), ...(state.wasThere && { alreadySaved: true }) }
+
     if (item.changes.count !== seen) {
       seen = item.changes.count
       const isWaiting =
@@ -41,7 +43,9 @@ export async function* waitForDownload(
       using limit = timeLimit(clock, STALL_CHECK_MS, signal)
       await item.changes.waitForChange(seen, limit.signal)
     }
+
     if (timeoutMs === undefined) continue
+
     const effectiveTimeoutMs =
       item.job?.pool.isUnreachable === true ? Math.min(timeoutMs, UNDIALABLE_TIMEOUT_MS) : timeoutMs
     const stuck = stallError(
