@@ -184,7 +184,8 @@ async function savedAncestorOf(
   if (target.place === undefined && (listedAt === undefined || target.folder !== undefined)) return undefined
 
   const { origin } = sourceOfRequest(request)
-  for (const each of [...(update || names ? [origin] : []), ...originsAbove(origin)])
+  const nearestFirst = [...(update || names ? [origin] : []), ...originsAbove(origin)]
+  for (const each of nearestFirst)
     for (const placement of placements.of(each).reverse()) {
       const { kind, path } = placement
       if (kind === 'file' || !(placements.isPending(placement) || (await facts.exists(path)))) continue

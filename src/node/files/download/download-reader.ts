@@ -97,8 +97,8 @@ export class DownloadReader implements BlockReader {
     const bytes = await this.#waitUntil(signal, file => this.#blockOf(file, block), `block ${block}`)
 
     // Prefetches the next block, because a player with a full buffer may not request it for a long time.
-    if (this.#isOpen && this.#block === block && block + 1 < this.manifest.blocks)
-      this.#file?.setReadPosition(this.#key, block + 1)
+    const shouldPrefetch = this.#isOpen && this.#block === block && block + 1 < this.manifest.blocks
+    if (shouldPrefetch) this.#file?.setReadPosition(this.#key, block + 1)
     return bytes
   }
 

@@ -200,6 +200,8 @@ export function newRecord(
   now: number
 ): DownloadRecord {
   const { target, owner = 'user', sources, key, onExists = 'rename', sequential, only } = request
+  const plainFinish = target.restricted ? 'keep-private' : 'hold'
+
   return {
     id,
     copy: request.copy ?? id,
@@ -210,7 +212,7 @@ export function newRecord(
     ...destination,
     owner,
     sourcePolicy: sources,
-    finish: key !== undefined ? 'decrypt' : target.restricted ? 'keep-private' : 'hold',
+    finish: key !== undefined ? 'decrypt' : plainFinish,
     key,
     code: request.code,
     ...(request.offer && { offer: request.offer }),

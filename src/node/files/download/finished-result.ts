@@ -32,7 +32,7 @@ export function resultFieldsOf(
   )
   const renamed = [...root, ...inside]
 
-  const skipped = 'files' in result ? result.skipped : result.outcome === 'skipped' ? [path] : []
+  const skipped = skippedPathsOf(result)
 
   return {
     renamed: renamed.length > 0 ? renamed : undefined,
@@ -41,6 +41,11 @@ export function resultFieldsOf(
     trash: 'files' in result ? result.trash : undefined,
     wasWritten: 'files' in result ? undefined : result.outcome === 'written'
   }
+}
+
+function skippedPathsOf(result: DownloadResult): string[] {
+  if ('files' in result) return result.skipped
+  return result.outcome === 'skipped' ? [result.path] : []
 }
 
 type SavedFiles = Array<{ path: string; cid: string }>

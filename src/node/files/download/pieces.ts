@@ -21,6 +21,7 @@ export function progressMapOf(flags: Uint8Array, blocks: number): string | undef
     let [sampled, present] = [0, 0]
     for (let block = start; block < end; block += step, sampled++) present += has(block)
 
-    return present === sampled ? '2' : present > 0 ? '1' : '0'
+    if (present === sampled) return '2'
+    return present > 0 ? '1' : '0'
   }).join('')
 }

@@ -48,11 +48,8 @@ export async function* waitForDownload(
 
     const effectiveTimeoutMs =
       item.job?.pool.isUnreachable === true ? Math.min(timeoutMs, UNDIALABLE_TIMEOUT_MS) : timeoutMs
-    const stuck = stallError(
-      item,
-      view,
-      Math.max(since, stalledSince(item)) + effectiveTimeoutMs <= clock.steadyNow()
-    )
+    const hasTimedOut = Math.max(since, stalledSince(item)) + effectiveTimeoutMs <= clock.steadyNow()
+    const stuck = stallError(item, view, hasTimedOut)
     if (stuck !== undefined) throw stuck
   }
 }
@@ -87,9 +84,10 @@ function stalledSince({
 }: DownloadItem): number {
   if (isCidUnresolved) return -Infinity
   if (state.status === 'searching' || state.status === 'running') return job?.lastProgressAt ?? Infinity
-  return waitStatus?.reason === 'no-source' && (hasSearchedForSources || waitStatus.peers.length > 0)
-    ? waitStatus.since
-    : Infinity
+
+  const isWithoutSource =
+    waitStatus?.reason === 'no-source' && (hasSearchedForSources || waitStatus.peers.length > 0)
+  return isWithoutSource ? waitStatus.since : Infinity
 }
 
 /**
