@@ -40,6 +40,7 @@ export function buildManifest(digests: Uint8Array | readonly Uint8Array[], size:
   if (packed.length !== blocks * HASH_BYTES) {
     throw new RangeError(`${size} bytes have ${blocks} blocks, got ${packed.length / HASH_BYTES} digests`)
   }
+
   return blocks === 1 ? new LeafManifest(cidText('raw', packed), size) : new TreeManifest(packed, size)
 }
 
@@ -109,6 +110,7 @@ export function verifyBlock(
 ): boolean {
   const chunks = bytes instanceof Uint8Array ? [bytes] : bytes
   const length = chunks.reduce((sum, chunk) => sum + chunk.length, 0)
+
   return hasBlockLength(manifest, index, length) && equals(sha256OfChunks(chunks), manifest.digest(index))
 }
 
@@ -120,6 +122,7 @@ export function fileDagSize(size: number): number {
   const blocks = blockCount(size)
   let dagSize = (index: number): number => blockLength(size, index)
   let total = size
+
   for (let level = 1; level <= innerLevelCount(blocks); level++) {
     const count = nodesOnLevel(blocks, level)
     const below = dagSize
@@ -128,9 +131,11 @@ export function fileDagSize(size: number): number {
       NodeSizes,
       NodeSizes
     ]
+
     total += inner.node * (count - 1) + last.node
     dagSize = index => (index === count - 1 ? last.dag : inner.dag)
   }
+
   return total
 }
 
@@ -150,6 +155,7 @@ function nodeDagSizes(
     const dagSize = below(node * MAX_NODE_LINKS + i)
     return { codec: level === 1 ? 'raw' : 'dag-pb', digest: NO_DIGEST, size: linkSize, dagSize }
   })
+
   const { length } = encodeInnerNode(links)
   return { node: length, dag: links.reduce((sum, link) => sum + link.dagSize, length) }
 }
@@ -198,12 +204,14 @@ export function* encodeInnerNodesIncrementally(
     digest: index => digests.subarray(index * HASH_BYTES, (index + 1) * HASH_BYTES),
     dagSize: index => blockLength(size, index)
   }
+
   for (let level = 1; level <= innerLevelCount(blocks); level++) {
     // Levels are encoded bottom-up, because a node contains the hashes of its children.
     const { nodes, above } = yield* encodeLevel(size, level, below)
     levels.push(nodes)
     below = above
   }
+
   return levels.reverse().flat()
 }
 
@@ -222,6 +230,7 @@ function* encodeLevel(
   const nodes: Uint8Array[] = []
   const dagSizes: number[] = []
   const count = nodesOnLevel(blockCount(size), level)
+
   for (let node = 0; node < count; node++) {
     const links = linkSizes(size, level, node).map((linkSize, i): NodeLink => {
       const index = node * MAX_NODE_LINKS + i
@@ -232,11 +241,13 @@ function* encodeLevel(
         dagSize: below.dagSize(index)
       }
     })
+
     const bytes = encodeInnerNode(links)
     nodes.push(bytes)
     dagSizes.push(links.reduce((sum, link) => sum + link.dagSize, bytes.length))
     yield
   }
+
   const digests = nodes.map(sha256)
   return {
     nodes,

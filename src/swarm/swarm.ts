@@ -166,6 +166,7 @@ export class Swarm {
   /** Returns the sources that have an unrequested block, plus the peers in `expected` that are not sources yet. */
   usefulPeers(expected: readonly PeerKey[]): PeerKey[] {
     if (this.hasRequestedAllBlocks) return []
+
     const useful = this.#sources.values().filter(({ have }) => this.#table.hasMissingBlockIn(have))
     return [...useful.map(({ peer }) => peer), ...expected.filter(peer => !this.#sources.has(peer))]
   }
@@ -173,6 +174,7 @@ export class Swarm {
   /** Returns the sources that a streaming reader is waiting on for one of its next blocks. */
   peersBlockingReaders(): PeerKey[] {
     if (this.#readers.size === 0) return []
+
     const next = this.#urgentPositions()
       .flatMap(position => Array.from({ length: URGENT_READER_BLOCKS }, (_, i) => position + i))
       .filter(block => block < this.#table.size)
@@ -180,6 +182,7 @@ export class Swarm {
       next.some(block =>
         this.#table.isMissing(block) ? hasBlock(source, block) : source.requested.has(block)
       )
+
     return [...this.#sources.values()].flatMap(source => (isAwaited(source) ? source.peer : []))
   }
 
@@ -188,6 +191,7 @@ export class Swarm {
     const source = this.#sources.get(peer)
     if (source === undefined || this.#sequential || this.#readers.size > 0 || this.#table.size === 1)
       return false
+
     if (source.have !== 'all') return this.#groupBytes === undefined
     return (
       now - source.addedAt < DOWNLOADER_DISCOVERY_MS ||
@@ -198,6 +202,7 @@ export class Swarm {
   /** Adds a source. Returns false if the peer already is one, or MAX_SOURCES has been reached. */
   addSource(peer: PeerKey, have: BlockAvailability, now: number): boolean {
     if (this.#sources.has(peer) || this.#sources.size >= MAX_SOURCES) return false
+
     this.#table.adjustSourceAvailability(have, 1)
     const cursor = this.#sequential
       ? 0
@@ -206,6 +211,7 @@ export class Swarm {
       peer,
       newSwarmSource(peer, have, { cursor, blockBytes: this.#groupBytes ?? BLOCK_BYTES }, now)
     )
+
     return true
   }
 
@@ -213,9 +219,11 @@ export class Swarm {
   removeSource(peer: PeerKey): void {
     const source = this.#sources.get(peer)
     if (source === undefined) return
+
     this.#sources.delete(peer)
     this.#table.adjustSourceAvailability(source.have, -1)
     for (const block of source.requested) this.#table.release(block, peer)
+
     const [first] = source.requested
     if (first !== undefined) setMostRecent(this.#interrupted, peer, first, MAX_SOURCES)
   }
@@ -224,6 +232,7 @@ export class Swarm {
   onHave(peer: PeerKey, have: BlockAvailability): void {
     const source = this.#sources.get(peer)
     if (source === undefined) return
+
     this.#table.adjustSourceAvailability(source.have, -1)
     source.have = have
     this.#table.adjustSourceAvailability(have, 1)
@@ -233,11 +242,13 @@ export class Swarm {
   onPieces(peer: PeerKey, runs: readonly PieceRun[]): void {
     const have = this.#sources.get(peer)?.have
     if (have === undefined || have === 'all') return
+
     for (const { first, count } of runs)
       for (let block = first; block < first + count; block++) {
         if (!have.has(block)) this.#table.adjustAvailability(block, 1)
         have.add(block)
       }
+
     if (have.count === have.size) this.onHave(peer, 'all')
   }
 
@@ -265,6 +276,7 @@ export class Swarm {
   onBytes(peer: PeerKey, bytes: number, now: number): void {
     const source = this.#sources.get(peer)
     if (source === undefined) return
+
     source.meter.add(bytes, now)
     source.lastActiveAt = now
   }
@@ -273,6 +285,7 @@ export class Swarm {
   onBlockReceived(peer: PeerKey, block: number, now: number): void {
     const source = this.#sources.get(peer)
     if (source === undefined || !source.requested.delete(block)) return
+
     source.lastActiveAt = now
     if (!this.#table.isDone(block)) this.#table.receive(block, peer)
   }
@@ -284,10 +297,12 @@ export class Swarm {
       this.drops.add('duplicate-block')
       return false
     }
+
     for (const other of this.#table.finish(block)) {
       this.#sources.get(other)?.requested.delete(block)
       this.#actions.push({ kind: 'cancel', peer: other, blocks: [block] })
     }
+
     return true
   }
 
@@ -314,10 +329,12 @@ export class Swarm {
   ): void {
     const source = this.#sources.get(peer)
     if (source === undefined) return
+
     source.lastActiveAt = now
     for (const block of blocks) {
       if (source.requested.delete(block)) this.#table.release(block, peer)
     }
+
     this.#isInCrowd ||= reason === 'busy' || reason === 'taken'
     if (reason === 'busy') {
       const waitMs = position === undefined ? BUSY_RETRY_MS : BUSY_RETRY_PER_POSITION_MS * (1 + position)
@@ -325,13 +342,16 @@ export class Swarm {
       source.position = position
       return
     }
+
     if (reason === 'taken') {
       this.#onTaken(source, blocks, now)
       return
     }
+
     this.#markUnavailable(source, blocks)
     source.refusals++
     if (this.#groupBytes !== undefined) return
+
     // For a single-block file, drop the source at its first refusal, because there is no other block to request from it.
     const shouldDrop = source.refusals >= MAX_REFUSALS || this.#table.size === 1
     if (shouldDrop || reason !== 'not-found') this.#dropSource(peer, reason)
@@ -349,6 +369,7 @@ export class Swarm {
     admit: (wanted: PlannedBlockRequest) => boolean = () => true
   ): SwarmAction[] {
     this.#discountLocalStall(now)
+
     for (const source of [...this.#sources.values()]) {
       const timeouts = this.#timeouts.get(source.peer) ?? 0
       if (source.requested.size === 0 || now - source.lastActiveAt <= silenceTimeoutMs(source, timeouts, now))
@@ -356,6 +377,7 @@ export class Swarm {
       setMostRecent(this.#timeouts, source.peer, timeouts + 1, MAX_SOURCES)
       this.#dropSource(source.peer, 'timeout')
     }
+
     this.#requestBlocks(now, maxRequests, admit)
     return this.#actions.splice(0)
   }
@@ -382,6 +404,7 @@ export class Swarm {
     const gap = this.#tickedAt === undefined ? 0 : now - this.#tickedAt
     this.#tickedAt = now
     if (gap < LOCAL_STALL_MS) return
+
     for (const source of this.#sources.values())
       source.lastActiveAt = Math.max(source.lastActiveAt, now - MIN_SILENCE_TIMEOUT_MS / 2)
   }
@@ -389,12 +412,14 @@ export class Swarm {
   /** Requests blocks round-robin, one per source, so that a shared limit does not starve the last source. */
   #requestBlocks(now: number, maxRequests: number, admit: (wanted: PlannedBlockRequest) => boolean): void {
     const requests = new Map<PeerKey, number[]>()
+
     const { inFlight } = this.#table
     const piecesPerBlock = BLOCK_BYTES / (this.#groupBytes ?? BLOCK_BYTES)
     const unverified = inFlight.values().reduce((count, { held }) => count + Number(held), 0)
     const isBehind = unverified >= MAX_UNVERIFIED_BLOCKS * piecesPerBlock
     let capacity = isBehind ? 0 : MAX_IN_FLIGHT_BLOCKS * piecesPerBlock - inFlight.size
     let left = maxRequests
+
     const candidates = new Set(this.#sources.values().filter(source => source.busyUntil <= now))
     while (candidates.size > 0 && left > 0) {
       for (const source of candidates) {
@@ -402,19 +427,23 @@ export class Swarm {
         const window = peer === this.orderedSource ? MAX_REQUEST_WINDOW : requestWindowOf(source, now)
         const block =
           left > 0 && source.requested.size < window ? this.#pickBlock(source, capacity > 0, now) : undefined
+
         if (block === undefined || !admit(this.#planRequest(peer, block))) {
           if (block !== undefined) source.cursor = cursor
           candidates.delete(source)
           continue
         }
+
         left--
         if (this.#table.isMissing(block)) capacity--
         this.#recordRequest(source, block, now)
+
         const blocks = requests.get(peer)
         if (blocks === undefined) requests.set(peer, [block])
         else blocks.push(block)
       }
     }
+
     for (const [peer, blocks] of requests) this.#actions.push({ kind: 'request', peer, blocks })
   }
 
@@ -432,6 +461,7 @@ export class Swarm {
       source.lastActiveAt = now
       source.meter.skipIdleTime(now)
     }
+
     source.requested.add(block)
     this.#table.request(block, source.peer, now)
   }
@@ -446,11 +476,14 @@ export class Swarm {
     const isUrgent = (block: number): boolean => this.#isNeededByReader(block, URGENT_READER_BLOCKS)
     const late = this.#readers.size === 0 ? undefined : this.#pickSlowestBlock(source, now, isUrgent)
     if (late !== undefined) return late
+
     if (this.#table.missingCount === 0) return this.#pickSlowestBlock(source, now, () => true)
     if (!mayBegin) return undefined
+
     const next =
       this.#pickForReaders(source, false) ?? this.#pickForReaders(source, true) ?? this.#pickInOrder()
     if (next !== undefined) return next
+
     const found = this.#sequential
       ? this.#table.pickFirst(source.have, source.cursor)
       : this.#table.pickRarest(source.have, source.cursor)
@@ -472,10 +505,12 @@ export class Swarm {
     for (const [reader, position] of this.#readers) {
       if ((typeof reader !== 'symbol') !== isAhead) continue
       const { block } = this.#table.pickFirst(source.have, position)
+
       if (block === undefined || block - position >= bestDistance) continue
       best = block
       bestDistance = block - position
     }
+
     return best
   }
 
@@ -507,10 +542,12 @@ export class Swarm {
 
   #cancel(source: SwarmSource, blocks: number[]): void {
     if (blocks.length === 0) return
+
     for (const block of blocks) {
       source.requested.delete(block)
       this.#table.release(block, source.peer)
     }
+
     this.#actions.push({ kind: 'cancel', peer: source.peer, blocks })
   }
 
@@ -525,9 +562,11 @@ export class Swarm {
   ): number | undefined {
     let worst: number | undefined
     let worstMs = 2 * etaMs(source, source.requested.size + 1, now)
+
     for (const [block, { requestedFrom, held }] of this.#table.inFlight) {
       if (held || requestedFrom.size >= MAX_END_GAME_SOURCES || requestedFrom.has(source.peer)) continue
       if (!hasBlock(source, block) || !isEligible(block)) continue
+
       for (const [peer, requestedAt] of requestedFrom) {
         const otherSource = this.#sources.get(peer)
         if (otherSource === undefined) continue
@@ -537,6 +576,7 @@ export class Swarm {
         worstMs = arrivesInMs
       }
     }
+
     return worst
   }
 
@@ -546,6 +586,7 @@ export class Swarm {
       source.have = Bitset.full(this.#table.size)
       this.#table.adjustSourceAvailability(source.have, 1)
     }
+
     for (const block of blocks) {
       if (source.have.has(block)) this.#table.adjustAvailability(block, -1)
       source.have.delete(block)
@@ -554,6 +595,7 @@ export class Swarm {
 
   #dropSource(peer: PeerKey, reason: string): void {
     if (!this.#sources.has(peer)) return
+
     this.drops.add(reason)
     this.removeSource(peer)
     this.#actions.push({ kind: 'drop', peer, reason })

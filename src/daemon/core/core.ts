@@ -38,17 +38,22 @@ export interface Core {
 
 export async function createCore(longLived: LongLivedContext, run: RunContext): Promise<Core> {
   const contentSources = new ContentSources()
+
   // Peer discovery
   const { context, network } = await openNetwork(longLived, run)
+
   // Catalog gossip
   const catalog = await openCatalog(context, network, (peer, signal) =>
     restricted.listings.browse(peer, signal)
   )
   const restricted: RestrictedSharesFeature = createRestrictedSharesFeature(context, network, catalog)
+
   // Search
   const search = createSearch(context, network, catalog, restricted, contentSources)
+
   // File transfer
   const transfer = createTransferFeature({ context, network, catalog, search, contentSources })
+
   const jobs = [network, ...(network.members ? [network.members] : []), restricted, search, catalog, transfer]
   return { context, contentSources, network, catalog, restricted, search, transfer, jobs }
 }
@@ -62,6 +67,7 @@ async function openNetwork(
   const { random = systemRandom } = options
   const nickname = nicknameOf(options.name)
   const identity = await openIdentity(folder, options.shares ?? [], log)
+
   const hostContext = {
     options,
     listenedOn: run.listenedOn,
@@ -74,6 +80,7 @@ async function openNetwork(
   }
   const network = await createNetwork(hostContext, folder.datastore)
   const self = network.host.peerId.toString()
+
   const warn = (message: string, reason?: Reason, isResolved?: () => boolean): void =>
     network.view.warn(message, reason, isResolved)
   const onCorrupt = (path: string, err: unknown): void => {
@@ -84,6 +91,7 @@ async function openNetwork(
     warn(message)
   }
   if (folder.damage !== undefined) onCorrupt(folder.damage.path, folder.damage.error)
+
   const context = {
     ...longLived,
     ...run,
@@ -94,9 +102,11 @@ async function openNetwork(
     warn,
     onCorrupt
   }
+
   network.members = context.group && createMembersFeature(context, network, context.group)
   events.listen(event => run.notify(on => on.onEvent?.(event)), run.signal)
   network.access.onChange(block => run.notify(on => on.onAccessChanged?.(block)))
   context.group?.onChange(change => run.notify(on => on.onMembershipChanged?.(change)))
+
   return { context, network }
 }

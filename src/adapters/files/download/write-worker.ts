@@ -110,6 +110,7 @@ async function changeFile({ change, args }: FileChange): Promise<ValueOrFault<un
 function writeBlock({ fd, path, position, bytes, digest, key }: BlockToWrite): boolean | FaultResponse {
   try {
     if (!hash('sha256', bytes, 'buffer').equals(digest)) return false
+
     const plain = applyKeystream(bytes, position, key)
     for (let at = 0; at < plain.length; ) at += writeSync(fd, plain, at, plain.length - at, position + at)
     return true
@@ -125,16 +126,20 @@ function writeBlock({ fd, path, position, bytes, digest, key }: BlockToWrite): b
 async function placeAll(files: readonly FileToFinalize[]): Promise<BatchResponse> {
   const fault = freeSpaceFaultFor(files)
   if (fault !== undefined) return { results: files.map(() => ({ fault })), unmarked: [] }
+
   const written = files.map(file => attempt(file, () => prepare(file)))
   // Frees the buffer that holds the content of all files in the batch, without waiting for garbage collection.
   ;(files[0]?.bytes?.buffer as ArrayBuffer | undefined)?.transfer(0)
+
   // Marking a file as downloaded can change its modification time, so it is done before the date and mode are set.
   const unmarked = marks.mark(files.filter((_, i) => 'value' in written[i]!).map(({ part }) => part))
   for (const [i, step] of written.entries())
     if ('value' in step) setTraits(step.value, files[i]!.traits ?? {})
+
   const failures = await Promise.all(
     written.map((step, i) => ('fault' in step ? undefined : sync(step.value, files[i]!)))
   )
+
   // Finalize the files concurrently, so that the waits for files that are open elsewhere overlap.
   const results = await Promise.all(files.map((file, i) => place(file, written[i]!, failures[i])))
   return { results, unmarked }
@@ -152,6 +157,7 @@ async function place(
 
 async function renameToTarget({ part, target, onExists }: FileToFinalize): Promise<FinalizeResult> {
   if (typeof onExists === 'string') return await finalizeFile(part, target, onExists)
+
   const { replaces } = onExists
   const before = lstatSync(part)
   const stamped = (path: string): FinalizeResult => ({
@@ -159,16 +165,19 @@ async function renameToTarget({ part, target, onExists }: FileToFinalize): Promi
     placed: true,
     stamp: stampAfterRename(path, before)
   })
+
   const replaceOld = (): FinalizeResult | undefined => {
     const path = replaces && replaceIfUnchanged(part, target, replaces)
     return path === undefined ? undefined : stamped(path)
   }
+
   return (await retryWhileFileInUse(replaceOld)) ?? stamped((await finalizeFile(part, target, 'rename')).path)
 }
 
 function freeSpaceFaultFor(files: readonly FileToFinalize[]): NodeFault | undefined {
   const bytes = files.reduce((sum, file) => sum + (file.bytes?.length ?? 0), 0)
   const folder = dirname((files[0] as FileToFinalize).target)
+
   try {
     return bytes === 0 ? undefined : faultIfDiskFull(folder, bytes, statfsSync(folder))
   } catch {
@@ -200,6 +209,7 @@ function failed({ part, target, bytes }: FileToFinalize, error: unknown): FaultR
 function prepare({ part, bytes, size, traits = {} }: FileToFinalize): number {
   const fd =
     bytes === undefined ? openSync(part, 'r+') : create(part, traits.private ? PRIVATE_FILE_MODE : undefined)
+
   try {
     for (let at = 0; bytes !== undefined && at < size; ) at += writeSync(fd, bytes, at, size - at, at)
     // An earlier download attempt may have left data beyond `size`.
@@ -214,11 +224,13 @@ function prepare({ part, bytes, size, traits = {} }: FileToFinalize): number {
 /** Sets the date and mode. Ignores errors from a disk that does not support them, because only the content matters. */
 function setTraits(fd: number, traits: FileAttributes): void {
   if (traits.modified === undefined && traits.executable === undefined && !traits.private) return
+
   try {
     const head = Buffer.alloc(MAGIC_NUMBER_BYTES)
     if (traits.executable) readSync(fd, head, 0, MAGIC_NUMBER_BYTES, 0)
     const before = traits.executable || traits.private ? fstatSync(fd).mode : 0
     const { mode, date } = attributesToSet(traits, head, { mode: before, now: Date.now() })
+
     if (mode !== undefined) fchmodSync(fd, mode)
     if (date !== undefined) futimesSync(fd, date, date)
   } catch {}
@@ -229,6 +241,7 @@ function create(part: string, mode?: number): number {
     return openSync(part, 'w+', mode)
   } catch (error) {
     if (!isMissing(error)) throw error
+
     mkdirSync(dirname(part), { recursive: true })
     return openSync(part, 'w+', mode)
   }

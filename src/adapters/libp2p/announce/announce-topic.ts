@@ -106,6 +106,7 @@ export class GossipAnnounceTopic implements AnnounceTopic {
         `an announcement of ${announcement.length} bytes is over ${MAX_ANNOUNCEMENT_BYTES}`
       )
     }
+
     const floodPublish = this.#pubsub.getSubscribers(ANNOUNCE_TOPIC).length <= MAX_FLOOD_PUBLISH_PEERS
     const { recipients } = await this.#pubsub.publish(ANNOUNCE_TOPIC, announcement, { floodPublish })
     return recipients.map(String)
@@ -123,12 +124,14 @@ export class GossipAnnounceTopic implements AnnounceTopic {
       this.#pubsub.topicValidators.delete(ANNOUNCE_TOPIC)
       return
     }
+
     this.#pubsub.topicValidators.set(ANNOUNCE_TOPIC, async (from: PeerId, { data }: Message) => {
       const verdict = await handler(data, from.toString())
       // Removes a skipped message from gossipsub's seen cache, which would discard other peers' deliveries of it for two minutes.
       if (verdict === 'unread') this.#pubsub.seenCache.entries.delete(idText(messageId(data)))
       return RESULTS[verdict]
     })
+
     this.#pubsub.subscribe(ANNOUNCE_TOPIC)
   }
 }

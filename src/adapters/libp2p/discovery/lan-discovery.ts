@@ -35,6 +35,7 @@ export function mdnsServiceName(group: string | undefined): string {
   if (group === undefined) return MDNS_SERVICE_NAME
   return `_p2p-${createHash('sha256').update(`p2pnode-group-mdns ${group}`).digest('hex').slice(0, 11)}._udp.local`
 }
+
 const MDNS_PORT = 5353
 /** The mDNS multicast addresses (RFC 6762, section 3). */
 const MULTICAST_ADDRESS = { IPv4: '224.0.0.251', IPv6: 'ff02::fb' }
@@ -127,6 +128,7 @@ export class LanDiscovery {
     const lan = [...this.#links.values()].filter(({ own }) => isLanInterface(own))
     const failed = lan.filter(({ failure }) => failure !== undefined)
     const ipv4 = failed.filter(({ own }) => own.family === 'IPv4')
+
     const unsent = (ipv4.length === 0 && failed.length === lan.length ? failed : ipv4).map(
       ({ own, failure }) => {
         const isDenied = this.#system.platform === 'darwin' && failure?.code === 'EHOSTUNREACH'
@@ -136,18 +138,22 @@ export class LanDiscovery {
         return `LAN discovery cannot send from ${own.address} (${failure?.code ?? failure?.message}); ${advice}`
       }
     )
+
     return [...this.#socketFailures.values(), ...unsent]
   }
 
   #syncInterfaces(): void {
     const all = this.#system.interfaces()
     const wanted = new Map(multicastInterfaces(all).map(own => [keyOf(own), own]))
+
     for (const key of this.#links.keys()) if (!wanted.has(key)) void this.#close(key)
     for (const key of this.#socketFailures.keys()) if (!wanted.has(key)) this.#socketFailures.delete(key)
     for (const [key, own] of wanted) if (!this.#links.has(key)) this.#open(key, own)
+
     const ownIps = all.map(({ address }) => address).join()
     if (ownIps === this.#ownIps) return
     this.#ownIps = ownIps
+
     // This node also responds to its own query, which announces its new addresses.
     for (const link of this.#links.values()) {
       link.schedule.restart(performance.now())
@@ -163,6 +169,7 @@ export class LanDiscovery {
       schedule,
       cache: new MdnsCache(this.#newNodeBudget)
     }
+
     this.#links.set(key, link)
     this.#listen(link)
   }
@@ -175,6 +182,7 @@ export class LanDiscovery {
       reuseAddr: true,
       ipv6Only: isV6
     })
+
     const mdns = makeMdns({
       socket,
       ip: MULTICAST_ADDRESS[own.family],
@@ -206,11 +214,13 @@ export class LanDiscovery {
     const { own, socket } = link
     const key = keyOf(own)
     const isCurrent = (): boolean => this.#links.get(key)?.socket === socket
+
     socket.on('error', err => {
       if (!isCurrent()) return this.#options.onDebug(err, `multicast DNS on ${own.address}`)
       this.#socketFailures.set(key, `LAN discovery failed on ${own.address} (${err.message}); retrying`)
       void this.#close(key)
     })
+
     socket.on('warning', err => this.#options.onDebug(err, `multicast DNS on ${own.address}`))
     socket.on('query', (packet, sender) => this.#onQuery(link, packet, sender))
     socket.on('response', (packet, sender) => this.#onResponse(link, packet, sender))
@@ -224,6 +234,7 @@ export class LanDiscovery {
   async #close(key: string): Promise<void> {
     const link = this.#links.get(key)
     if (link === undefined) return
+
     this.#links.delete(key)
     clearTimeout(link.timer)
     await new Promise<void>(resolve => link.socket.destroy(() => resolve()))
@@ -234,11 +245,13 @@ export class LanDiscovery {
     const now = performance.now()
     const isSeeking = now >= link.schedule.nextSendAt && this.#isSeeking(link)
     const { asks, answers } = link.schedule.takeDuePackets(now, isSeeking)
+
     if (asks && link.failure !== undefined) this.#replaceSocket(link)
     if (asks) this.#query(link, now)
     // Known nodes do not respond, but a firewall that refused the dials to them may be open now.
     if (asks && isSeeking) for (const text of link.cache.texts(now)) this.#report(link, text.split(','))
     if (answers) void this.#respond(link, TTL_S)
+
     clearTimeout(link.timer)
     link.timer = setTimeout(() => this.#sendDue(link), Math.max(1, link.schedule.nextSendAt - now))
     link.timer.unref()
@@ -258,6 +271,7 @@ export class LanDiscovery {
     const { own, socket } = link
     const linkInterfaces = this.#system.interfaces().filter(({ name }) => name === own.name)
     const isOfLink = (address: Multiaddr): boolean => linkInterfaces.some(it => it.address === ipOf(address))
+
     const texts = this.#options
       .addresses()
       .filter(address => isReachableOnLink(address, own))
@@ -278,12 +292,14 @@ export class LanDiscovery {
 
   #onQuery(link: Link, { questions, answers, flags }: QueryPacket, sender: RemoteInfo): void {
     if (!isOnLink(sender, link.own)) return
+
     const { service } = this.#options
     const knowsUs = answers.some(
       known => known.type === 'PTR' && known.data === this.#name && (known.ttl ?? 0) >= TTL_S / 2
     )
     const isQuestion = questions.some(({ name, type }) => name === service && type === 'PTR')
     const isUnfinished = ((flags ?? 0) & TRUNCATED_FLAG) !== 0
+
     link.schedule.onQuery({ from: sender.address, isQuestion, isUnfinished, knowsUs }, performance.now())
     this.#sendDue(link)
   }
@@ -291,6 +307,7 @@ export class LanDiscovery {
   #onResponse(link: Link, { answers, additionals }: ResponsePacket, sender: RemoteInfo): void {
     const { own, cache } = link
     if (!isOnLink(sender, own)) return
+
     for (const pointer of answers) {
       if (pointer.type !== 'PTR' || pointer.name !== this.#options.service) continue
       const name = pointer.data
@@ -366,11 +383,13 @@ function parseDnsaddr(
   linkInterfaces: readonly InterfaceAddress[]
 ): Multiaddr[] {
   if (!text.startsWith('dnsaddr=')) return []
+
   try {
     const address = multiaddr(text.slice('dnsaddr='.length))
     const ip = ipOf(address)
     if (ip === undefined || hasIpv6Zone(address)) return []
     if (scopeOf(address) !== 'public' && !isInNetworkOf(ip, linkInterfaces)) return []
+
     if (!ip.includes(':') || !isLinkLocal(ip)) return [address]
     return own.family === 'IPv6' ? [multiaddr(`/ip6zone/${zoneOf(own)}${address}`)] : []
   } catch {

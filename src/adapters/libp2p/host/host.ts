@@ -166,14 +166,17 @@ export async function createHost(options: HostOptions): Promise<Host> {
   const isMemoryAddress = (address: string): boolean => address.startsWith('/memory/')
   const inMemory = options.listen.some(isMemoryAddress)
   const onlyInMemory = inMemory && options.listen.every(isMemoryAddress)
+
   const { admission } = options
   const { machine } = options.policy
   const guarded = <Components>(encrypter: EncrypterFactory<Components>): EncrypterFactory<Components> => {
     const watched = options.ownKey?.wrap(encrypter) ?? encrypter
     return admission?.wrap(watched) ?? watched
   }
+
   const listenIps = new Set(options.listen.map(text => ipOf(multiaddr(multiaddr(text).bytes))))
   const isGone = (address: Multiaddr): boolean => listenIps.has(ipOf(address)) && machine.lacks(address)
+
   const dialOrder = new DialOrder(options.policy)
   const host = await createLibp2p({
     start: false,
@@ -274,8 +277,10 @@ export async function createHost(options: HostOptions): Promise<Host> {
       ...checkedServices(options.services)
     }
   })
+
   cacheReads(host.peerStore)
   skipRedundantWrites(host.peerStore)
+
   return host as unknown as Host
 }
 
@@ -313,6 +318,7 @@ function muxer(): ReturnType<typeof withPacing> {
     maxStreamWindowSize: STREAM_WINDOW_BYTES,
     maxReadBufferLength: STREAM_READ_BUFFER_BYTES
   }
+
   return withPacing(yamux({ streamOptions, enableKeepAlive: false }))
 }
 

@@ -95,6 +95,7 @@ export class FileServerSession {
   async run(signal: AbortSignal): Promise<void> {
     const failed = new AbortController()
     this.#signal = AbortSignal.any([signal, failed.signal])
+
     const guard = async (loop: Promise<void>): Promise<void> => {
       try {
         await loop
@@ -107,15 +108,18 @@ export class FileServerSession {
         this.#frames.abort(reasonOf(error))
       }
     }
+
     const idle = setInterval(() => {
       if (this.#queue.isIdle) this.#memory.clear()
       else this.#requestedAt = performance.now()
       if (performance.now() - this.#requestedAt < IDLE_TIMEOUT_MS) return
+
       this.#ports.drops.add('idle')
       failed.abort(new ProtocolViolation('idle'))
       this.#frames.abort('idle')
     }, IDLE_TIMEOUT_MS / 4)
     idle.unref()
+
     await Promise.all([guard(this.#readRequests()), guard(this.#queue.run(this.#signal))])
     clearInterval(idle)
     this.#done.resolve()
@@ -136,15 +140,19 @@ export class FileServerSession {
     for (;;) {
       const bytes = await this.#frames.read({ signal: this.#signal })
       if (bytes === undefined) break
+
       this.#requestedAt = performance.now()
       const message = decodeFileMessage(bytes)
+
       const files = message.type === 'get-leaves' ? message.roots.length : 1
       let waitMs = this.#ports.uploads.requestWaitMs(this.#peer, files)
       for (; waitMs > 0; waitMs = this.#ports.uploads.requestWaitMs(this.#peer, files)) {
         await sleep(systemClock, waitMs, { signal: this.#signal })
       }
+
       await this.#accept(message)
     }
+
     this.#queue.end()
   }
 
@@ -155,20 +163,25 @@ export class FileServerSession {
       if (message.rejected !== undefined) this.#ports.onBlockRejected(message.rejected)
       return
     }
+
     if (!isRequest(message)) throw new WireError({ code: 'unknown-message', field: 'frame' })
     if (this.#queue.has(message.id)) throw new ProtocolViolation('id-in-use')
     if (this.#queue.size >= MAX_REQUESTS_PER_STREAM) throw new ProtocolViolation('too-many-requests')
+
     const request = this.#queue.open(message.id)
     this.#queue.mayPack ||= 'zstd' in message
+
     if (message.type === 'get-sources') {
       const sources = await this.#ports.knownSources(message.root)
       this.#respond(request, { type: 'sources', id: message.id, sources })
       return
     }
+
     if (message.type === 'get-leaves') {
       this.#acceptLeaves(request, await Promise.all(message.roots.map(this.#ports.find)), message)
       return
     }
+
     const file = await this.#ports.find(message.root)
     if (file === undefined) {
       this.#ports.uploads.onNotFound(this.#peer, message.root)
@@ -184,10 +197,12 @@ export class FileServerSession {
       this.#refuse(request, 'bad-request')
       return
     }
+
     const bits = new Uint8Array(Math.ceil(count / 8))
     for (let i = 0; i < count; i++) {
       if (file.has(first + i)) bits[i >> 3] = (bits[i >> 3] as number) | (1 << (i & 7))
     }
+
     this.#respond(request, { type: 'have', id: request.id, first, bits, total: file.size })
   }
 
@@ -204,10 +219,12 @@ export class FileServerSession {
       try {
         const nodes = await this.#nodesOf(file, slots)
         if (nodes === undefined) return [header({ type: 'refused', id, reason: 'not-found' })]
+
         const [first, ...others] = nodes
         const end = [header({ type: 'end', id })]
         // The request was cancelled in the meantime, or the file has a single block.
         if (first === undefined || !this.#queue.isOpen(request)) return end
+
         const withHeader = (node: Uint8Array): Uint8Array[] => {
           return [
             header({
@@ -226,12 +243,14 @@ export class FileServerSession {
         return [header({ type: 'refused', id, reason: refusalFor(error) })]
       }
     }
+
     this.#queue.add({ request, cost: 0, prepare })
   }
 
   /** Returns the DAG nodes for a manifest request. Undefined if a folder has no shard at `slots`. */
   async #nodesOf(file: ServedFile, slots: readonly number[] | undefined): Promise<Uint8Array[] | undefined> {
     if (slots === undefined || file.directoryNode === undefined) return await this.#ports.innerNodes(file)
+
     const node = await this.#ports.directoryNode(file, slots)
     return node && [node]
   }
@@ -246,6 +265,7 @@ export class FileServerSession {
       this.#refuse(request, 'bad-request')
       return
     }
+
     this.#addBlocks(
       request,
       blocks.map((block, i) => ({ file, block, index: block, skip: i === 0 ? skip : 0 })),
@@ -275,6 +295,7 @@ export class FileServerSession {
     const cost = lengths.reduce((sum, length) => sum + length, 0)
     if (this.#queue.requestedBytes + cost > MAX_STREAM_IN_FLIGHT_BYTES)
       throw new ProtocolViolation('too-much-asked')
+
     const first = wanted.find(({ file }) => file !== undefined)
     if (first?.file !== undefined) {
       const admission = this.#ports.uploads.admitRequest(this.#peer, first.file, first.block, crowd)
@@ -284,6 +305,7 @@ export class FileServerSession {
       }
       request.onEnd = admission.end
     }
+
     const requested = this.#memory.addRequest(request.id, lengths)
     for (const [i, each] of wanted.entries()) {
       const { file, index } = each
@@ -300,13 +322,16 @@ export class FileServerSession {
   ): void {
     const { id } = request
     request.roots.push(file.root)
+
     let unreported = 0
     const prepare = async (): Promise<Uint8Array[]> => {
       if (!file.has(block)) return [header({ type: 'refused', id, reason: 'not-found', block: index })]
+
       try {
         const memory = this.#memory.bufferFor(requested)
         const bytes = await file.read(block, memory.subarray(HEADROOM_BYTES))
         unreported = bytes.byteLength - skip
+
         const length = bytes.byteLength
         const { restricted, modified, executable } = file
         const traits = { modified, executable, private: file.private }
@@ -316,6 +341,7 @@ export class FileServerSession {
         return [header({ type: 'refused', id, reason: refusalFor(error), block: index })]
       }
     }
+
     const report = (bytes: number): void => {
       unreported -= bytes
       if (bytes > 0) this.#ports.uploads.onSent(this.#peer, file, bytes)
@@ -323,6 +349,7 @@ export class FileServerSession {
     const onSent = (): void => report(unreported)
     // Upload progress counts a block's last byte only in `onSent`, once the complete block has been sent.
     const onProgress = (bytes: number): void => report(Math.max(0, Math.min(bytes, unreported - 1)))
+
     this.#queue.add({ request, cost: requested.bytes, prepare, onSent, onProgress })
   }
 
@@ -340,6 +367,7 @@ export class FileServerSession {
 function inGroups(nodes: readonly Uint8Array[]): Uint8Array[][] {
   const groups: Uint8Array[][] = []
   let freeBytes = 0
+
   for (const node of nodes) {
     if (node.length > freeBytes || groups.length === 0) {
       groups.push([])
@@ -348,6 +376,7 @@ function inGroups(nodes: readonly Uint8Array[]): Uint8Array[][] {
     groups.at(-1)?.push(node)
     freeBytes -= node.length
   }
+
   return groups
 }
 
@@ -362,6 +391,7 @@ function header(message: FileResponse): Uint8Array {
 function joinInPlace(head: Uint8Array, bytes: Uint8Array, memory: Uint8Array): Uint8Array[] {
   const isInPlace = bytes.buffer === memory.buffer && bytes.byteOffset === memory.byteOffset + HEADROOM_BYTES
   if (!isInPlace || head.byteLength > HEADROOM_BYTES) return [head, bytes]
+
   const start = HEADROOM_BYTES - head.byteLength
   memory.set(head, start)
   return [memory.subarray(start, HEADROOM_BYTES + bytes.byteLength)]

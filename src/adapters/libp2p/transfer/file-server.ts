@@ -64,6 +64,7 @@ export class FileServer {
   async start(signal: AbortSignal): Promise<void> {
     this.#ended = new AbortController()
     signal.addEventListener('abort', () => this.#ended.abort(signal.reason), { signal: this.#ended.signal })
+
     await this.#options.protocols.handle(FILE, (frames, { peer }) => this.#serve(frames, peer))
     await this.#options.protocols.handle(HAVE_PROTOCOL_SPEC, (frames, { peer, signal }) =>
       reportPieces(frames, signal, {
@@ -77,6 +78,7 @@ export class FileServer {
   async stop(): Promise<void> {
     await this.#options.protocols.unhandle(FILE)
     await this.#options.protocols.unhandle(HAVE_PROTOCOL_SPEC)
+
     this.#ended.abort()
     await Promise.all([...this.#sessions].map(session => session.whenEnded))
   }
@@ -101,6 +103,7 @@ export class FileServer {
       drops: this.drops,
       onFailure: error => protocols.reportFailure(FILE, peer, error)
     })
+
     this.#sessions.add(session)
     uploads.onStreamOpened(peer)
     void session.run(this.#ended.signal).finally(() => {
@@ -112,10 +115,12 @@ export class FileServer {
   /** Returns the file from the first source that has it, so a complete file is preferred to a running download. */
   async #find(root: string, requester: PeerKey): Promise<ServedFile | undefined> {
     if (this.#options.isBlocked?.(root)) return undefined
+
     for (const source of this.#options.sources) {
       const file = await source.find(root, requester)
       if (file !== undefined) return file
     }
+
     return undefined
   }
 }

@@ -83,6 +83,7 @@ export class ShareSync implements ActiveShare {
     this.#ports = ports
     this.#files = new ShareFiles(saved, ports.index)
     this.published = new PublishedPaths(saved.id, ports.published, ports.onError)
+
     const share = {
       published: this.published,
       rescan: (path: string) => this.onFilesChanged([path]),
@@ -100,10 +101,12 @@ export class ShareSync implements ActiveShare {
       onFileFound: (path: string) => this.text.onFileFound(path),
       onChangeReported: (paths: readonly string[]) => this.text.indexer?.doubt(paths)
     }
+
     this.entries = new ShareEntries(share, ports)
     this.tags = new ShareTags(share, ports)
     this.text = new ShareText(share, ports)
     this.#hashing = new ShareHashing(share, ports, this.entries, (...hashed) => this.#onHashed(...hashed))
+
     this.#servedRows = {
       count: () => ports.index.section(saved.id)?.files ?? 0,
       cidAt: path => {
@@ -112,6 +115,7 @@ export class ShareSync implements ActiveShare {
       },
       all: () => this.entries.rowsBelow('')
     }
+
     this.#scan = new ShareScan(share, ports, this.#hashing, this.entries)
     ports.destinations.shares.add(this)
   }
@@ -146,6 +150,7 @@ export class ShareSync implements ActiveShare {
 
   setRecoveryStatus(kept: Share['kept'], remark: string | undefined): void {
     if (isDeepStrictEqual(kept, this.#kept) && remark === this.#recoveryRemark) return
+
     this.#recoveryRemark = remark
     this.#kept = kept
     this.#onProgress()
@@ -160,6 +165,7 @@ export class ShareSync implements ActiveShare {
     this.entries.onIndexLost()
     this.published.onRowsLost()
     this.onFilesChanged()
+
     queueMicrotask(() => {
       this.tags.restart()
       this.text.indexer?.reload()
@@ -173,6 +179,7 @@ export class ShareSync implements ActiveShare {
   async onDownloadFinished(download: FinishedDownload): Promise<void> {
     const { real, placed, withdrawn, isUpdate, nodes } = download
     await this.entries.fetched.add(pathInside(this.real, real).normalize(), download)
+
     const paths = [...placed, ...withdrawn]
     const isFew = isUpdate && paths.length <= MAX_RESCANNED_PATHS
     this.onFilesChanged((isFew ? paths : [real]).map(path => pathInside(this.real, path)))
@@ -184,6 +191,7 @@ export class ShareSync implements ActiveShare {
     const { saved, published } = this
     const { ledger, destinations } = this.#ports
     const groupFolder = saved.called ?? destinations.groupFolderName(dirname(saved.path))
+
     return ledger.classify(saved, {
       file,
       cid,
@@ -217,6 +225,7 @@ export class ShareSync implements ActiveShare {
     const rows = [...this.entries.rowsBelow('')]
       .flat()
       .filter(({ path, withheld }) => !withheld && !this.#files.get(path))
+
     return [
       ...rows.flatMap(({ path, file, cid }) => (file ? { path, file, cid } : [])),
       ...this.#files.values()
@@ -238,6 +247,7 @@ export class ShareSync implements ActiveShare {
       if (file !== undefined && stored !== undefined && isSameFileVersion(file, stored))
         files.push({ file, cid })
     }
+
     await this.#ports.ledger.allowPublishing(this.saved.id, files)
     if (files.length > 0) this.onFilesChanged()
   }
@@ -262,20 +272,25 @@ export class ShareSync implements ActiveShare {
       remarks: [...notes.remarks, ...files.remarks],
       ...this.#listWaitingFiles()
     }
+
     if (this.saved.includeReceived) view.includeReceived = true
     // `kept` describes the share's files that can be recovered from peers. If their number is unknown, it is shown only while
     // they are being fetched or the shared folder is missing.
     if (this.#kept && (this.#kept.files !== null || this.#kept.isFetching || this.isMissing))
       view.kept = this.#kept
     if (this.#recoveryRemark !== undefined) view.remarks = [...view.remarks, this.#recoveryRemark]
+
     if (this.#ports.ledger.gapFor(this.saved) !== undefined && this.#scan.disks.missingMountPoints.size > 0)
       view.remarks = [...view.remarks, `${UNMOUNTED_DISK_MESSAGE} ${this.saved.id}`]
     if (this.#kept?.isFetching && this.saved.isLacking) view.warning = null
+
     const single = this.#files.get('') ?? this.entries.row('')
     if (single?.file !== undefined && this.#ports.ledger.has(single.file, single.cid ?? ''))
       view.remarks = [...view.remarks, RECEIVED_PRIVATELY_MESSAGE]
+
     const done = { files: view.hashed, bytes: this.#files.hashedBytes }
     if (view.pending > 0) view.progress = this.#hashing.progress(view, done)
+
     return this.entries.withRootCidFields(this.text.withTextStatus(this.tags.withTagStatus(view)))
   }
 
@@ -288,6 +303,7 @@ export class ShareSync implements ActiveShare {
     const mayBeRestored = this.#ports.ledger.isUnconfirmed || this.saved.doubt !== undefined
     const hasVersion = this.#files.hashedCount > 0 || this.#isEmptied()
     const isComplete = this.#isSettled() && this.#isCompared() && folder.isCurrent && hasVersion
+
     return {
       root: isComplete && !this.#isBlocked(path) ? this.entries.folderAt(path)?.cid : undefined,
       unreadable: this.unavailablePathsIn(path),
@@ -310,6 +326,7 @@ export class ShareSync implements ActiveShare {
         for (const folder of ['', ...foldersAbove(path)]) all.set(folder, (all.get(folder) ?? 0) + 1)
       return all
     }
+
     return folder => {
       counts ??= countAll()
       return Math.max(
@@ -415,11 +432,13 @@ export class ShareSync implements ActiveShare {
     const { root, disks } = this.#scan
     const isOffline = typeof (await root.inspect()) === 'string' || (await disks.hasChanged(root.realPath))
     await this.whenIdle()
+
     if (isOffline || root.isMissing || this.#abort.signal.aborted) return undefined
     if (!this.#files.areAllPendingFilesBusy)
       throw conflictError(
         `nothing was confirmed, because hashing is paused and ${this.real} has unchecked files; first run: p2pnode scan --resume`
       )
+
     const isClassified = this.isFullyIndexed && this.#unavailableReason('') === undefined
     return isClassified
       ? [...new Set([...this.unconfirmedPaths(), ...this.#files.deferredFiles.keys()])]
@@ -429,8 +448,10 @@ export class ShareSync implements ActiveShare {
   /** Whether a folder is a different directory from the share's root, and contains none of the share's published paths. */
   async isUnrelatedTo(root: RootMetadata): Promise<boolean> {
     if (root.kind !== 'folder' || isRootOf(this.saved, root)) return false
+
     const has = async (path: string): Promise<boolean> =>
       (await this.#ports.scanner.inspect(join(root.real, path))) !== 'missing'
+
     const byFolder = Map.groupBy(this.published.paths(), path => dirname(path))
     for (const [folder, paths] of byFolder)
       for (const path of (await has(folder)) ? paths : []) if (await has(path)) return false
@@ -441,9 +462,11 @@ export class ShareSync implements ActiveShare {
   async close(): Promise<void> {
     this.#abort.abort(new Error('the share is closed'))
     this.#wakeIdle()
+
     await Promise.all([this.#scan.close(), this.text.close()])
     await Promise.all([this.tags.close(), this.#comparing])
     await this.entries.close()
+
     this.published.save()
     this.#ports.destinations.shares.delete(this)
   }
@@ -471,9 +494,11 @@ export class ShareSync implements ActiveShare {
     if (this.#abort.signal.aborted) return true
     if (isRunning) return false
     if (this.entries.rows.isBusy || this.entries.isAnnouncing) return false
+
     if (root.isMissing) return true
     if (this.#files.pendingCount > 0 && this.#ports.queue.isPaused) return true
     if (!this.#files.areAllPendingFilesBusy) return false
+
     if (root.kind !== 'folder') return this.#files.pendingCount === 0
     return this.#isSettled() && this.#comparing === undefined && this.entries.folder.isCurrent
   }
@@ -489,6 +514,7 @@ export class ShareSync implements ActiveShare {
   #isSettled(): boolean {
     const { isRunning, root } = this.#scan
     if (root.kind !== 'folder' || root.isMissing || isRunning || this.#abort.signal.aborted) return false
+
     return this.#files.pendingCount === this.#files.deferredFiles.size && !this.entries.isBusy
   }
 
@@ -516,6 +542,7 @@ export class ShareSync implements ActiveShare {
   #unavailableReason(path: string): UnavailableReason | undefined {
     if (this.isDiskMissing(path)) return 'disk-missing'
     if (this.#scan.missingPaths.has(path) && !this.entries.hasFolder(path)) return 'lacking'
+
     const files = this.#files
     // The path exists but cannot be shared, e.g. because it is a pipe or a symlink that points outside the share.
     const isUnshareable = (files.hasError(path) || files.deadLinks.has(path)) && !this.entries.hasFolder(path)
@@ -532,6 +559,7 @@ export class ShareSync implements ActiveShare {
         .flatMap(([path, { why }]) => (why === 'lacking' ? [] : [{ path, why, wasPublished: true }])),
       ...unpublished.map(([path, why]) => ({ path, why, wasPublished: false }))
     ]
+
     const waiting = all.slice(0, MAX_WAITING)
     return waiting.length === 0 ? {} : { waiting, moreWaiting: all.length - waiting.length }
   }
@@ -556,20 +584,25 @@ export class ShareSync implements ActiveShare {
       }
       this.published.classifyAbsentPaths(path => this.#unavailableReason(path))
     }
+
     this.entries.folder.scheduleBuild()
   }
 
   #onChange(): void {
     this.#hashing.refillQueue()
+
     const { pendingCount, unhashedCount, deferredFiles } = this.#files
     this.#onProgress()
+
     if (!this.entries.rows.isBusy) this.tags.resume()
     else if (unhashedCount === deferredFiles.size && !this.#scan.isRunning) this.entries.rows.flush()
     if (!this.#scan.isRunning) this.text.indexer?.onScanned()
     this.text.indexer?.resume()
+
     if (pendingCount === 0) this.#hashing.resetMeter()
     if (pendingCount > deferredFiles.size) this.entries.folder.cancelScheduledBuild()
     else if (this.#isSettled()) this.#settle()
+
     if (this.#isIdle()) this.#wakeIdle()
   }
 }

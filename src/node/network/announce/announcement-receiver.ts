@@ -85,6 +85,7 @@ export class AnnouncementReceiver {
   async onHeads(from: PeerKey, heads: readonly HeadNotice[], areKept = false): Promise<void> {
     const { known, opener, clock, onVerdict, log } = this.#init
     let checks = 0
+
     for (const { envelope, hops, noPages, ageS } of heads) {
       if (!opener.isCached(envelope)) {
         if (!this.#headRates.forPeer(from, clock.now()).take(1, clock.now())) {
@@ -93,14 +94,17 @@ export class AnnouncementReceiver {
         }
         if (++checks % CHECKS_PER_TICK === 0) await yieldToOthers()
       }
+
       const opened = await opener.verify(envelope)
       if (opened.kind === 'bad') {
         this.counts.add(`head-${opened.reason}`)
         log?.(`announce: push from ${from}, dropped: ${opened.reason}`)
         return
       }
+
       if (this.#init.isBlocked?.(opened.signed.head.provider)) continue
       if (!this.#isCurrent(opened.signed, from, areKept && !noPages) || areKept) continue
+
       const verdict = known.onHead(opened.signed, hops, from, clock.now(), noPages, ageS)
       log?.(`announce: ${headText(opened.signed.head)} pushed by ${from}, ${verdictText(verdict)}`)
       if (verdict.kind !== 'refused') onVerdict(verdict, false)
@@ -118,6 +122,7 @@ export class AnnouncementReceiver {
     if (!this.#announcementRates.forPeer(from, clock.now()).take(1, clock.now()))
       return drop('over-rate', 'unread')
     if (bytes.length > MAX_ANNOUNCEMENT_BYTES) return drop('too-long', 'reject')
+
     const announcement = tryOrUndefined(WireError, () => decodeAnnouncement(bytes))
     if (announcement == null) return drop('malformed', 'reject')
 
@@ -160,6 +165,7 @@ export class AnnouncementReceiver {
       if (!verdict.complete && announcement.added.length > 0)
         this.#init.onHints?.(verdict.provider, announcement.added)
     }
+
     if (forward !== 'forward')
       return [this.#countVerdict(`announcement-${forward}`, 'ignore'), `not forwarded: ${forward}`]
 

@@ -103,14 +103,17 @@ export class ConnectionSupervisor {
   async start(signal: AbortSignal): Promise<void> {
     this.#signal = signal
     this.#startedAt = this.#options.clock.timers.uptime()
+
     const now = this.#options.clock.steadyNow()
     for (const address of this.#options.bootstrap) this.#addAddress(address, now)
+
     // Add members by PeerId, so that all their addresses are tried, including those learned later.
     for (const [peer, addresses] of Map.groupBy(this.#options.members ?? [], this.#options.peerOf)) {
       if (peer === undefined) continue
       await this.#options.contacts.remember(peer, addresses)
       this.#book.add({ peer, source: 'user' }, now)
     }
+
     if (this.#options.dial) {
       for (const { peer, role } of await this.#options.contacts.storedPeers()) {
         this.#book.add({ peer, source: 'memory', wasNeighbour: role !== 'none' }, now)
@@ -118,6 +121,7 @@ export class ConnectionSupervisor {
         if (role === 'replacement') this.#history.onReplacement(peer)
       }
     }
+
     this.#ticks.start()
     this.tick()
   }
@@ -135,11 +139,13 @@ export class ConnectionSupervisor {
   remainingJoinMs(): number {
     // A node that gets no neighbour can still search through the word index.
     if (this.#wasRefused || this.#maxChosen === 0) return 0
+
     const { bootstrap, discovers } = this.#options
     const windowMs = bootstrap.length > 0 ? BOOTSTRAP_JOIN_MS : discovers === true ? LAN_JOIN_MS : 0
     const isConnecting =
       this.#linking.size > 0 ||
       (this.#dialling.size > 0 && this.#options.clock.timers.uptime() - this.#startedAt < LAN_JOIN_MS)
+
     return isConnecting
       ? TICK_MS
       : Math.min(TICK_MS, this.#startedAt + windowMs - this.#options.clock.timers.uptime())
@@ -147,6 +153,7 @@ export class ConnectionSupervisor {
 
   warnings(): Warning[] {
     if (this.#full.size === 0 || this.#options.links.neighbours().length > 0) return []
+
     return [
       {
         reason: 'peers-full',
@@ -160,6 +167,7 @@ export class ConnectionSupervisor {
   async onDiscovered(peer: PeerKey, addresses: string[], from: PeerKey | 'lan'): Promise<void> {
     if (!this.#options.dial || peer === this.#options.self) return
     if (!(await this.#options.contacts.addDiscoveredAddresses(peer, addresses, from))) return
+
     const source = from === 'lan' ? 'lan' : 'referral'
     const how = from === 'lan' ? 'found on the LAN' : `referred by ${from}`
     if (!this.#book.has(peer)) this.#options.log(`discovery: ${peer}, ${how}`)
@@ -172,12 +180,14 @@ export class ConnectionSupervisor {
   async connect(address: string, signal: AbortSignal): Promise<PeerKey> {
     const known = this.#options.peerOf(address)
     if (known !== undefined) this.#disconnected.delete(known)
+
     const onReached = (peer: PeerKey): void => {
       this.#disconnected.delete(peer)
       this.#onNamedPeer(peer)
     }
     const peer = await this.#dialAndLog({ address, onReached }, SOURCE_TEXTS.user, signal)
     await this.#openLink(peer, signal)
+
     // A peer that rejects this node closes the connection once the handshake has identified it.
     if (!this.#options.contacts.list().some(contact => contact.peer === peer)) {
       throw new Error(
@@ -358,6 +368,7 @@ export class ConnectionSupervisor {
     const peer = await this.#dialEveryAddress(candidate, signal)
     this.#dialling.delete(key)
     if (signal.aborted) return
+
     if (peer !== undefined) {
       for (const each of [key, ...candidate.addresses]) this.failures.delete(each)
       this.#book.onConnected(key, peer, clock.steadyNow())
@@ -434,8 +445,10 @@ export class ConnectionSupervisor {
   /** Opens a search link, or joins the attempt in flight. Resolves when the peer has responded or the attempt has failed. */
   #openLink(peer: PeerKey, signal: AbortSignal): Promise<void> {
     if (this.#options.links.neighbours().includes(peer)) return Promise.resolve()
+
     const inFlight = this.#linking.get(peer)
     if (inFlight !== undefined) return inFlight
+
     const attempt = this.#requestLink(peer, signal).finally(() => this.#linking.delete(peer))
     this.#linking.set(peer, attempt)
     return attempt
@@ -445,10 +458,12 @@ export class ConnectionSupervisor {
     try {
       using limit = timeLimit(this.#options.clock, DIAL_TIMEOUT_MS, signal)
       const outcome = await this.#options.links.open(peer, limit.signal)
+
       const delayMs = outcome === 'neighbour' ? LINK_RETRY_MS : refusalDelayMs(outcome.retryAfterS)
       if (outcome !== 'neighbour' && outcome.refused === 'full') this.#full.add(peer)
       else this.#full.delete(peer)
       this.#linkAt.set(peer, this.#options.clock.steadyNow() + delayMs)
+
       if (outcome !== 'neighbour') await this.#onRefused(peer, outcome.refused, outcome.addresses)
     } catch (err) {
       this.#linkAt.set(peer, this.#options.clock.steadyNow() + LINK_RETRY_MS)
@@ -460,6 +475,7 @@ export class ConnectionSupervisor {
     this.#wasRefused = true
     this.#answered.add(peer)
     if (this.#history.lost.has(peer)) this.#forgetNeighbour(peer)
+
     this.#options.log(`neighbour: link to ${peer}, refused: ${reason}`)
     for (const address of addresses) {
       const other = this.#options.peerOf(address)
