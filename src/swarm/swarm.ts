@@ -372,8 +372,10 @@ export class Swarm {
 
     for (const source of [...this.#sources.values()]) {
       const timeouts = this.#timeouts.get(source.peer) ?? 0
-      if (source.requested.size === 0 || now - source.lastActiveAt <= silenceTimeoutMs(source, timeouts, now))
-        continue
+      const isResponsive =
+        source.requested.size === 0 || now - source.lastActiveAt <= silenceTimeoutMs(source, timeouts, now)
+      if (isResponsive) continue
+
       setMostRecent(this.#timeouts, source.peer, timeouts + 1, MAX_SOURCES)
       this.#dropSource(source.peer, 'timeout')
     }
@@ -386,10 +388,7 @@ export class Swarm {
     return [...this.#sources.values()].map(source => ({
       peer: source.peer,
       rate: source.meter.rate(now),
-      state:
-        source.busyUntil > now
-          ? { status: 'busy', position: source.position }
-          : { status: source.requested.size > 0 ? 'active' : 'waiting' }
+      state: activityOf(source, now)
     }))
   }
 
@@ -425,8 +424,8 @@ export class Swarm {
       for (const source of candidates) {
         const { peer, cursor } = source
         const window = peer === this.orderedSource ? MAX_REQUEST_WINDOW : requestWindowOf(source, now)
-        const block =
-          left > 0 && source.requested.size < window ? this.#pickBlock(source, capacity > 0, now) : undefined
+        const hasRoom = left > 0 && source.requested.size < window
+        const block = hasRoom ? this.#pickBlock(source, capacity > 0, now) : undefined
 
         if (block === undefined || !admit(this.#planRequest(peer, block))) {
           if (block !== undefined) source.cursor = cursor
@@ -503,7 +502,9 @@ export class Swarm {
     let best: number | undefined
     let bestDistance = Number.POSITIVE_INFINITY
     for (const [reader, position] of this.#readers) {
-      if ((typeof reader !== 'symbol') !== isAhead) continue
+      const isReadAhead = typeof reader !== 'symbol'
+      if (isReadAhead !== isAhead) continue
+
       const { block } = this.#table.pickFirst(source.have, position)
 
       if (block === undefined || block - position >= bestDistance) continue
@@ -600,4 +601,9 @@ export class Swarm {
     this.removeSource(peer)
     this.#actions.push({ kind: 'drop', peer, reason })
   }
+}
+
+function activityOf(source: SwarmSource, now: number): SourceActivity {
+  if (source.busyUntil > now) return { status: 'busy', position: source.position }
+  return { status: source.requested.size > 0 ? 'active' : 'waiting' }
 }

@@ -223,7 +223,8 @@ function prepare({ part, bytes, size, traits = {} }: FileToFinalize): number {
 
 /** Sets the date and mode. Ignores errors from a disk that does not support them, because only the content matters. */
 function setTraits(fd: number, traits: FileAttributes): void {
-  if (traits.modified === undefined && traits.executable === undefined && !traits.private) return
+  const hasTraits = traits.modified !== undefined || traits.executable !== undefined || traits.private
+  if (!hasTraits) return
 
   try {
     const head = Buffer.alloc(MAGIC_NUMBER_BYTES)

@@ -129,15 +129,14 @@ export class LanDiscovery {
     const failed = lan.filter(({ failure }) => failure !== undefined)
     const ipv4 = failed.filter(({ own }) => own.family === 'IPv4')
 
-    const unsent = (ipv4.length === 0 && failed.length === lan.length ? failed : ipv4).map(
-      ({ own, failure }) => {
-        const isDenied = this.#system.platform === 'darwin' && failure?.code === 'EHOSTUNREACH'
-        const advice = isDenied
-          ? LOCAL_NETWORK_HINT
-          : 'check that no firewall or VPN blocks outgoing UDP to port 5353'
-        return `LAN discovery cannot send from ${own.address} (${failure?.code ?? failure?.message}); ${advice}`
-      }
-    )
+    const reportsIpv6 = ipv4.length === 0 && failed.length === lan.length
+    const unsent = (reportsIpv6 ? failed : ipv4).map(({ own, failure }) => {
+      const isDenied = this.#system.platform === 'darwin' && failure?.code === 'EHOSTUNREACH'
+      const advice = isDenied
+        ? LOCAL_NETWORK_HINT
+        : 'check that no firewall or VPN blocks outgoing UDP to port 5353'
+      return `LAN discovery cannot send from ${own.address} (${failure?.code ?? failure?.message}); ${advice}`
+    })
 
     return [...this.#socketFailures.values(), ...unsent]
   }
@@ -388,7 +387,9 @@ function parseDnsaddr(
     const address = multiaddr(text.slice('dnsaddr='.length))
     const ip = ipOf(address)
     if (ip === undefined || hasIpv6Zone(address)) return []
-    if (scopeOf(address) !== 'public' && !isInNetworkOf(ip, linkInterfaces)) return []
+
+    const isInOtherPrivateNetwork = scopeOf(address) !== 'public' && !isInNetworkOf(ip, linkInterfaces)
+    if (isInOtherPrivateNetwork) return []
 
     if (!ip.includes(':') || !isLinkLocal(ip)) return [address]
     return own.family === 'IPv6' ? [multiaddr(`/ip6zone/${zoneOf(own)}${address}`)] : []

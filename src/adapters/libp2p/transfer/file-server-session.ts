@@ -261,7 +261,9 @@ export class FileServerSession {
     requested: Extract<FileRequest, { type: 'get-blocks' }>
   ): void {
     const { blocks, skip = 0 } = requested
-    if (blocks.some(block => block >= file.blocks) || skip > blockLength(file.size, blocks[0] as number)) {
+    const isOutOfRange =
+      blocks.some(block => block >= file.blocks) || skip > blockLength(file.size, blocks[0] as number)
+    if (isOutOfRange) {
       this.#refuse(request, 'bad-request')
       return
     }

@@ -280,13 +280,15 @@ export class ShareSync implements ActiveShare {
       view.kept = this.#kept
     if (this.#recoveryRemark !== undefined) view.remarks = [...view.remarks, this.#recoveryRemark]
 
-    if (this.#ports.ledger.gapFor(this.saved) !== undefined && this.#scan.disks.missingMountPoints.size > 0)
-      view.remarks = [...view.remarks, `${UNMOUNTED_DISK_MESSAGE} ${this.saved.id}`]
+    const hasUnmountedDiskInGap =
+      this.#ports.ledger.gapFor(this.saved) !== undefined && this.#scan.disks.missingMountPoints.size > 0
+    if (hasUnmountedDiskInGap) view.remarks = [...view.remarks, `${UNMOUNTED_DISK_MESSAGE} ${this.saved.id}`]
     if (this.#kept?.isFetching && this.saved.isLacking) view.warning = null
 
     const single = this.#files.get('') ?? this.entries.row('')
-    if (single?.file !== undefined && this.#ports.ledger.has(single.file, single.cid ?? ''))
-      view.remarks = [...view.remarks, RECEIVED_PRIVATELY_MESSAGE]
+    const wasReceivedPrivately =
+      single?.file !== undefined && this.#ports.ledger.has(single.file, single.cid ?? '')
+    if (wasReceivedPrivately) view.remarks = [...view.remarks, RECEIVED_PRIVATELY_MESSAGE]
 
     const done = { files: view.hashed, bytes: this.#files.hashedBytes }
     if (view.pending > 0) view.progress = this.#hashing.progress(view, done)

@@ -103,7 +103,8 @@ export class AnnouncementReceiver {
       }
 
       if (this.#init.isBlocked?.(opened.signed.head.provider)) continue
-      if (!this.#isCurrent(opened.signed, from, areKept && !noPages) || areKept) continue
+      const isCurrent = this.#isCurrent(opened.signed, from, areKept && !noPages)
+      if (!isCurrent || areKept) continue
 
       const verdict = known.onHead(opened.signed, hops, from, clock.now(), noPages, ageS)
       log?.(`announce: ${headText(opened.signed.head)} pushed by ${from}, ${verdictText(verdict)}`)
@@ -119,8 +120,8 @@ export class AnnouncementReceiver {
       return this.#countVerdict(`announcement-${reason}`, verdict)
     }
 
-    if (!this.#announcementRates.forPeer(from, clock.now()).take(1, clock.now()))
-      return drop('over-rate', 'unread')
+    const isWithinRate = this.#announcementRates.forPeer(from, clock.now()).take(1, clock.now())
+    if (!isWithinRate) return drop('over-rate', 'unread')
     if (bytes.length > MAX_ANNOUNCEMENT_BYTES) return drop('too-long', 'reject')
 
     const announcement = tryOrUndefined(WireError, () => decodeAnnouncement(bytes))
@@ -152,8 +153,8 @@ export class AnnouncementReceiver {
     if (verdict.kind === 'refused') {
       if (verdict.reason === 'bad-ttl') return ['reject', 'not forwarded: bad-ttl']
       // Announcements can arrive out of order and clocks can be wrong, so the sender is not penalised.
-      if (['old-seq', 'too-old', 'future-seq', 'own'].includes(verdict.reason))
-        return ['ignore', `not forwarded: ${verdict.reason}`]
+      const isBlameless = ['old-seq', 'too-old', 'future-seq', 'own'].includes(verdict.reason)
+      if (isBlameless) return ['ignore', `not forwarded: ${verdict.reason}`]
     }
 
     const forward = this.#budget.take(from, sizeBytes, clock.now())

@@ -141,7 +141,8 @@ export class ConnectionSupervisor {
     if (this.#wasRefused || this.#maxChosen === 0) return 0
 
     const { bootstrap, discovers } = this.#options
-    const windowMs = bootstrap.length > 0 ? BOOTSTRAP_JOIN_MS : discovers === true ? LAN_JOIN_MS : 0
+    const lanWindowMs = discovers === true ? LAN_JOIN_MS : 0
+    const windowMs = bootstrap.length > 0 ? BOOTSTRAP_JOIN_MS : lanWindowMs
     const isConnecting =
       this.#linking.size > 0 ||
       (this.#dialling.size > 0 && this.#options.clock.timers.uptime() - this.#startedAt < LAN_JOIN_MS)
@@ -189,7 +190,8 @@ export class ConnectionSupervisor {
     await this.#openLink(peer, signal)
 
     // A peer that rejects this node closes the connection once the handshake has identified it.
-    if (!this.#options.contacts.list().some(contact => contact.peer === peer)) {
+    const isStillConnected = this.#options.contacts.list().some(contact => contact.peer === peer)
+    if (!isStillConnected) {
       throw new Error(
         'it closed the connection immediately; its user may have disconnected or blocked this node'
       )
@@ -460,7 +462,8 @@ export class ConnectionSupervisor {
       const outcome = await this.#options.links.open(peer, limit.signal)
 
       const delayMs = outcome === 'neighbour' ? LINK_RETRY_MS : refusalDelayMs(outcome.retryAfterS)
-      if (outcome !== 'neighbour' && outcome.refused === 'full') this.#full.add(peer)
+      const isFull = outcome !== 'neighbour' && outcome.refused === 'full'
+      if (isFull) this.#full.add(peer)
       else this.#full.delete(peer)
       this.#linkAt.set(peer, this.#options.clock.steadyNow() + delayMs)
 
