@@ -38,6 +38,7 @@ export function nodesBySlotPath(nodes: readonly Uint8Array[]): Map<string, Uint8
     for (const [i, node] of nodes.entries())
       for (const link of decodeDirectoryNode(node).shards)
         slotPaths.push(childSlotPath(slotPaths[i] as string, link))
+
   return new Map(nodes.map((node, i) => [slotPaths[i] as string, node]))
 }
 
@@ -50,12 +51,15 @@ export function changedLinks(old: NodeLookup, next: NodeLookup): ChangedLinks {
   const [before, after] = [new Map<string, DirectoryLink>(), new Map<string, DirectoryLink>()]
   const nodes: ChangedLinks['nodes'] = new Map()
   const queue = [{ slots: '', isThere: true }]
+
   for (const { slots, isThere } of queue) {
     const [oldNode, newNode] = [old(slots), isThere ? next(slots) : undefined]
     const [a, b] = [oldNode && decodeDirectoryNode(oldNode), newNode && decodeDirectoryNode(newNode)]
     nodes.set(slots, newNode ?? null)
+
     for (const link of a?.entries ?? []) before.set(link.name, link)
     for (const link of b?.entries ?? []) after.set(link.name, link)
+
     const left = new Map(a?.shards.map(link => [link.name, link]))
     for (const link of b?.shards ?? []) {
       if (!isSame(left.get(link.name), link)) queue.push({ slots: childSlotPath(slots, link), isThere: true })
@@ -63,6 +67,7 @@ export function changedLinks(old: NodeLookup, next: NodeLookup): ChangedLinks {
     }
     for (const link of left.values()) queue.push({ slots: childSlotPath(slots, link), isThere: false })
   }
+
   return {
     changed: [...after.values()].filter(link => !isSame(before.get(link.name), link)),
     removed: [...before.keys()].filter(name => !after.has(name)),

@@ -98,6 +98,7 @@ export class DownloadJob implements Job {
     this.#bytesDone = task.bytesDone
     this.#startedAt = ports.clock.steadyNow()
     this.#lastSourceAt = this.#startedAt
+
     this.#fetcher = new BlockFetcher(task.cid, pool, {
       ...ports,
       isInFolder: options.folder !== undefined,
@@ -214,6 +215,7 @@ export class DownloadJob implements Job {
   servedFile(): ServedFile | undefined {
     const [{ cid, name }, size] = [this.#task, this.#size]
     if (this.#fetch === undefined || size === null) return undefined
+
     const { manifest, blocks, part } = this.#fetch
     return {
       root: cid,
@@ -240,11 +242,14 @@ export class DownloadJob implements Job {
   async run(signal: AbortSignal): Promise<DownloadedFile> {
     const cancelTimer = this.#ports.clock.timers.every(TICK_MS, () => this.#tick(), KEEP_ALIVE)
     const working = this.#startFetching()
+
     try {
       const complete = await abortable(this.#complete.promise, signal)
       await this.#stop(working)
+
       const result = await this.#finish(complete)
       if (this.#options.folder !== undefined) return result
+
       await this.#placement?.finish()
       return { ...result, updated: this.#placement?.report() }
     } finally {
@@ -271,6 +276,7 @@ export class DownloadJob implements Job {
       await this.#prepareOnce(savedManifest.size, savedManifest).catch(() => undefined)
     else if (this.#options.size !== undefined)
       await this.#openPartFileOnce(this.#options.size).catch(this.#complete.reject)
+
     if (!this.isEnding) this.#fetcher.start()
   }
 
@@ -286,15 +292,19 @@ export class DownloadJob implements Job {
     const [{ id }, size] = [this.#task, this.#size]
     const { files } = this.#ports
     const [target, placement] = [this.#target, this.#placement as LocalCopyUpdater]
+
     if ('outcome' in complete) {
       await files.remove({ id, target })
       return complete
     }
+
     const { manifest, part } = complete
     placement.markFinalizing([target])
     const how = await placement.prepareToFinalize(target, this.#traits)
+
     const { path, placed, stamp } = await part.finish(size ?? 0, how.onExists, how.traits)
     if (!placed) await files.remove({ id, target })
+
     const result: DownloadedFile = {
       path,
       stamp,
@@ -309,9 +319,11 @@ export class DownloadJob implements Job {
     const now = this.#ports.clock.steadyNow()
     this.pool.retry()
     this.#fetcher.pump()
+
     // Reports progress even if no data has arrived, so that the displayed transfer rate falls.
     if (this.state === 'downloading') this.#ports.onChange()
     this.#fetch?.blocks.tick(now)
+
     if (this.canProgress) this.#lastSourceAt = now
     else if (now - this.#lastSourceAt >= (this.#options.folder?.patienceMs ?? Infinity))
       this.#complete.reject(this.problem)
@@ -328,10 +340,12 @@ export class DownloadJob implements Job {
       const part = await this.#openPartFileOnce(size)
       if (part === undefined) throw new Error('the file already exists')
       if (size !== null) this.#setSize(size)
+
       // The part file of an encrypted file holds other bytes than its blocks. Where gaps are costly, zeros arrive in their turn.
       const skipsZeros = this.#task.key === undefined && !part.hasCostlyGaps
       const zeros = skipsZeros ? zeroBlocksOf(manifest) : new Bitset(manifest.blocks)
       const flags = await this.#verifyPart(part, manifest, zeros)
+
       const { sequential } = this.#task
       const { random } = this.#ports
       const { checkpoints } = this.#options
@@ -344,11 +358,14 @@ export class DownloadJob implements Job {
       const isInFolder = this.#options.folder !== undefined
       const order = part.hasCostlyGaps ? [...Array(manifest.blocks).keys()] : []
       const swarm = new Swarm({ blocks: manifest.blocks, done: flags, sequential, isInFolder, order }, random)
+
       for (const [reader, block] of this.#readers) swarm.setReaderPosition(reader, block)
       const fetch: Fetch = { manifest, part, blocks, swarm }
       this.#phase = { step: 'fetching', ...fetch }
+
       this.#log = this.#options.folder?.log ?? new PieceLog(manifest.blocks)
       for (let block = 0; block < flags.size; block++) if (flags.has(block)) this.#log.add(block)
+
       this.#fetcher.begin({
         swarm,
         blocks: manifest.blocks,
@@ -385,6 +402,7 @@ export class DownloadJob implements Job {
     const [{ cid }, target] = [this.#task, this.#target]
     const { manifest, blocks } = fetch
     if (manifest.blocks === 1 || (await this.#ports.findLocal(cid)) !== undefined) return
+
     const save = (block: number, bytes: Uint8Array<ArrayBuffer>): Promise<boolean> =>
       this.#storeBlock(fetch, block, { kind: 'block', bytes })
     await this.#runInVerifyingPhase(
@@ -403,6 +421,7 @@ export class DownloadJob implements Job {
     const { files } = this.#ports
     const isStandalone = this.#options.folder === undefined
     const found = isStandalone ? await this.#runInVerifyingPhase(this.#plan(size)) : undefined
+
     if (found === undefined) {
       const part = { id, target: this.#target }
       const allocated = isStandalone && size !== null ? await files.allocatedBytes(part) : 0
@@ -410,6 +429,7 @@ export class DownloadJob implements Job {
       if (isStandalone) await this.#ports.reserve((size ?? 1) - Math.max(this.#bytesDone, allocated))
       return await files.open({ ...part, key, size: size ?? undefined })
     }
+
     this.#setSize(found.manifest.size)
     this.#bytesDone = found.manifest.size
     this.#complete.resolve(found)
@@ -424,6 +444,7 @@ export class DownloadJob implements Job {
       const message = `${target} is a folder and cannot be overwritten by a file`
       throw new NodeError({ code: 'conflict', message })
     }
+
     const placement = await this.#ports.plan({ size })
     this.#placement = placement
     const [[missing], [existing], [failure]] = [
@@ -432,6 +453,7 @@ export class DownloadJob implements Job {
       placement.failures()
     ]
     if (failure !== undefined) throw failure
+
     this.#target = missing?.target ?? target
     if (missing !== undefined) return undefined
     if (existing !== undefined)
@@ -450,6 +472,7 @@ export class DownloadJob implements Job {
       verifiedBytes += bytes
       this.#ports.onChange()
     }
+
     const saved = this.#options.flags
     const flags =
       saved === undefined
@@ -457,6 +480,7 @@ export class DownloadJob implements Job {
         : await this.#runInVerifyingPhase(
             reverifyBlocks(part, manifest, { saved, zeros }, onBlock, this.#ended.signal)
           )
+
     // Until verification ends, `bytesDone` reports the earlier run's progress.
     this.#bytesDone = verifiedBytes
     return flags
@@ -481,16 +505,21 @@ export class DownloadJob implements Job {
     const { length } = bytes
     const traits = this.#task.key === undefined ? stated : { ...stated, private: true }
     if (traits?.private && !this.#traits.private) await part.makePrivate()
+
     if (!(await part.write(block, bytes, manifest.digest(block)))) return false
     if (blocks.flags.has(block)) return true
+
     this.#traits = mergeFileAttributes(this.#traits, traits)
     if (manifest.blocks === 1) this.#setSize(length)
+
     const now = this.#ports.clock.steadyNow()
     this.#bytesDone += length
     this.#lastSourceAt = now
     if (this.#fetch !== undefined) this.#firstBlockAt ??= now
+
     blocks.add(block, length, now)
     this.#log?.add(block)
+
     this.#ports.onChange()
     if (blocks.isComplete) this.#complete.resolve({ manifest, part })
     return true

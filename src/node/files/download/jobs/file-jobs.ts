@@ -64,8 +64,10 @@ export class FileJobs {
         state: isBanned ? known.state : state
       })
     }
+
     for (const view of this.#contributions.values()) add(view)
     for (const job of this.running.values()) job.sources.forEach(add)
+
     return [...all.values()]
   }
 
@@ -80,6 +82,7 @@ export class FileJobs {
     const sources = this.#pool.views().map(toDownloadSource)
     const task = { ...wanted, id, onExists, sequential, sourcePolicy, sources, size: null, bytesDone: 0 }
     const mayHaveSome = wanted.isLarge && !isNew
+
     const onChange = (): void => {
       // Only large files count, because a single-block file has a source even before that peer has confirmed that it has the
       // block.
@@ -95,14 +98,17 @@ export class FileJobs {
         placement
       }
     }
+
     const rank = this.#startedJobs++
     const requester: JobPorts['requester'] = wake => this.#ports.requester(wake, rank)
     const ports = { ...this.#ports, onChange, requester, folderPool: this.#pool }
     const job: DownloadJob = new DownloadJob(task, new SourcePool(task, ports), ports, options)
+
     const stop = new AbortController()
     this.running.set(wanted, job)
     this.#stops.set(wanted, stop)
     for (const [reader, block] of this.#readers.get(wanted.cid) ?? []) job.setReadPosition(reader, block)
+
     try {
       return await job.run(AbortSignal.any([signal, stop.signal]))
     } catch (error) {
@@ -111,6 +117,7 @@ export class FileJobs {
     } finally {
       this.running.delete(wanted)
       this.#stops.delete(wanted)
+
       if (job.pool.isRefusedByAll) this.#refused.add(wanted)
       else this.#refused.delete(wanted)
       for (const view of job.sources) this.#recordSource(view)

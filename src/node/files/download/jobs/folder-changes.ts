@@ -35,6 +35,7 @@ export function baseVersionOf(
 ): LocalVersion | undefined {
   if (copy === undefined || !copy.isFolder || Iterator.from(placed.rows(copy.id)).next().done)
     return undefined
+
   const isDifference =
     record.update !== undefined &&
     copy.hasFinished === true &&
@@ -43,6 +44,7 @@ export function baseVersionOf(
     placed.row(copy.id, '')?.wanted != null &&
     String(copy.only?.typed) === String(record.only) &&
     mayReuseContent(copy.origin, record)
+
   return {
     rowBySourcePath: source => placed.row(copy.id, source),
     rowsByLocalPath: path => placed.rowsAt(copy.id, path),
@@ -67,12 +69,15 @@ export function versionChangesOf(
     if (!isFolderRow(row)) files += Number(wanted !== null) - Number(row.wanted !== null)
     rows.set(row.source, { ...row, wanted })
   }
+
   for (const { source, path, isRenamed, cid, size } of [...listing.allFolders, ...listing.files]) {
     const old = hasRows ? placed.row(copy.id, source) : undefined
     want({ ...(old ?? newRow(source, path)), isRenamed }, { cid, size })
   }
+
   const empty = new Set(listing.folders.flatMap(({ source, isEmpty }) => (isEmpty ? source : [])))
   for (const row of rows.values()) if (isFolderRow(row)) row.note = empty.has(row.source) ? 'empty' : null
+
   const isWanted = pathFilterFor(listing.only)
   const selected = record.names && new Set(record.names)
   // A file that was retained after the author deleted it is not removed later, even if the follow's settings have changed.
@@ -86,15 +91,18 @@ export function versionChangesOf(
     for (const row of placed.rowsWithState(copy.id, copy.follow ? RETRIED : UNSETTLED))
       if (isOpen(row)) want(row, row.wanted)
   if (copy.follow !== undefined && files > MAX_FOLLOWED_FILES) throw tooManyFilesError(record.name)
+
   const { only: typed, sourceName = record.name } = record
   // A pattern that matches nothing yet may or may not start with the folder's own name, so both forms are stored.
   const later = relativizePatterns(listing.unmatched, sourceName, each => !listing.unmatched.includes(each))
   const only = listing.isDifference
     ? copy.only
     : typed && { typed, inside: [...(listing.only ?? []), ...later] }
+
   const cleared = [...rows.values()].filter(
     row => isFolderRow(row) && (row.wanted === null || listing.completeFolders.has(row.source))
   )
+
   return {
     copy: {
       only,
@@ -123,6 +131,7 @@ function* removedRows(
     if (listing.hasBase && listing.unread.length === 0) yield* placed.rows(id)
     return
   }
+
   for (const source of listing.removed) {
     if (source.endsWith(posix.sep)) yield* placed.rows(id, source)
     else yield* [placed.row(id, source)].filter(row => row !== undefined)

@@ -55,6 +55,7 @@ export class FolderFiles {
    */
   async runOnce(wanted: FileToFetch[], work: (left: readonly FileToFetch[]) => Promise<void>): Promise<void> {
     this.#ports.signal.throwIfAborted()
+
     const left = wanted.filter(file => !this.placed.has(file) && !this.#inProgress.has(file))
     if (left.length > 0) {
       const begun = work(left).finally(() => {
@@ -62,6 +63,7 @@ export class FolderFiles {
       })
       for (const file of left) this.#inProgress.set(file, begun)
     }
+
     await Promise.all(new Set(wanted.map(file => this.#inProgress.get(file))))
   }
 
@@ -72,11 +74,13 @@ export class FolderFiles {
   onFetched(wanted: FileToFetch, result: DownloadedFile, traits?: FileAttributes): void {
     const file = this.plan.placement.onFinalized(wanted.target, result)
     if (file === undefined) return void this.#skipped.add(wanted)
+
     this.bytesPlaced += file.manifest.size
     this.placed.set(wanted, file)
     if (result.outcome === 'written') this.written.set(wanted.cid, wanted)
     if (traits !== undefined) this.traits.set(wanted, traits)
     this.failed.delete(wanted)
+
     this.small.markServable(wanted.path)
     this.#ports.onFinalized(wanted, file)
   }
@@ -96,6 +100,7 @@ export class FolderFiles {
     const { path, placed: target, manifest } = file
     const { root: cid, size, blocks } = manifest
     const wanted = { path, shown: path, name: posix.basename(path), cid, size, isLarge: blocks > 1, target }
+
     this.byCid.set(cid, wanted)
     this.placed.set(wanted, file)
     if (!file.wasThere) this.small.markServable(path)

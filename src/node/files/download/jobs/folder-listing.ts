@@ -111,27 +111,33 @@ export async function listFolder(
     hasOmitted = true
     return false
   }
+
   const tree = new TreeWalk(record, read, names, base)
   const top: ListedNode = { source: '', path: '', isRenamed: false, cid: root, size: 0 }
   let level = base?.directoryNode && base.rowBySourcePath('')?.wanted?.cid === root ? [] : [top]
+
   for (let depth = 0; level.length > 0; depth++) {
     if (depth >= MAX_PATH_DEPTH) throw badContentError(`${root} is more than ${MAX_PATH_DEPTH} folders deep`)
     const reads = level.map(item => ({ item, files: [] as ListedFile[], below: [] as ListedNode[] }))
     await forEachLimit(reads, CONCURRENT_FOLDERS, ({ item, files, below }) => tree.visit(item, files, below))
+
     for (const { files } of reads) for (const file of files.filter(isSelected)) tree.found.allFiles.push(file)
     level = reads.flatMap(({ below }) => below).filter(isSelected)
   }
+
   const { found } = tree
   if (record.names && record.update) {
     const saved = savedFilesAmong(found.allFiles, record.names, base)
     hasOmitted = true
     found.allFiles = saved
   }
+
   if (selection !== undefined || record.names !== undefined) {
     const needed = withAncestors(found.allFiles)
     hasOmitted ||= fileNames !== undefined && found.allFolders.length > needed.size
     found.allFolders = found.allFolders.filter(({ path }) => needed.has(path))
   }
+
   const listing = filterByPatterns(record, found, base)
   return {
     ...listing,
@@ -162,6 +168,7 @@ function savedFilesAmong(
 function missingNames(names: ReadonlySet<string>, { allFiles, unread }: WalkResult): string[] {
   const present = new Set([...allFiles, ...unread].map(({ source }) => source))
   if (present.size > 0) return [...names.difference(present)]
+
   const message = `the folder has none of the selected files: ${formatPathList([...names])}`
   throw new NodeError({ code: 'bad-input', field: 'names', message })
 }
@@ -221,25 +228,30 @@ class TreeWalk {
     const node = this.#base?.directoryNode
     const old: NodeLookup | undefined = node?.(folder, '') && (slots => node(folder, slots))
     const read = await this.#read(item.cid, old)
+
     if (read === undefined) return void found.unread.push(item)
     if (read.kind === 'file') {
       if (item.source === '') throw badContentError(`${this.#root} is not a folder`)
       if (old !== undefined) found.removed.push(folder)
       return void files.push({ ...item, size: fileSizeOf(read.root), isLarge: true, firstNode: read.root })
     }
+
     if (node !== undefined && old === undefined) found.removed.push(item.source)
     const { changed, isRemoved } =
       old === undefined ? this.#readComplete(item.cid, folder, read) : this.#readDifference(folder, old, read)
+
     found.allFolders.push({
       ...item,
       source: folder,
       isEmpty: read.kind === 'folder' && read.entries.length === 0
     })
     if (read.isPrivate) found.privateFolders.push(item.path)
+
     // A tree can link to the same folder under a thousand names, so only the total entry count reveals its size.
     this.#entries += changed.length
     if (this.#entries > MAX_DIRECTORY_ENTRIES)
       throw badContentError(`${this.#root} has more than ${MAX_DIRECTORY_ENTRIES} entries`)
+
     for (const { link, ...child } of pathsOf(
       changed,
       { folder, path: item.path, isRemoved, apart: this.#apart },
@@ -260,6 +272,7 @@ class TreeWalk {
     this.found.nodes.set(cid, nodes)
     this.found.completeFolders.add(folder)
     for (const [slots, bytes] of nodesBySlotPath(nodes)) this.found.stored.push({ folder, slots, bytes })
+
     const present = new Set(this.#base && entries.map(({ name }) => sourceName(name)))
     return { changed: entries, isRemoved: name => !present.has(name) }
   }
@@ -268,6 +281,7 @@ class TreeWalk {
     const next = read.kind === 'folder' ? nodesBySlotPath(read.nodes) : read.shards
     const { changed, removed, nodes } = changedLinks(old, slots => next.get(slots))
     for (const [slots, bytes] of nodes) this.found.stored.push({ folder, slots, bytes })
+
     const removedNames = new Set(removed.map(sourceName))
     for (const name of removedNames) this.found.removed.push(folder + name, `${folder}${name}/`)
     return { changed, isRemoved: name => removedNames.has(name) }
@@ -289,11 +303,13 @@ function filterByPatterns(
   const { allFiles, privateFolders, unread } = found
   const subfolders = found.allFolders.filter(({ path }) => path !== '')
   const isDifference = base?.directoryNode !== undefined
+
   const matching = (patterns: string[] | undefined): ((item: ListedNode) => boolean) => {
     const isWanted = pathFilterFor(patterns)
     return ({ path, source }) => isWanted(path, source.replace(/\/$/, ''))
   }
   const matches = (pattern: string): boolean => [...allFiles, ...subfolders].some(matching([pattern]))
+
   const only = isDifference ? base.only : typed && relativizePatterns(typed, sourceName ?? cid, matches)
   const isWanted = matching(only)
   const [files, folders] = [only ? allFiles.filter(isWanted) : allFiles, subfolders.filter(isWanted)]
@@ -301,6 +317,7 @@ function filterByPatterns(
     const message = `nothing in the folder matches ${only.join(' or ')}`
     throw new NodeError({ code: 'bad-input', field: 'only', message })
   }
+
   const needed = withAncestors(privateFolders.length === 0 ? [] : [...files, ...folders])
   return {
     ...found,
@@ -334,6 +351,7 @@ function pathsOf(
   base: LocalVersion | undefined
 ): Array<Pick<ListedNode, 'source' | 'path' | 'isRenamed'> & { link: DirectoryLink }> {
   const inside = (name: string): string => (path === '' ? name : `${path}/${name}`)
+
   const used = new Set<string>()
   const all = links.map((link, i) => {
     const name = sourceName(link.name)
@@ -343,6 +361,7 @@ function pathsOf(
     const row = base?.rowBySourcePath(source) ?? base?.rowBySourcePath(`${source}/`)
     return { name: apart.get(source) ?? link.name, link, source, path: row?.path }
   })
+
   const stays = ({ wanted, source }: DownloadedFileRow): boolean =>
     wanted === null ? used.has(posix.basename(source)) : !isRemoved(posix.basename(source))
   // A conflict copy does not reserve its name, because it can be renumbered.
@@ -350,8 +369,10 @@ function pathsOf(
     base
       ?.rowsByLocalPath(inside(name))
       .some(row => pathKey(row.path) === pathKey(inside(name)) && stays(row)) === true
+
   const fresh = all.filter(each => each.path === undefined)
   for (const { name, link: entry } of withLocalNames(fresh, names, isTaken)) entry.path = inside(name)
+
   return all.map(({ link, source, path = '' }) => ({
     link,
     source,
@@ -379,16 +400,20 @@ export function withLocalNames<Link extends { name: string }>(
   const numbers = new Map<string, number>()
   const all = links.map(link => ({ name: files.safeName(link.name), link }))
   const changes = (entry: (typeof all)[number]): boolean => entry.name !== entry.link.name
+
   for (const entry of [...all.filter(entry => !changes(entry)), ...all.filter(changes)]) {
     const safe = entry.name
     const key = safe.toLowerCase()
+
     // Continues from the last number used, because a malicious folder can have a million names that map to the same local name.
     let number = numbers.get(key) ?? 1
     while (taken.has(entry.name.toLowerCase()) || isTaken(entry.name))
       entry.name = files.numberedName(safe, ++number)
+
     if (number > 1) numbers.set(key, number)
     taken.add(entry.name.toLowerCase())
   }
+
   return all
 }
 

@@ -63,6 +63,7 @@ export async function planFolder(
         for (const peer of expectedPeers()) if (candidates.holders.includes(peer)) pool.addSource(peer)
       return readFolder(cid, pool, findLocal, { signal, isOptional: mayMiss && cid !== record.cid, old })
     })
+
   const copy = placed.localCopy(record.copy ?? record.id)
   // When this node recovers its own share from followers, it signed the file names itself, so they are trusted and only Windows
   // needs their portable form.
@@ -70,6 +71,7 @@ export async function planFolder(
   const listing = await listFolder(record, read, names, baseVersionOf(record, copy, placed))
   if (copy?.follow !== undefined && listing.files.length > MAX_FOLLOWED_FILES)
     throw tooManyFilesError(record.name)
+
   const { isFiltered, unmatched } = listing
   progress.updateRecord({
     ...(isFiltered && { filtered: true }),
@@ -79,9 +81,11 @@ export async function planFolder(
     bytesToFetch(listing.files),
     listing.files.flatMap(({ cid, size }) => (size > 0 ? cid : []))
   )
+
   const { privateFolders, isDifference, nodes, unread, folders } = listing
   const folder = await files.openFolder(record.path ?? record.target, privateFolders.includes(''))
   progress.updateRecord({ path: folder.path, ...(folder.isNew && { madeFolder: true }) })
+
   const placement = await plan({ ...folder, listing })
   for (const inside of privateFolders)
     if (!(await placement.isProtected(inside))) await files.openFolder(join(folder.path, inside), true)
@@ -95,8 +99,10 @@ export async function planFolder(
   const bytesThere = isDifference
     ? placed.totals(placement.copy.id).bytes - bytesOf(wanted)
     : bytesOf(existing.map(({ manifest }) => manifest))
+
   const all = isDifference ? wanted : listing.allFiles
   const leaves = all.flatMap(({ path, cid, size, isLarge }) => (isLarge ? [] : { path, cid, size }))
+
   const listedBytes = bytesThere + bytesOf(wanted)
   // The sizes of unread entries are slight overestimates, which would make a replica exceed its declared size.
   const unreadBytes = record.owner === 'replica' ? 0 : bytesOf(listing.wantedUnread)

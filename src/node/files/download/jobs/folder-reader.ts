@@ -49,6 +49,7 @@ export async function readFolder(
   const local = await own(cid)
   let found = local && (await requestNodes(clock, cid, localSession(local), signal).catch(() => undefined))
   let isMissing = false
+
   while (found === undefined && !isMissing) {
     const isFound = await pool.requestFromAny(async (session, onDelivered) => {
       try {
@@ -60,11 +61,14 @@ export async function readFolder(
         isMissing = true
         return false
       }
+
       onDelivered(0)
       return true
     }, signal)
+
     if (!isFound && !isMissing) await pool.waitForSource(signal)
   }
+
   return found
 }
 
@@ -83,6 +87,7 @@ async function requestChangedShards(
   const found = await requestNodes(clock, cid, session, signal, [])
   // A legacy peer sends all shards in one response.
   if (found.kind !== 'shards') return found
+
   const { shards } = found
   for (let level = ['']; level.length > 0; ) {
     const wanted = level.flatMap(above =>
@@ -92,15 +97,18 @@ async function requestChangedShards(
       }))
     )
     if (shards.size + wanted.length > MAX_SINGLE_SHARDS) return undefined
+
     await forEachLimit(wanted, CONCURRENT_SHARDS, async ({ slots, digest }) => {
       const numbers = slots.split('/').map(slot => Number.parseInt(slot, 16))
       const shard = await requestNodes(clock, cid, session, signal, numbers, cidText('dag-pb', digest))
       if (shard.kind === 'file') throw new SourceError({ code: 'protocol', reason: 'short-manifest' })
       shards.set(slots, (shard.kind === 'folder' ? shard.nodes[0] : shard.shards.get('')) as Uint8Array)
     })
+
     level = wanted.map(({ slots }) => slots)
     if (level.some(slots => slots.split('/').length >= MAX_SHARD_LEVELS)) return undefined
   }
+
   return found
 }
 
@@ -120,6 +128,7 @@ async function requestNodes(
 ): Promise<FolderOrFile> {
   const verifier = new DirectoryVerifier(expected)
   const controller = new AbortController()
+
   let bytesRead = session.bytesRead()
   const checkProgress = (): void => {
     const before = bytesRead
@@ -133,12 +142,14 @@ async function requestNodes(
     cancelTimer = clock.timers.after(NODE_TIMEOUT_MS, checkProgress, KEEP_ALIVE)
   }
   restartTimer()
+
   const nodes: Uint8Array[] = []
   let isPrivate = false
   let file: Uint8Array | undefined
   const onNode = (bytes: Uint8Array): void => {
     restartTimer()
     if (file !== undefined) return
+
     try {
       verifier.add(bytes)
       nodes.push(bytes)
@@ -148,10 +159,12 @@ async function requestNodes(
       controller.abort(new Error('it is a file'))
     }
   }
+
   try {
     const either = AbortSignal.any([signal, controller.signal])
     const response = await session.manifest(cid, onNode, { signal: either, slots })
     if (response.kind === 'refused') throw new SourceRefusedError(response)
+
     isPrivate = response.private === true
     if (!verifier.done && slots !== undefined && nodes.length === 1)
       return { kind: 'shards', shards: new Map([['', nodes[0] as Uint8Array]]), isPrivate }
@@ -161,6 +174,7 @@ async function requestNodes(
   } finally {
     cancelTimer?.()
   }
+
   return file === undefined
     ? { kind: 'folder', entries: verifier.entries, nodes, isPrivate }
     : { kind: 'file', root: file }

@@ -26,6 +26,7 @@ export async function resultOf(
   const renamed = renamedFilesIn(copy, placed, copy.follow && MAX_LISTED)
   for (const { source, path } of placement.numberedFiles())
     renamed.push({ name: unescapeSourcePath(source), path, reason: 'exists' })
+
   for (const folder of folders.filter(({ isEmpty }) => isEmpty)) {
     if (await placement.isProtected(folder.path)) continue
     signal.throwIfAborted()
@@ -33,6 +34,7 @@ export async function resultOf(
     if (basename(opened.path) !== posix.basename(folder.path))
       renamed.push({ name: unescapeSourcePath(folder.source), path: opened.path, reason: 'exists' })
   }
+
   return {
     path,
     files: placement.files(),
@@ -55,8 +57,10 @@ function withChangeCounts(
   report: UpdateReport | undefined
 ): NodeError | undefined {
   if (failure === undefined || report === undefined) return failure
+
   const { replaced, removed, trash } = report
   if (replaced.length + removed.length === 0) return failure
+
   const message = `${failure.message} (files changed so far: ${replaced.length} replaced, ${removed.length} removed; the old files are in ${trash})`
   return new NodeError({ ...failure.fault, message }, { cause: failure })
 }
@@ -74,8 +78,10 @@ export function failureOf(plan: FolderPlan): NodeError | undefined {
     confirmation ??
     all.find(error => !isLostFileError(error)) ??
     all[0]
+
   if (first === confirmation) return confirmation
   if (!(first instanceof NodeError)) throw first
+
   const isLasting = first.fault.code === 'disk' && first.reason !== 'disk-full' && !isUnavailableError(first)
   return multiFileError(
     plan,
@@ -88,6 +94,7 @@ export function failureOf(plan: FolderPlan): NodeError | undefined {
 export function multiFileError(plan: FolderPlan | undefined, first: NodeError, count: number): NodeError {
   const total = plan === undefined ? 0 : plan.files.length + plan.there.length + plan.unread.length
   if (total < 2) return first
+
   const message = `${count} of ${total} files could not be downloaded: ${first.message}`
   return new NodeError({ ...first.fault, message }, { cause: first })
 }

@@ -15,10 +15,12 @@ export class ListingCache {
   async read(cid: string, fetch: () => Promise<FolderOrFile | undefined>): Promise<FolderOrFile | undefined> {
     const cached = this.#byCid.get(cid)
     if (cached !== undefined) return cached
+
     const read = await fetch()
     if (read?.kind === 'file') this.#entries += Math.floor(read.root.length / ENTRY_BYTES)
     else this.#entries += read?.kind === 'folder' ? read.entries.length : Infinity
     if (read !== undefined && this.#entries <= MAX_ENTRIES) this.#byCid.set(cid, read)
+
     return read
   }
 }

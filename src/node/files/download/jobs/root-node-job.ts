@@ -67,6 +67,7 @@ export class RootNodeJob implements Job {
     using _retries = disposableTimer(
       this.pool.clock.timers.every(RETRY_MS, () => this.pool.retry(), KEEP_ALIVE)
     )
+
     this.pool.attach({
       local: () => findLocal(this.#task.cid),
       onFault: this.#root.reject,
@@ -75,6 +76,7 @@ export class RootNodeJob implements Job {
           if (!this.#found.signal.aborted) throw error
         })
     })
+
     return await abortable(this.#root.promise, signal)
   }
 
@@ -82,19 +84,23 @@ export class RootNodeJob implements Job {
     const { cid } = this.#task
     const signal = AbortSignal.any([source.ended.signal, this.#found.signal])
     signal.throwIfAborted()
+
     let root: RootInfo | undefined
     const onNode = (bytes: Uint8Array): void => {
       if (signal.aborted) return
       if (root !== undefined) throw new SourceError({ code: 'protocol', reason: 'bad-node' })
+
       root = parseRootNode(cid, bytes)
       this.pool.onResponded(source)
       // A complete manifest is read to its end, so that a source that keeps sending is dropped.
       if (root.manifest === undefined) this.#finish(root)
     }
+
     const response = await session.manifest(cid, onNode, { signal })
     signal.throwIfAborted()
     if (response.kind === 'refused') throw new SourceRefusedError(response)
     if (root === undefined) throw new SourceError({ code: 'protocol', reason: 'short-manifest' })
+
     this.#finish(root)
   }
 
@@ -107,8 +113,10 @@ export class RootNodeJob implements Job {
 /** @throws ContentError unless `node` is a valid root node of `cid` */
 export function parseRootNode(cid: string, node: Uint8Array): RootInfo {
   if (cidText('dag-pb', sha256(node)) === cid && isDirectoryNode(node)) return { isFolder: true }
+
   const verifier = new ManifestVerifier(cid)
   verifier.add(node)
+
   return {
     isFolder: false,
     size: verifier.size ?? undefined,

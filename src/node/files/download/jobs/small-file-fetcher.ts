@@ -78,12 +78,14 @@ export class SmallFileFetcher {
       },
       finalize: fetched => this.#writeWithEqualFiles(fetched, byCid)
     })
+
     const onPieceProcessed = (): void => this.#changes.notify()
     const runner = new SwarmRunner({ ...plan, isIsolated: !files.plan.isShared }, pool, {
       ...this.#ports,
       onPieceProcessed
     })
     this.runner = runner
+
     pool.attach({
       swarm: () => plan.swarm,
       downloadFrom: (source, session) => runner.downloadFrom(source, session),
@@ -103,9 +105,11 @@ export class SmallFileFetcher {
   tick(): void {
     const { pool, candidates, expectedPeers, onChange } = this.#ports
     if (this.runner === undefined) return
+
     this.runner.pump()
     this.#changes.notify()
     if (this.runner.plan.swarm.isDone) return
+
     for (const peer of pool.remainingCandidates(expectedPeers()))
       if (candidates.holders.includes(peer)) pool.addSource(peer)
     onChange()
@@ -117,9 +121,11 @@ export class SmallFileFetcher {
   async waitForSwarm(timeoutMs: () => number): Promise<void> {
     const { clock, signal } = this.#ports
     const { swarm } = (this.runner as SwarmRunner).plan
+
     for (let lastProgressAt = clock.steadyNow(); !swarm.isDone && !swarm.isStalledByRefusals; ) {
       if (swarm.canProgress) lastProgressAt = clock.steadyNow()
       else if (clock.steadyNow() - lastProgressAt >= timeoutMs()) return
+
       await this.#changes.waitForChange(this.#changes.count, signal)
       signal.throwIfAborted()
     }
@@ -143,8 +149,10 @@ export class SmallFileFetcher {
   #write(group: ReadonlyArray<[FileToFetch, SmallFileContent]>): Promise<void> {
     if (this.#next === undefined || this.#next.leaves.size + group.length > MAX_BATCH_FILES)
       this.#next = { leaves: new Map() }
+
     const batch = this.#next
     for (const [file, leaf] of group) batch.leaves.set(file, leaf)
+
     batch.written ??= this.#writing.run('', () => {
       if (this.#next === batch) this.#next = undefined
       const free = [...batch.leaves.keys()].filter(file => this.#files.canStart(file))
@@ -164,6 +172,7 @@ export class SmallFileFetcher {
         bytes && smallFileContentOf({ bytes: new Uint8Array(bytes), traits: mergeFileAttributes({}, local) })
       if (leaf && leaf.manifest.root === file.cid) leaves.set(file, leaf)
     }
+
     await Promise.all(wanted.map(file => readLocal(file).catch(error => this.#files.onFailure(file, error))))
     await this.#finalizeFiles([...leaves.keys()], leaves)
   }
@@ -173,8 +182,10 @@ export class SmallFileFetcher {
     leaves: ReadonlyMap<FileToFetch, SmallFileContent>
   ): Promise<void> {
     if (wanted.length === 0) return
+
     const { placement } = this.#files.plan
     placement.markFinalizing(wanted.map(({ target }) => target))
+
     const batch: Array<SmallFile & { file: FileToFetch }> = []
     for (const file of wanted) {
       const { target } = file
@@ -184,6 +195,7 @@ export class SmallFileFetcher {
         .catch(error => this.#files.onFailure(file, error))
       if (placeOptions) batch.push({ id: this.#record.id, target, bytes, ...placeOptions, file })
     }
+
     const results = batch.length === 0 ? [] : await this.#ports.files.finalizeSmallFiles(batch)
     for (const [i, result] of results.entries()) {
       const { file } = batch[i] as (typeof batch)[number]

@@ -46,6 +46,7 @@ export class SmallFiles {
   constructor(files: readonly SingleBlockFile[]) {
     this.#groups = groupSmallFiles(files)
     this.log = new PieceLog(this.#groups.length)
+
     for (const [piece, group] of this.#groups.entries()) {
       const count = { piece, left: group.length }
       for (const { path } of group) this.#unserved.set(path, count)
@@ -65,6 +66,7 @@ export class SmallFiles {
       (groups[piece] as SingleBlockFile[]).filter(ports.isMissing)
     const done = new Bitset(groups.length)
     for (const piece of groups.keys()) if (missingOf(piece).length === 0) done.add(piece)
+
     const groupBytes = Math.max(MIN_GROUP_BYTES, bytesOf(groups.flat()) / groups.length || 0)
     const pathOf = (piece: number): string => groups[piece]?.[0]?.path ?? ''
     const order = [...groups.keys()].sort((a, b) => compareNames(pathOf(a), pathOf(b)))
@@ -89,6 +91,7 @@ async function fetchGroup(
   const responses = files.length === 0 ? [] : await session.singleBlockFiles(roots, bytesOf(files), options)
   if (responses[0]?.kind === 'refused' && responses.every(({ kind }) => kind === 'refused'))
     return responses[0]
+
   const leaves = new Map<SingleBlockFile, SmallFileContent>()
   const wrong: RejectedBlock[] = []
   for (const [i, response] of responses.entries()) {
@@ -97,6 +100,7 @@ async function fetchGroup(
     if (leaf.manifest.root === roots[i]) leaves.set(files[i] as SingleBlockFile, leaf)
     else wrong.push({ root: roots[i] as string, block: 0 })
   }
+
   return {
     kind: 'piece',
     bytes: leaves.values().reduce((sum, { bytes }) => sum + bytes.length, 0),
@@ -124,6 +128,7 @@ export function groupSmallFiles<F extends Pick<SingleBlockFile, 'size'>>(files: 
   for (const file of files) {
     const last = groups.at(-1)
     bytes += bytesOf([file])
+
     if (last !== undefined && last.length < MAX_BLOCKS_PER_REQUEST && bytes <= SMALL_FILE_PIECE_BYTES)
       last.push(file)
     else {
@@ -131,6 +136,7 @@ export function groupSmallFiles<F extends Pick<SingleBlockFile, 'size'>>(files: 
       bytes = bytesOf([file])
     }
   }
+
   return groups
 }
 

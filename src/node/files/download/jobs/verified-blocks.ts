@@ -46,6 +46,7 @@ export class VerifiedBlocks {
   /** Records that a block has been verified and written. */
   add(block: number, bytes: number, now: number): void {
     this.flags.add(block)
+
     if (this.#unsaved.bytes === 0) this.#unsaved.since = now
     this.#unsaved.bytes += bytes
     if (this.#unsaved.bytes >= SAVE_FLAGS_BYTES) void this.#saveFlags()
@@ -66,6 +67,7 @@ export class VerifiedBlocks {
   #saveFlags(): Promise<void> {
     this.#unsaved.bytes = 0
     if (this.flags.size < 2) return this.#saving
+
     this.#saving = this.#saving.then(() => this.#save(this.flags.toBytes())).catch(this.#onFault)
     return this.#saving
   }
@@ -88,17 +90,21 @@ export async function reverifyBlocks(
 ): Promise<Bitset> {
   const verified = new Bitset(manifest.blocks)
   if (saved.length !== Math.ceil(manifest.blocks / 8)) return verified
+
   const flags = Bitset.fromBytes(saved, manifest.blocks)
   let last = Number.NEGATIVE_INFINITY
   for (let block = 0; block < manifest.blocks; block++) {
     signal.throwIfAborted()
     if (zeros.has(block) || (!flags.has(block) && block - last > UNFLAGGED_BLOCKS)) continue
+
     const bytes = await part.read(block)
     if (!verifyBlock(manifest, block, bytes)) continue
+
     verified.add(block)
     last = block
     onBlock(bytes.byteLength)
   }
+
   return verified
 }
 
@@ -139,6 +145,7 @@ export async function loadSavedManifest(
   build: (digests: Uint8Array, size: number) => Manifest
 ): Promise<Manifest | undefined> {
   if (size === null) return undefined
+
   try {
     const digests = await store.loadData(id, 'hashes')
     const manifest = digests === undefined ? undefined : build(digests, size)

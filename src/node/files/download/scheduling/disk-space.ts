@@ -22,6 +22,7 @@ export class DiskSpace {
   async measure(directory: string, { mayReuse = false } = {}): Promise<number | undefined> {
     const [recent, at] = [this.#recent.get(directory), this.#ports.clock.steadyNow()]
     if (mayReuse && recent !== undefined && at - recent.at < MEASUREMENT_TTL_MS) return await recent.id
+
     const id = diskAt(directory, this.#ports).then(disk => {
       if (disk !== undefined) this.freeBytes.set(disk.id, disk.freeBytes)
       // The user may free space and resume immediately, so a full disk is always measured again.
@@ -29,6 +30,7 @@ export class DiskSpace {
       return disk?.id
     })
     setMostRecent(this.#recent, directory, { at, id }, MAX_DIRECTORIES)
+
     return await id
   }
 

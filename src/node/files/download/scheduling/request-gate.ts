@@ -115,6 +115,7 @@ export class RequestGate {
      * The per-source queues in which this requester is registered, because it waits for a permit or needs a block for streaming.
      */
     const queues = new Set<SourceQueue>()
+
     return {
       hasSlot: download.hasSlot,
       isAbandoned: download.isAbandoned,
@@ -131,6 +132,7 @@ export class RequestGate {
           if (queue.readers.delete(client)) queueMicrotask(() => this.#wakeWaitingClients(queue))
         }
         queues.clear()
+
         for (const queue of awaited.map(peer => this.#queueOf(peer))) {
           queue.readers.add(client)
           queues.add(queue)
@@ -145,9 +147,11 @@ export class RequestGate {
         // A repeated request only replaces a slow one at the end of a download, so it needs no source slot.
         if (!download.mayRun() || !(isRead || isRepeated || download.hasSlot(peer)))
           return void this.#unscheduled.add(client)
+
         const [queue, isPrompt] = [this.#queueOf(peer), isRead || download.isSmall()]
         if (queue.allows(client, isPrompt, this.#clock.steadyNow()))
           return this.#issuePermit(queue, client, isPrompt, bytes)
+
         queue.waiting.add(client)
         queues.add(queue)
         return undefined
@@ -169,6 +173,7 @@ export class RequestGate {
     const idsOf = (clients: Iterable<Client>): string[] => Array.from(clients, ({ download }) => download.id)
     const waiting = new Set(queues.flatMap(queue => (queue.readers.size > 0 ? idsOf(queue.waiting) : [])))
     if (waiting.size === 0) return waiting
+
     return waiting.difference(
       new Set(queues.flatMap(queue => idsOf([...queue.open.values(), ...queue.readers])))
     )
@@ -187,6 +192,7 @@ export class RequestGate {
       remaining -= count
       this.#wakeWaitingClients(queue)
     }
+
     const permit: Permit = {
       isPrompt,
       onBytes: count => {
@@ -199,6 +205,7 @@ export class RequestGate {
       }
     }
     if (isPrompt) return permit
+
     queue.openBytes += bytes
     queue.open.set(permit, client)
     queue.served.set(client.download, ++this.#count)
@@ -209,6 +216,7 @@ export class RequestGate {
   /** Wakes a source's waiting requesters that may now send a request, in round-robin order by download. */
   #wakeWaitingClients(queue: SourceQueue): void {
     if (queue.waiting.size === 0) return
+
     const servedAt = ({ download }: Client): number => queue.served.get(download) ?? 0
     for (const client of [...queue.waiting].sort((a, b) => servedAt(a) - servedAt(b) || a.serial - b.serial))
       if (queue.allows(client, false, this.#clock.steadyNow())) client.wake()

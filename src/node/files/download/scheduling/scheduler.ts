@@ -40,6 +40,7 @@ export function schedule({ downloads, freeBytes, servedAt }: SchedulerInput, now
     if (download.status === 'restarting') grants.sourceSlots.take(download)
     else decisions.set(download.id, grants.decide(download))
   }
+
   // When few downloads can start, an idle source gets a download before a busy source gets a second one.
   const later: DownloadSnapshot[] = []
   for (const download of ordered.filter(({ status }) => status !== 'ending'))
@@ -55,6 +56,7 @@ export function schedule({ downloads, freeBytes, servedAt }: SchedulerInput, now
   const unlisted = frontOf(waitingFor('source-busy')).filter(({ isListed }) => !isListed)
   for (const { id, hasSource } of chooseSourceSearches([...unlisted, ...waitingFor('no-source')], now))
     decisions.set(id, { action: 'search', reason: hasSource ? 'source-busy' : 'no-source' })
+
   return { decisions, hasFreeSlot: (peer, kind) => grants.sourceSlots.hasFreeSlot(peer, kind) }
 }
 
@@ -77,10 +79,12 @@ function sortByPriority(
   const surplus = new Set(
     urgent.sort((a, b) => Number(isRunning(b)) - Number(isRunning(a))).slice(MAX_URGENT_DOWNLOADS)
   )
+
   const rank = ({ kind, isFirst }: DownloadSnapshot): number =>
     kind === 'urgent' ? 0 : kind === 'replica' ? 3 : isFirst ? 1 : 2
   const lastServed = (download: DownloadSnapshot): number =>
     (rank(download) === 2 ? servedAt.get(download.account) : undefined) ?? -Number.MAX_VALUE
+
   return all
     .map((download): DownloadSnapshot => (surplus.has(download) ? { ...download, kind: 'file' } : download))
     .sort((a, b) => rank(a) - rank(b) || lastServed(a) - lastServed(b))
@@ -107,6 +111,7 @@ class Grants {
     const running = downloads.filter(isRunning)
     this.sourceSlots = new SourceSlots(running)
     this.#freeBytes = new Map(freeBytes)
+
     for (const download of running) this.#occupyPathAndRunSlot(download)
     for (const download of running.filter(hasReservedSpace)) this.#reserveSpace(download)
     for (const { status, path } of downloads)
@@ -116,8 +121,10 @@ class Grants {
   decide(download: DownloadSnapshot): ScheduleDecision {
     const reason = this.#waitReasonOf(download)
     if (reason !== undefined) return { action: 'wait', reason }
+
     if (!isRunning(download)) this.#occupyPathAndRunSlot(download)
     if (!hasReservedSpace(download)) this.#reserveSpace(download)
+
     return { action: 'run', turns: this.sourceSlots.take(download) }
   }
 
@@ -126,12 +133,14 @@ class Grants {
     const isStarting = !isRunning(download)
     if (isStarting && path !== undefined && this.#paths.some(other => realPathsOverlap(other, path)))
       return 'same-path'
+
     if (
       disk &&
       !hasReservedSpace(download) &&
       disk.bytes > Math.max(0, this.#freeBytes.get(disk.id) ?? Infinity)
     )
       return 'disk'
+
     // A source search may succeed immediately, so it starts only while its download could run.
     if (!hasSource) return status === 'waiting' && !this.#hasRunSlot(download) ? 'limit' : 'no-source'
     if (this.sourceSlots.mustWait(download)) return 'source-busy'

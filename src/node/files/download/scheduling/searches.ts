@@ -45,16 +45,21 @@ export function chooseSourceSearches(
       rank: rankOf(download),
       searchedAt: download.hasSource ? 0 : download.startedAt
     }))
+
     const leader = members.reduce((best, each) => (byPriority(each, best) < 0 ? each : best))
     leader.searchedAt = members.reduce((latest, { searchedAt }) => Math.max(latest, searchedAt), -Infinity)
+
     const isPressing =
       !leader.download.hasSource && (leader.download.isAwaited || leader.searchedAt === -Infinity)
     leader.rank = isPressing ? RANK.pressing : leader.rank - RANK.lead
+
     return members
   })
+
   for (const each of ranked)
     if (isWithin(each.download, each.download.hasSource ? SEARCH_SLICE_MS : MIN_SEARCH_MS))
       each.rank = RANK.begun
+
   // An offline member's folders wait for a connection or a catalog change. The group itself redials its members.
   return ranked
     .filter(({ download, rank }) => !download.awaitsMembers || rank <= RANK.awaited)

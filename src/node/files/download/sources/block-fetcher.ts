@@ -80,6 +80,7 @@ export class BlockFetcher {
     const cid = this.#cid
     const lengthOf = (block: number): number | undefined =>
       size === null ? undefined : blockLength(size, block)
+
     this.#runner = new SwarmRunner(
       {
         cid,
@@ -91,6 +92,7 @@ export class BlockFetcher {
         async fetch(session, block, options) {
           const response = await session.block(cid, block, { ...options, length: lengthOf(block) })
           if (response.kind === 'refused') return response
+
           const write: FetchedPiece['save'] = async () =>
             (await save(block, response)) ? 'whole' : { wrong: [{ root: cid, block }] }
           return { kind: 'piece', bytes: response.bytes.length, save: write }
@@ -112,6 +114,7 @@ export class BlockFetcher {
       if (isFirst && size !== null) this.#ports.onSize(size)
       isFirst = false
     }
+
     await this.#ports.onManifest(await requestManifest(session, this.#cid, onNode, source.ended.signal))
   }
 }

@@ -25,6 +25,7 @@ export function localSession(file: ServedFile): BlockSession {
       for (let i = 0; i < count; i++) {
         if (file.has(first + i)) bits[i >> 3] = (bits[i >> 3] as number) | (1 << (i & 7))
       }
+
       return { kind: 'have', bits, total: file.size }
     },
     async block(_root, block, { onBytes }): Promise<BlockResponse> {

@@ -42,6 +42,7 @@ export class PieceLog {
 
   add(piece: number): void {
     if (this.#isClosed || this.#pieces.has(piece)) return
+
     this.#pieces.add(piece)
     this.#order.push(piece)
     this.#changes.notify()
@@ -58,6 +59,7 @@ export class PieceLog {
     using following = new DisposableStack()
     this.#followers++
     following.defer(() => void this.#followers--)
+
     for (let at = 0; !signal.aborted; ) {
       const runs: PieceRun[] = []
       for (; at < this.#order.length && runs.length < maxRuns; at++) {
@@ -66,6 +68,7 @@ export class PieceLog {
         if (last !== undefined && last.first + last.count === piece) last.count++
         else runs.push({ first: piece, count: 1 })
       }
+
       yield runs
       if (at === this.#order.length && !this.#isClosed)
         await this.#changes.waitForChange(this.#changes.count, signal)

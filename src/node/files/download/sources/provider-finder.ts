@@ -56,6 +56,7 @@ export class ProviderFinder implements ProviderLookup {
    */
   addHints(cid: string, peers: readonly PeerKey[], denied: readonly PeerKey[] = []): void {
     if (peers.length === 0) return
+
     const all = new Set([...(this.#hints.get(cid) ?? []), ...peers])
     for (const peer of denied) if (all.delete(peer)) all.add(peer)
     setMostRecent(this.#hints, cid, [...all], MAX_HINTED_CIDS)
@@ -75,13 +76,16 @@ export class ProviderFinder implements ProviderLookup {
 
   async *find(cid: string, signal: AbortSignal, name = ''): AsyncGenerator<PeerKey> {
     if (this.restricted?.cids.get(cid) !== undefined) return
+
     const isRetry = this.#searchedCids.has(cid)
     setMostRecent(this.#searchedCids, cid, true, MAX_HINTED_CIDS)
+
     const seen = new Set<PeerKey>([this.#self])
     const byCid = this.#search({ text: `cid:${cid}` }, signal, isRetry)
     // The word index is keyed by words only, but its servers also filter by cid.
     const text = nameQuery(name, cid)
     const byName = text === undefined ? [] : [this.#search({ text, strategy: 'index' }, signal)]
+
     for await (const peers of merged([byCid, ...byName, this.#findInDht(cid, signal)])) {
       yield* unseenPeers(seen, peers)
     }
@@ -101,6 +105,7 @@ export class ProviderFinder implements ProviderLookup {
 
   async *#findInDht(cid: string, signal: AbortSignal): AsyncGenerator<PeerKey[]> {
     if (this.#routing?.isReady !== true) return
+
     using limit = timeLimit(this.#clock, ROUTING_TIMEOUT_MS, signal)
     try {
       for await (const peer of this.#routing.find(cid, limit.signal)) yield [peer]
@@ -114,12 +119,14 @@ export class ProviderFinder implements ProviderLookup {
 /** Returns a query for this name and cid, or undefined if no word of the name can be looked up. */
 function nameQuery(name: string, cid: string): string | undefined {
   const filter = `cid:${cid}`
+
   let text = ''
   // The longest words are usually the rarest.
   const words = (name === cid ? [] : indexWords(name)).sort((a, b) => b.length - a.length)
   for (const word of words.slice(0, MAX_NAME_WORDS)) {
     if (Buffer.byteLength(`${text}${word} ${filter}`) <= MAX_QUERY_TEXT_BYTES) text += `${word} `
   }
+
   // A search rejects a name that looks like a transfer code.
   return text === '' || parseQueryOrTarget(text + filter).kind !== 'words' ? undefined : text + filter
 }
@@ -128,6 +135,7 @@ function nameQuery(name: string, cid: string): string | undefined {
 async function* merged<T>(sources: readonly AsyncGenerator<T>[]): AsyncGenerator<T> {
   const next = (source: AsyncGenerator<T>) => source.next().then(result => ({ source, result }))
   const pending = new Map(sources.map(source => [source, next(source)]))
+
   try {
     while (pending.size > 0) {
       const { source, result } = await Promise.race(pending.values())

@@ -48,6 +48,7 @@ export class ProviderProbe implements ProviderCheck {
     const { client, clock } = this.#options
     using limit = timeLimit(clock, TIMEOUT_MS, ended)
     const { signal } = limit
+
     try {
       await this.reach(peer, signal, MAX_LOCATING)
       const session = await client.open(peer, { signal })
@@ -75,6 +76,7 @@ export class ProviderProbe implements ProviderCheck {
     const now = clock.steadyNow()
     const at = this.#located.get(peer) ?? Number.NEGATIVE_INFINITY
     if (locate === undefined || this.#locating.size >= maxLocating || now - at < LOCATED_MS) return
+
     this.#located.set(peer, now, now)
     using limit = timeLimit(clock, LOCATE_MS, signal)
     const locating = locate(peer, limit.signal).finally(() => this.#locating.delete(peer))

@@ -52,6 +52,7 @@ export class SourceCandidates {
     const holders = new Map<PeerKey, Set<string>>()
     for (const cid of this.files)
       for (const peer of holdersOf(cid)) holders.set(peer, (holders.get(peer) ?? new Set<string>()).add(cid))
+
     this.#holders = new Map([...holders].sort(([, a], [, b]) => b.size - a.size).slice(0, MAX_HOLDERS))
     this.#merge()
   }
@@ -81,6 +82,7 @@ export class SourceCandidates {
     const newPeers = peers.filter(peer => !this.peers.includes(peer)).slice(0, MAX_FOUND - this.#found.size)
     for (const peer of newPeers) this.#found.add(peer)
     if (newPeers.length > 0) this.#merge()
+
     const recovered = peers.filter(peer => this.#missed.get(peer)?.wasSilent)
     for (const peer of peers) this.#missed.delete(peer)
     return recovered

@@ -31,6 +31,7 @@ export async function requestManifest(
 ): Promise<ManifestVerifier> {
   const verifier = new ManifestVerifier(cid)
   if (verifier.done) return verifier
+
   const addNode = (bytes: Uint8Array): void => {
     verifier.add(bytes)
     onNode(verifier)
@@ -38,6 +39,7 @@ export async function requestManifest(
   const response = await session.manifest(cid, addNode, { signal })
   if (response.kind === 'refused') throw new SourceRefusedError(response)
   if (!verifier.done) throw new SourceError({ code: 'protocol', reason: 'short-manifest' })
+
   return verifier
 }
 
@@ -53,18 +55,22 @@ export async function requestHave(
   signal: AbortSignal
 ): Promise<BlockAvailability> {
   if (blocks === 1) return 'all'
+
   const have = new Bitset(blocks)
   for (let first = 0; first < blocks; first += HAVE_WINDOW_BLOCKS) {
     const response = await session.have(cid, first, { signal })
     if (response.kind === 'refused') throw new SourceRefusedError(response)
     if (response.total !== size) throw new SourceError({ code: 'protocol', reason: 'wrong-size' })
+
     const count = Math.min(HAVE_WINDOW_BLOCKS, blocks - first)
     if (response.bits.length < Math.ceil(count / 8)) {
       throw new SourceError({ code: 'protocol', reason: 'wrong-length' })
     }
+
     for (let i = 0; i < count; i++)
       if (((response.bits[i >> 3] as number) >> (i & 7)) & 1) have.add(first + i)
   }
+
   return have.count === blocks ? 'all' : have
 }
 

@@ -53,6 +53,7 @@ export class SourceRetries {
     // A source that reconnects and fails again before delivering a block backs off like one that stays offline.
     const failures = (known?.failures ?? 0) + 1
     const wasUseful = isUseful || known?.isUseful === true
+
     // After an outage, a stream may have been opened on a dead connection although a newer one works.
     const isReachable = cause === 'refused' || (cause === 'closed' && connectedAt !== undefined)
     const unproductiveMs =
@@ -62,8 +63,10 @@ export class SourceRetries {
         ? TIMEOUT_BACKOFF_MS
         : CLOSED_BACKOFF_MS
       : unproductiveMs
+
     const awaitsPath = cause === 'no-path' && failures <= QUICK_PATH_RETRIES
     const delayMs = awaitsPath ? NO_PATH_RETRY_MS : backoffMs(failures - 1, initialMs, MAX_BACKOFF_MS)
+
     setMostRecent(
       this.#retries,
       peer,
@@ -98,6 +101,7 @@ export class SourceRetries {
     for (const [peer, retry] of this.#retries) {
       if (!retry.isUseful && retry.connectedAt !== undefined) continue
       if ((connectedAt(peer) ?? retry.connectedAt) === retry.connectedAt) continue
+
       Object.assign(retry, retry.isUseful ? { at: 0, failures: 0 } : { at: 0, awaitsPath: true })
     }
   }

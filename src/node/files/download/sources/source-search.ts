@@ -64,6 +64,7 @@ export class SourceSearch {
       } catch {
         // A failed search counts as finding nothing; the next one may succeed.
       }
+
       if (hasNewSource) quietRounds = 0
       const intervalMs = backoffMs(quietRounds, MIN_INTERVAL_MS, MAX_INTERVAL_MS)
       const woken = await this.#wait(Math.min(intervalMs, this.#untilNetworkSearch()), signal)
@@ -80,11 +81,13 @@ export class SourceSearch {
     const { clock, restrictedSignal, hasRefusedOrIsBanned, sourcesHaveAllContent, allowsAnyPeer } =
       this.#ports
     const now = clock.steadyNow()
+
     if (sourcesHaveAllContent()) {
       this.#stalledSince = undefined
       this.#networkSearches = 0
       return false
     }
+
     this.#stalledSince ??= now
     if (restrictedSignal.aborted || !allowsAnyPeer() || now < this.#nextNetworkSearchAt) return false
     return known.every(hasRefusedOrIsBanned) || now - this.#stalledSince >= NETWORK_SEARCH_DELAY_MS
@@ -96,6 +99,7 @@ export class SourceSearch {
     const searching = new AbortController()
     const end = (): void => searching.abort(new Error('strangers are not asked any more'))
     for (const each of [signal, restrictedSignal]) each.addEventListener('abort', end)
+
     try {
       for await (const peer of finder.find(this.#cid, searching.signal))
         hasNewSource = addSource(peer) || hasNewSource
@@ -113,6 +117,7 @@ export class SourceSearch {
     if (this.#ports.restrictedSignal.aborted) return MAX_INTERVAL_MS
     // Poll, because no event is raised when the only source of some blocks leaves.
     if (this.#stalledSince === undefined) return NETWORK_SEARCH_DELAY_MS
+
     const at = Math.max(this.#stalledSince + NETWORK_SEARCH_DELAY_MS, this.#nextNetworkSearchAt)
     return Math.max(MIN_INTERVAL_MS, at - this.#ports.clock.steadyNow())
   }
@@ -126,6 +131,7 @@ export class SourceSearch {
     this.#wake = () => resolve(true)
     using limit = timeLimit(this.#ports.clock, ms, signal)
     const woken = abortable(promise, limit.signal).catch(() => false)
+
     await sleep(this.#ports.clock, MIN_INTERVAL_MS, { signal }).catch(() => undefined)
     return await woken
   }
