@@ -440,7 +440,8 @@ export class DownloadJob implements Job {
   async #plan(size: number | null): Promise<DownloadedFile | undefined> {
     const { name, target, onExists } = this.#task
     // A folder at the file's destination fails the download now instead of after the transfer, because waiting would not help.
-    if (onExists === 'overwrite' && (await this.#ports.files.stat(target))?.isFolder) {
+    const wouldOverwriteFolder = onExists === 'overwrite' && (await this.#ports.files.stat(target))?.isFolder
+    if (wouldOverwriteFolder) {
       const message = `${target} is a folder and cannot be overwritten by a file`
       throw new NodeError({ code: 'conflict', message })
     }

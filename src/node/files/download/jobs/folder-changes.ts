@@ -33,8 +33,8 @@ export function baseVersionOf(
   copy: LocalCopy | undefined,
   placed: DownloadedFileIndex
 ): LocalVersion | undefined {
-  if (copy === undefined || !copy.isFolder || Iterator.from(placed.rows(copy.id)).next().done)
-    return undefined
+  const isIndexedFolder = copy?.isFolder && !Iterator.from(placed.rows(copy.id)).next().done
+  if (!isIndexedFolder) return undefined
 
   const isDifference =
     record.update !== undefined &&
@@ -80,12 +80,12 @@ export function versionChangesOf(
 
   const isWanted = pathFilterFor(listing.only)
   const selected = record.names && new Set(record.names)
+  const isSelected = (row: DownloadedFileRow): boolean =>
+    selected?.has(row.source) ?? isWanted(row.path, row.source.split(SOURCE_SUFFIX)[0] as string)
   // A file that was retained after the author deleted it is not removed later, even if the follow's settings have changed.
   const isOpen = (row: DownloadedFileRow): boolean =>
-    !rows.has(row.source) &&
-    row.state !== 'kept' &&
-    (isFolderRow(row) ||
-      (selected?.has(row.source) ?? isWanted(row.path, row.source.split(SOURCE_SUFFIX)[0] as string)))
+    !rows.has(row.source) && row.state !== 'kept' && (isFolderRow(row) || isSelected(row))
+
   for (const row of removedRows(copy, listing, placed)) if (isOpen(row)) want(row, null)
   if (listing.isDifference)
     for (const row of placed.rowsWithState(copy.id, copy.follow ? RETRIED : UNSETTLED))

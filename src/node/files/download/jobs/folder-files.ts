@@ -91,7 +91,10 @@ export class FolderFiles {
    */
   onFailure(wanted: FileToFetch, error: unknown): void {
     this.#ports.signal.throwIfAborted()
-    if (isTemporaryDiskError(error) && (!this.#ports.isUpdate || isUnavailableError(error))) throw error
+
+    const abortsRun = isTemporaryDiskError(error) && (!this.#ports.isUpdate || isUnavailableError(error))
+    if (abortsRun) throw error
+
     this.failed.set(wanted, error)
   }
 

@@ -114,7 +114,8 @@ export async function listFolder(
 
   const tree = new TreeWalk(record, read, names, base)
   const top: ListedNode = { source: '', path: '', isRenamed: false, cid: root, size: 0 }
-  let level = base?.directoryNode && base.rowBySourcePath('')?.wanted?.cid === root ? [] : [top]
+  const isUnchanged = base?.directoryNode && base.rowBySourcePath('')?.wanted?.cid === root
+  let level = isUnchanged ? [] : [top]
 
   for (let depth = 0; level.length > 0; depth++) {
     if (depth >= MAX_PATH_DEPTH) throw badContentError(`${root} is more than ${MAX_PATH_DEPTH} folders deep`)
@@ -313,7 +314,8 @@ function filterByPatterns(
   const only = isDifference ? base.only : typed && relativizePatterns(typed, sourceName ?? cid, matches)
   const isWanted = matching(only)
   const [files, folders] = [only ? allFiles.filter(isWanted) : allFiles, subfolders.filter(isWanted)]
-  if (files.length + folders.length + unread.length === 0 && only !== undefined && !isDifference) {
+  const isNothingLeft = files.length + folders.length + unread.length === 0
+  if (isNothingLeft && only !== undefined && !isDifference) {
     const message = `nothing in the folder matches ${only.join(' or ')}`
     throw new NodeError({ code: 'bad-input', field: 'only', message })
   }

@@ -69,8 +69,8 @@ export async function planFolder(
   // needs their portable form.
   const names = record.recovery && sep === '/' ? { ...files, safeName: String } : files
   const listing = await listFolder(record, read, names, baseVersionOf(record, copy, placed))
-  if (copy?.follow !== undefined && listing.files.length > MAX_FOLLOWED_FILES)
-    throw tooManyFilesError(record.name)
+  const exceedsFollowLimit = copy?.follow !== undefined && listing.files.length > MAX_FOLLOWED_FILES
+  if (exceedsFollowLimit) throw tooManyFilesError(record.name)
 
   const { isFiltered, unmatched } = listing
   progress.updateRecord({

@@ -57,7 +57,9 @@ export async function readFolder(
           (old && (await requestChangedShards(clock, cid, session, old, signal))) ??
           (await requestNodes(clock, cid, session, signal))
       } catch (error) {
-        if (!isOptional || !(error instanceof SourceRefusedError) || error.reason === 'busy') throw error
+        const maySkip = isOptional && error instanceof SourceRefusedError && error.reason !== 'busy'
+        if (!maySkip) throw error
+
         isMissing = true
         return false
       }
@@ -166,8 +168,8 @@ async function requestNodes(
     if (response.kind === 'refused') throw new SourceRefusedError(response)
 
     isPrivate = response.private === true
-    if (!verifier.done && slots !== undefined && nodes.length === 1)
-      return { kind: 'shards', shards: new Map([['', nodes[0] as Uint8Array]]), isPrivate }
+    const isSingleShard = !verifier.done && slots !== undefined && nodes.length === 1
+    if (isSingleShard) return { kind: 'shards', shards: new Map([['', nodes[0] as Uint8Array]]), isPrivate }
     if (!verifier.done && file === undefined) throw new Error('the source sent an incomplete folder listing')
   } catch (error) {
     if (file === undefined) throw error

@@ -106,7 +106,8 @@ async function fetchGroup(
     bytes: leaves.values().reduce((sum, { bytes }) => sum + bytes.length, 0),
     async save() {
       await finalize(leaves)
-      return wrong.length > 0 ? { wrong } : leaves.size === files.length ? 'whole' : 'partial'
+      if (wrong.length > 0) return { wrong }
+      return leaves.size === files.length ? 'whole' : 'partial'
     }
   }
 }
@@ -128,9 +129,9 @@ export function groupSmallFiles<F extends Pick<SingleBlockFile, 'size'>>(files: 
   for (const file of files) {
     const last = groups.at(-1)
     bytes += bytesOf([file])
-
-    if (last !== undefined && last.length < MAX_BLOCKS_PER_REQUEST && bytes <= SMALL_FILE_PIECE_BYTES)
-      last.push(file)
+    const fitsInLast =
+      last !== undefined && last.length < MAX_BLOCKS_PER_REQUEST && bytes <= SMALL_FILE_PIECE_BYTES
+    if (fitsInLast) last.push(file)
     else {
       groups.push([file])
       bytes = bytesOf([file])

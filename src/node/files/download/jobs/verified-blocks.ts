@@ -54,7 +54,8 @@ export class VerifiedBlocks {
 
   /** Saves the verified-block flags if a save is due. Must be called periodically. */
   tick(now: number): void {
-    if (this.#unsaved.bytes > 0 && now - this.#unsaved.since >= SAVE_FLAGS_MS) void this.#saveFlags()
+    const isSaveDue = this.#unsaved.bytes > 0 && now - this.#unsaved.since >= SAVE_FLAGS_MS
+    if (isSaveDue) void this.#saveFlags()
   }
 
   /** Resolves when all verified-block flags have been saved, or saving has failed. */
@@ -95,7 +96,9 @@ export async function reverifyBlocks(
   let last = Number.NEGATIVE_INFINITY
   for (let block = 0; block < manifest.blocks; block++) {
     signal.throwIfAborted()
-    if (zeros.has(block) || (!flags.has(block) && block - last > UNFLAGGED_BLOCKS)) continue
+    if (zeros.has(block)) continue
+    const mayBeWritten = flags.has(block) || block - last <= UNFLAGGED_BLOCKS
+    if (!mayBeWritten) continue
 
     const bytes = await part.read(block)
     if (!verifyBlock(manifest, block, bytes)) continue

@@ -21,7 +21,8 @@ export class DiskSpace {
   /** Measures the free space of a directory's disk. @returns the disk id, or undefined if the disk does not respond */
   async measure(directory: string, { mayReuse = false } = {}): Promise<number | undefined> {
     const [recent, at] = [this.#recent.get(directory), this.#ports.clock.steadyNow()]
-    if (mayReuse && recent !== undefined && at - recent.at < MEASUREMENT_TTL_MS) return await recent.id
+    const isFresh = recent !== undefined && at - recent.at < MEASUREMENT_TTL_MS
+    if (mayReuse && isFresh) return await recent.id
 
     const id = diskAt(directory, this.#ports).then(disk => {
       if (disk !== undefined) this.freeBytes.set(disk.id, disk.freeBytes)

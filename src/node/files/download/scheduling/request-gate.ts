@@ -145,8 +145,8 @@ export class RequestGate {
       },
       permit: ({ peer, isRead, isRepeated }, bytes) => {
         // A repeated request only replaces a slow one at the end of a download, so it needs no source slot.
-        if (!download.mayRun() || !(isRead || isRepeated || download.hasSlot(peer)))
-          return void this.#unscheduled.add(client)
+        const isScheduled = download.mayRun() && (isRead || isRepeated || download.hasSlot(peer))
+        if (!isScheduled) return void this.#unscheduled.add(client)
 
         const [queue, isPrompt] = [this.#queueOf(peer), isRead || download.isSmall()]
         if (queue.allows(client, isPrompt, this.#clock.steadyNow()))

@@ -80,8 +80,11 @@ function sortByPriority(
     urgent.sort((a, b) => Number(isRunning(b)) - Number(isRunning(a))).slice(MAX_URGENT_DOWNLOADS)
   )
 
-  const rank = ({ kind, isFirst }: DownloadSnapshot): number =>
-    kind === 'urgent' ? 0 : kind === 'replica' ? 3 : isFirst ? 1 : 2
+  const rank = ({ kind, isFirst }: DownloadSnapshot): number => {
+    if (kind === 'urgent') return 0
+    if (kind === 'replica') return 3
+    return isFirst ? 1 : 2
+  }
   const lastServed = (download: DownloadSnapshot): number =>
     (rank(download) === 2 ? servedAt.get(download.account) : undefined) ?? -Number.MAX_VALUE
 
@@ -131,15 +134,15 @@ class Grants {
   #waitReasonOf(download: DownloadSnapshot): WaitReason | undefined {
     const { path, disk, hasSource, status } = download
     const isStarting = !isRunning(download)
-    if (isStarting && path !== undefined && this.#paths.some(other => realPathsOverlap(other, path)))
-      return 'same-path'
+    const isPathTaken =
+      isStarting && path !== undefined && this.#paths.some(other => realPathsOverlap(other, path))
+    if (isPathTaken) return 'same-path'
 
-    if (
+    const lacksSpace =
       disk &&
       !hasReservedSpace(download) &&
       disk.bytes > Math.max(0, this.#freeBytes.get(disk.id) ?? Infinity)
-    )
-      return 'disk'
+    if (lacksSpace) return 'disk'
 
     // A source search may succeed immediately, so it starts only while its download could run.
     if (!hasSource) return status === 'waiting' && !this.#hasRunSlot(download) ? 'limit' : 'no-source'

@@ -56,9 +56,9 @@ export function chooseSourceSearches(
     return members
   })
 
-  for (const each of ranked)
-    if (isWithin(each.download, each.download.hasSource ? SEARCH_SLICE_MS : MIN_SEARCH_MS))
-      each.rank = RANK.begun
+  const hasJustBegun = (download: DownloadSnapshot): boolean =>
+    isWithin(download, download.hasSource ? SEARCH_SLICE_MS : MIN_SEARCH_MS)
+  for (const each of ranked) if (hasJustBegun(each.download)) each.rank = RANK.begun
 
   // An offline member's folders wait for a connection or a catalog change. The group itself redials its members.
   return ranked
@@ -75,5 +75,6 @@ export function chooseSourceSearches(
 const RANK = { begun: 0, pressing: 1, listing: 3, awaited: 5, other: 7, lead: 1 }
 
 function rankOf({ hasSource, isAwaited }: DownloadSnapshot): number {
-  return hasSource ? RANK.listing : isAwaited ? RANK.awaited : RANK.other
+  if (hasSource) return RANK.listing
+  return isAwaited ? RANK.awaited : RANK.other
 }

@@ -56,7 +56,10 @@ export class SourceSlots {
   }
 
   #mayTakeSlot({ id, kind, account, isFirst }: DownloadSnapshot, peer: PeerKey): boolean {
-    if (kind === 'folder' && !isFirst && (this.#accounts.get(peer) ?? account) !== account) return false
+    const isReservedForOther =
+      kind === 'folder' && !isFirst && (this.#accounts.get(peer) ?? account) !== account
+    if (isReservedForOther) return false
+
     return this.hasFreeSlot(peer, kind) || this.#holdersAt(peer, kind)?.has(id) === true
   }
 

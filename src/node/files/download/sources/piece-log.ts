@@ -65,7 +65,8 @@ export class PieceLog {
       for (; at < this.#order.length && runs.length < maxRuns; at++) {
         const piece = this.#order[at] as number
         const last = runs.at(-1)
-        if (last !== undefined && last.first + last.count === piece) last.count++
+        const extendsLastRun = last !== undefined && last.first + last.count === piece
+        if (extendsLastRun) last.count++
         else runs.push({ first: piece, count: 1 })
       }
 

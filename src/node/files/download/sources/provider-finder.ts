@@ -124,11 +124,13 @@ function nameQuery(name: string, cid: string): string | undefined {
   // The longest words are usually the rarest.
   const words = (name === cid ? [] : indexWords(name)).sort((a, b) => b.length - a.length)
   for (const word of words.slice(0, MAX_NAME_WORDS)) {
-    if (Buffer.byteLength(`${text}${word} ${filter}`) <= MAX_QUERY_TEXT_BYTES) text += `${word} `
+    const fits = Buffer.byteLength(`${text}${word} ${filter}`) <= MAX_QUERY_TEXT_BYTES
+    if (fits) text += `${word} `
   }
 
   // A search rejects a name that looks like a transfer code.
-  return text === '' || parseQueryOrTarget(text + filter).kind !== 'words' ? undefined : text + filter
+  const isSearchable = text !== '' && parseQueryOrTarget(text + filter).kind === 'words'
+  return isSearchable ? text + filter : undefined
 }
 
 /** Yields the values of all `sources` in arrival order. */

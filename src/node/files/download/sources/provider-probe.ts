@@ -75,7 +75,8 @@ export class ProviderProbe implements ProviderCheck {
     const { locate, clock } = this.#options
     const now = clock.steadyNow()
     const at = this.#located.get(peer) ?? Number.NEGATIVE_INFINITY
-    if (locate === undefined || this.#locating.size >= maxLocating || now - at < LOCATED_MS) return
+    const wasLocatedRecently = now - at < LOCATED_MS
+    if (locate === undefined || this.#locating.size >= maxLocating || wasLocatedRecently) return
 
     this.#located.set(peer, now, now)
     using limit = timeLimit(clock, LOCATE_MS, signal)

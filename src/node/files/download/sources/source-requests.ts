@@ -67,8 +67,10 @@ export async function requestHave(
       throw new SourceError({ code: 'protocol', reason: 'wrong-length' })
     }
 
-    for (let i = 0; i < count; i++)
-      if (((response.bits[i >> 3] as number) >> (i & 7)) & 1) have.add(first + i)
+    for (let i = 0; i < count; i++) {
+      const hasBlock = (((response.bits[i >> 3] as number) >> (i & 7)) & 1) === 1
+      if (hasBlock) have.add(first + i)
+    }
   }
 
   return have.count === blocks ? 'all' : have

@@ -58,11 +58,8 @@ export class SourceRetries {
     const isReachable = cause === 'refused' || (cause === 'closed' && connectedAt !== undefined)
     const unproductiveMs =
       isReachable && failures <= QUICK_REFUSALS ? REFUSED_BACKOFF_MS : UNPRODUCTIVE_BACKOFF_MS
-    const initialMs = wasUseful
-      ? cause === 'silent'
-        ? TIMEOUT_BACKOFF_MS
-        : CLOSED_BACKOFF_MS
-      : unproductiveMs
+    const usefulMs = cause === 'silent' ? TIMEOUT_BACKOFF_MS : CLOSED_BACKOFF_MS
+    const initialMs = wasUseful ? usefulMs : unproductiveMs
 
     const awaitsPath = cause === 'no-path' && failures <= QUICK_PATH_RETRIES
     const delayMs = awaitsPath ? NO_PATH_RETRY_MS : backoffMs(failures - 1, initialMs, MAX_BACKOFF_MS)
@@ -100,7 +97,8 @@ export class SourceRetries {
   resetBackoffIfReconnected(connectedAt: (peer: PeerKey) => number | undefined): void {
     for (const [peer, retry] of this.#retries) {
       if (!retry.isUseful && retry.connectedAt !== undefined) continue
-      if ((connectedAt(peer) ?? retry.connectedAt) === retry.connectedAt) continue
+      const hasNewConnection = (connectedAt(peer) ?? retry.connectedAt) !== retry.connectedAt
+      if (!hasNewConnection) continue
 
       Object.assign(retry, retry.isUseful ? { at: 0, failures: 0 } : { at: 0, awaitsPath: true })
     }
