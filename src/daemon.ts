@@ -108,6 +108,7 @@ function allFeatures(base: FeatureBase, shares: Feature, downloads: Feature): Fe
   const send = createSendFeature(base)
   const { drops, ...receive } = createReceiveFeature(base, arrivals.arrivals, groupFolders.api.groupFolders)
   const wants = createSavedSearchFeature(base)
+
   const common = [
     createSettingsFeature(base),
     createValueAggregationFeature(base),
@@ -117,6 +118,7 @@ function allFeatures(base: FeatureBase, shares: Feature, downloads: Feature): Fe
     wants,
     createGuestAccessFeature(base, { ...wants, ...drops })
   ]
+
   if (context.options.temporary)
     return {
       list: [
@@ -139,6 +141,7 @@ function allFeatures(base: FeatureBase, shares: Feature, downloads: Feature): Fe
         { ...createServedContentFeature(base, send.open), warnings: () => [TEMPORARY_NODE_NOTICE] }
       ]
     }
+
   const configured = new ConfiguredShares(context, base.shares)
   const replicas = createReplicas(base, drops.incoming)
   const list = [
@@ -166,12 +169,15 @@ export async function runDaemon(options: DaemonOptions): Promise<RunningDaemon> 
     { level: options.logLevel, hooks: { streamWrite: withoutSecrets } },
     options.logTo ?? pino.destination({ dest: 2, sync: true })
   )
+
   await using starting = new AsyncDisposableStack()
   await removeAbandonedScratchFolders().catch(err => log.debug({ err }, 'temporary files'))
   const tls = options.api.tls && (await readCertificate(options.api.tls))
   const { running, runs, gate, settings } = await startNode({ ...options, log })
+
   const { context } = runs.components
   starting.use(running)
+
   // An API file left by a killed node would direct commands to this node with the wrong token.
   await removeApiFile(options.data)
   const token = newToken()
@@ -189,6 +195,7 @@ export async function runDaemon(options: DaemonOptions): Promise<RunningDaemon> 
     onError: err => context.log.error({ err }, 'api')
   })
   starting.defer(async () => await api.close())
+
   await writeApiFile(options.data, {
     url: api.url,
     token,
@@ -210,6 +217,7 @@ export async function runDaemon(options: DaemonOptions): Promise<RunningDaemon> 
     stopped ??= started.disposeAsync()
     return stopped
   }
+
   const { peerId, nickname, addresses } = running.node.status()
   return {
     ready: { peerId, nickname, addresses, api: api.url, data: options.data },
@@ -252,20 +260,24 @@ export async function startNode(given: ParsedOptions, featuresOf = allFeatures):
   checkAddresses('bootstrap', given.bootstrap ?? [])
   checkAddresses('listen', given.listen ?? [])
   checkAddresses('announce', given.announce ?? [])
+
   await using starting = new AsyncDisposableStack()
   const log = nodeLog(given.log)
   const folder = await openDataFolder(given.data, err => log.debug({ err }, 'format.json'))
   starting.defer(async () => await folder.close())
   if (given.identitySeed !== undefined) await loadIdentity(dataPath(folder.path, 'key'), given.identitySeed)
   await joinGroupAtStartup(folder, given, log)
+
   const settings = await SavedSettings.open(given)
   const clock = nodeClock(given.clock)
   const events = new EventLog(clock)
+
   const requestStop = (): void => void stop().catch(err => log.error({ err }, 'stopping'))
   const restart: LongLivedContext['restart'] = async between => {
     // Another restart may be in progress, and its libp2p host has no addresses yet.
     if (runs.pendingRestart() === undefined)
       listenedOn = listenAddresses(runs.components.network.host).map(String)
+
     try {
       await runs.restart(between)
     } finally {
@@ -275,14 +287,17 @@ export async function startNode(given: ParsedOptions, featuresOf = allFeatures):
       } else if (stopped === undefined) events.emit({ type: 'node:restarted' })
     }
   }
+
   const checkDatabases = (): void =>
     DatabaseFile.checkAll(folder.path, err => log.warn({ err }, 'checking the databases'))
+
   let node: NodeApi
   let listenedOn: string[] | undefined
   let stopped: Promise<void> | undefined
   const { promise: closed, resolve: onClosed } = Promise.withResolvers<void>()
   let loss: NodeError | undefined
   const failure = (): NodeError | undefined => loss ?? runs.failure
+
   const gate = new ApiGate(() => node, {
     isStopped: () => stopped !== undefined || failure() !== undefined,
     failure,
@@ -290,6 +305,7 @@ export async function startNode(given: ParsedOptions, featuresOf = allFeatures):
     isChangingNetwork: () => runs.hasStarted && runs.components.isChangingNetwork?.() === true,
     closed
   })
+
   const runs: NodeLifecycle<Parts> = new NodeLifecycle<Parts>(async (closing, signal) => {
     const longLived: LongLivedContext = {
       clock,
@@ -303,6 +319,7 @@ export async function startNode(given: ParsedOptions, featuresOf = allFeatures):
       gated: gate.node,
       startNode: async other => (await startNode(other)).running
     }
+
     // Detects replaced database files first, because closing a database would merge its write-ahead log into the replacement.
     signal.addEventListener('abort', checkDatabases)
     const parts = await assemble(longLived, { closing, signal, listenedOn }, featuresOf)
@@ -310,6 +327,7 @@ export async function startNode(given: ParsedOptions, featuresOf = allFeatures):
     await warnWhileUnwritable(parts.context, signal)
     return parts
   })
+
   starting.defer(() => events.close())
   await runs.start()
   starting.defer(() =>
@@ -318,6 +336,7 @@ export async function startNode(given: ParsedOptions, featuresOf = allFeatures):
       log.debug({ err }, 'stopping without a data folder')
     })
   )
+
   const checkFolder = (): void => {
     loss = folder.folderLostError()
     if (loss === undefined) checkDatabases()
@@ -332,6 +351,7 @@ export async function startNode(given: ParsedOptions, featuresOf = allFeatures):
     stopped ??= started.disposeAsync().finally(onClosed)
     return stopped
   }
+
   const running = {
     node: libraryApi(gate.node, (path, options) => runs.components.shares.locateAfterScan(path, options)),
     /** The current peer id, which `group.restore` can change. */

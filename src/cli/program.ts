@@ -54,6 +54,7 @@ export function buildProgram(proc: ProcessContext, run: ActionRunner): Command {
       writeErr: () => undefined,
       getOutHelpWidth: () => proc.stdout.columns ?? 100
     })
+
   const groups: [heading: string, ...add: ((program: Command, run: ActionRunner) => void)[]][] = [
     [
       'Run a node:',
@@ -88,10 +89,12 @@ export function buildProgram(proc: ProcessContext, run: ActionRunner): Command {
     ['Learn how it works:', addDemoCommand, addTestnetCommand, addDhtCommands, addSimulateCommand],
     ['Shell:', addCompletionCommand]
   ]
+
   for (const [heading, ...added] of groups) {
     program.commandsGroup(heading)
     for (const add of added) add(program, run)
   }
+
   addHelpCommand(program, text => proc.stdout.write(text))
   throwUsageErrors(program, program.name())
   return program

@@ -18,28 +18,35 @@ export function Accounts() {
   const [name, setName] = useState('')
   const [notice, setNotice] = useState('')
   const [problem, attempt] = useErrorCapture()
+
   const refresh = async (): Promise<void> => {
     const set = latestResponseSetter()
     set(listed, (await callApi('GET /users')).users)
   }
   useEffect(() => attempt(refresh()), [])
+
   const isKnown = users.some(user => user.name === name)
   const save = async (event: SubmitEvent): Promise<void> => {
     event.preventDefault()
     setNotice('')
+
     const form = event.target as HTMLFormElement
     const { password, role } = Object.fromEntries(new FormData(form)) as { password: string; role: Role }
+
     if (isKnown) await callApi('PUT /users/:name/password', { params: { name }, body: { password } })
     else await callApi('POST /users', { body: { name, password, role } })
     if (isKnown) setNotice(w.accounts.passwordChanged(name))
+
     form.reset()
     setName('')
     await refresh()
   }
+
   const remove = (user: string): void => {
     const drop = () => callApi('DELETE /users/:name', { params: { name: user } }).then(refresh)
     attempt(ifAgreed(w.sure(w.accounts.remove(user)), w.removeShort, drop))
   }
+
   return (
     <section class="accounts">
       <h2>{w.accounts.title}</h2>

@@ -109,6 +109,7 @@ export function buildApi(options: ApiOptions): Api {
   const site: ServerNames = { host, origin, hasCertificateFor: name => tls?.isValidFor(name) ?? false }
   const closing = new AbortController()
   const isProxy = inSubnets(['127.0.0.0/8', '::1/128', ...(options.trustedProxies ?? [])])
+
   const app = fastify({
     bodyLimit: MAX_BODY_BYTES,
     // A HEAD request for a stream would run the stream with no reader.
@@ -122,8 +123,10 @@ export function buildApi(options: ApiOptions): Api {
     trustProxy: ip => isIP(ip) !== 0 && isProxy(ip),
     ...(tls === undefined ? {} : { https: { cert: tls.cert, key: tls.key } })
   }).withTypeProvider<ZodTypeProvider>()
+
   const responses = new StreamedResponses(closing.signal, heartbeatMs)
   const running = new OpenRequests(sessions, responses)
+
   /**
    * Returns the caller's session, or undefined if the caller uses the node's token. A content ticket has the rights of the caller
    * that requested it.
@@ -134,6 +137,7 @@ export function buildApi(options: ApiOptions): Api {
     const hash = key === token ? undefined : (key ?? sessionOf(request, token, sessions))
     return hash === undefined ? undefined : sessions.get(hash)
   }
+
   const roleOf = (request: FastifyRequest): Role => callerOf(request)?.role ?? 'admin'
   const accountOf = (request: FastifyRequest): string | undefined => {
     const name = callerOf(request)?.user
@@ -141,6 +145,7 @@ export function buildApi(options: ApiOptions): Api {
   }
   const nodeFor = (request: FastifyRequest): NodeApi =>
     roleOf(request) === 'admin' ? node : guestApiFor(node, accountOf(request) ?? '')
+
   /**
    * Returns the role of a metrics client. Accepts Basic authentication, because Prometheus can store a name and password but
    * cannot log in.
@@ -148,9 +153,11 @@ export function buildApi(options: ApiOptions): Api {
   const monitorRole = async (request: FastifyRequest): Promise<Role> => {
     const [, given] = /^basic +(\S+)$/i.exec(request.headers.authorization ?? '') ?? []
     if (given === undefined) return roleOf(request)
+
     const [, name = '', password = ''] = /^([^:]*):(.*)$/s.exec(Buffer.from(given, 'base64').toString()) ?? []
     return (await accounts.login(name, password, request.ip)).role
   }
+
   const methods = new RouteMethods()
   app.addHook('onRoute', route => methods.add(route))
   limitJsonDepth(app)
@@ -164,27 +171,33 @@ export function buildApi(options: ApiOptions): Api {
     checkHostAndOrigin(request, site)
     const path = request.routeOptions.url ?? ''
     if (OPEN_PATHS.has(path)) return done()
+
     const check = (role: Role): void => {
       if (path !== '') checkRole(role, minimumRole(request.method, path, API_PATH))
     }
+
     if (path === METRICS_PATH)
       return void monitorRole(request)
         .then(check)
         .then(() => done(), done)
+
     const session = callerOf(request)
     check(session?.role ?? 'admin')
     if (session !== undefined) running.add(reply, session.hash)
     done()
   })
+
   app.addHook('preHandler', (_request, _reply, done) => {
     const restarting = options.pendingRestart?.()
     if (restarting === undefined) done()
     else restarting.then(() => done(), done)
   })
+
   app.addHook('preHandler', (request, reply, done) => {
     if (ENDS_SESSIONS.test(request.routeOptions.url ?? '')) running.untrack(reply)
     done()
   })
+
   addBodyTimeout(app, ({ routeOptions }) => routeOptions.schema?.consumes !== undefined)
   app.addHook('onSend', (_request, reply, _payload, done) => {
     reply.header('x-content-type-options', 'nosniff')
@@ -192,18 +205,22 @@ export function buildApi(options: ApiOptions): Api {
     if (closing.signal.aborted) reply.header('connection', 'close')
     done()
   })
+
   app.setNotFoundHandler((request, reply) => {
     const message = `no route for ${request.method} ${request.url.split('?', 1)[0]}`
     const allowed = methods.allowedFor(request.url)
     if (allowed.length === 0) throw new HttpError('not-found', message)
+
     reply.header('allow', allowed.join(', '))
     throw new HttpError('method-not-allowed', `${message}; use ${allowed.join(' or ')}`)
   })
+
   app.setErrorHandler((error, request, reply) => sendError(error, request, reply, onError))
 
   app.addHook('onReady', async () => {
     await sessions.endStale(accounts).catch(error => onError?.(error))
     sessions.onChange(() => running.interruptEndedSessions())
+
     const expiry = setInterval(() => running.interruptEndedSessions(), EXPIRY_CHECK_MS).unref()
     closing.signal.addEventListener('abort', () => clearInterval(expiry))
   })
@@ -214,6 +231,7 @@ export function buildApi(options: ApiOptions): Api {
   app.get(OPEN_COMMAND_PATH, { schema: { hide: true } as object }, request => ({
     command: (isFromThisMachine(request) && options.openCommand) || 'p2pnode open'
   }))
+
   app.get('/readyz', () => {
     try {
       node.status()
@@ -222,6 +240,7 @@ export function buildApi(options: ApiOptions): Api {
     }
     return { ready: true }
   })
+
   app.register(swagger, {
     openapi: {
       openapi: '3.1.0',
@@ -232,15 +251,18 @@ export function buildApi(options: ApiOptions): Api {
     transform: jsonSchemaTransform,
     transformObject: document => withOptionalBodies(jsonSchemaTransformObject(document))
   })
+
   app.register(async scope => {
     scope.get(METRICS_PATH, { schema: { hide: true } as object }, (_, reply) =>
       reply.type(METRICS_TYPE).send(metricsText(node))
     )
   })
+
   const contentPath = (request: FastifyRequest, target: string): string => {
     const ticket = contentTicket(sessionOf(request, token, sessions) ?? token, target)
     return `${API_PATH}/content/${encodeURIComponent(target)}?ticket=${ticket}`
   }
+
   const callers: RequestAuth = {
     sessions,
     roleOf,
@@ -258,6 +280,7 @@ export function buildApi(options: ApiOptions): Api {
       })
     }
   }
+
   app.register(async scope => addAliasRoutes(scope as Api, node, responses, callers))
   app.register(
     async scope =>
@@ -284,6 +307,7 @@ export function buildApi(options: ApiOptions): Api {
       ),
     { prefix: API_PATH }
   )
+
   addWebUiRoutes(app)
   return app
 }

@@ -37,6 +37,7 @@ export function nodeHandlers(responses: StreamedResponses, { contentPath, roleOf
     await Promise.all(chosen.map(({ id }) => node[change](id)))
     return { downloads: node.downloads() }
   }
+
   return defineHandlers({
     'GET /events': (request, reply, node) => {
       const signal = responses.abortSignalFor(reply)
@@ -84,6 +85,7 @@ export function nodeHandlers(responses: StreamedResponses, { contentPath, roleOf
         signal,
         terminal: terminalIdOf(request)
       })
+
       if (acceptsEventStream(request))
         return responses.sendEvents(reply, signal, asEntryEvents(entries, summary))
       return responses.sendList(reply, 'entries', entries, summary)
@@ -118,9 +120,11 @@ export function nodeHandlers(responses: StreamedResponses, { contentPath, roleOf
       const content =
         (await archives.open(wanted.target, node, signal)) ??
         (await node.openContent(wanted, { signal, terminal: terminalIdOf(request) }))
+
       // The signal aborts at the end of every response, even one that is never sent.
       signal.addEventListener('abort', () => content.close(), { once: true })
       if (signal.aborted) content.close()
+
       return await sendContent(request, reply, content, pdf)
     },
     'POST /content/:cid/prefetch': async (request, reply, node) => {
@@ -129,6 +133,7 @@ export function nodeHandlers(responses: StreamedResponses, { contentPath, roleOf
       // file has arrived.
       if (parseTarget(wanted.target).kind !== 'link')
         throw badInputError('cid', 'only a cid or a p2p: link can be prefetched')
+
       const content = await node.openContent(wanted, { signal: responses.abortSignalFor(reply) })
       try {
         let size = 0
@@ -141,10 +146,12 @@ export function nodeHandlers(responses: StreamedResponses, { contentPath, roleOf
     'POST /content/:cid/receipt': async (request, reply, node) => {
       if (parseTarget(request.params.cid).kind !== 'code')
         throw badInputError('cid', 'receipt can be confirmed only for a file sent with a code')
+
       const content = await node.openContent(
         { target: request.params.cid, ...request.query },
         { signal: responses.abortSignalFor(reply) }
       )
+
       try {
         if (isSentContent(content)) await content.confirm()
         return { confirmed: true as const }
@@ -169,6 +176,7 @@ export function nodeHandlers(responses: StreamedResponses, { contentPath, roleOf
           'values',
           'values: specify the values to remove, or "all"; for example: /api/v1/values?name=temperature&values=12'
         )
+
       return { values: await node.removeValues(name, values === 'all' ? values : [values].flat()) }
     }
   })

@@ -23,9 +23,11 @@ export type PreparedStatements = ReturnType<typeof prepareStatements>
 export function prepareStatements(database: DatabaseSync) {
   const prepare = (sql: string): StatementSync => database.prepare(sql)
   const rows = (sql: string): StatementSync => database.prepare(sql, { returnArrays: true })
+
   database.exec(
     'create virtual table if not exists temp.occurrence using fts5vocab (main, entry_words, instance)'
   )
+
   return {
     pages: prepare(
       'select p.id, v.peer, p.hash, p.count, p.bytes, p.first_key from page p join provider v on v.id = p.provider where p.gone = 0'
@@ -37,6 +39,7 @@ export function prepareStatements(database: DatabaseSync) {
     forgetProviders: prepare('delete from provider where id not in (select provider from page)'),
     lastEntry: prepare('select coalesce(max(id), 0) as n from entry'),
     lastPage: prepare('select coalesce(max(id), 0) as n from page'),
+
     addProvider: prepare('insert into provider (peer) values (?)'),
     addPage: prepare(
       'insert into page (id, provider, hash, count, bytes, first_key, entries) values (?, ?, ?, ?, ?, ?, ?)'
@@ -50,6 +53,7 @@ export function prepareStatements(database: DatabaseSync) {
     addWords: prepare('insert into entry_words (rowid, words) values (?, ?)'),
     pagesOf: rows('select e.id, e.page from json_each(?) n cross join entry e on e.id = n.value'),
     moveEntries: prepare('update entry set page = ? where id in (select value from json_each(?))'),
+
     // Reads all entries of a page in one query, a third cheaper than one by one. Rows are in the order of the given ids.
     entries: rows(`select ${ENTRY} from json_each(?) n cross join entry e on e.id = n.value order by n.key`),
     // `+?`: with a bare parameter as the limit, SQLite would compile the query again for every call.
@@ -65,6 +69,7 @@ export function prepareStatements(database: DatabaseSync) {
     idsByWords: rows(
       'select rowid from entry_words where entry_words match ? and rowid < cast(? as integer) order by rowid desc limit +?'
     ),
+
     totalsBelow: prepare(
       `select count(*) as files, total(e.size) as size, max(e.modified) as modified ${BELOW}`
     ),

@@ -192,6 +192,7 @@ function followText(follow: Follow): string {
 export function followDetails(follow: Follow): string[] {
   const { author, obstacle, conflicts, skipped, renamed } = follow
   const { edited = [], waiting = [], unavailable = [], extra = [], kept = [] } = follow
+
   const capped = (lines: string[], unlisted = 0): string[] => {
     const more = lines.length + unlisted - MAX_SHOWN_PATHS
     const isCapped = unlisted === 0 && lines.length >= MAX_LISTED_FOLLOW_DIFFERENCES
@@ -199,6 +200,7 @@ export function followDetails(follow: Follow): string[] {
       ? [...lines.slice(0, MAX_SHOWN_PATHS), `and ${isCapped ? 'at least ' : ''}${more} more`]
       : lines
   }
+
   return [
     stateText(follow),
     ...(follow.pending?.stalled ? ['no peer is sending the remaining files; retrying'] : []),

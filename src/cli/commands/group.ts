@@ -57,6 +57,7 @@ export function addGroupCommands(program: Command, run: ActionRunner): void {
     .command('show', { isDefault: true })
     .description('show which network this node is in')
     .action(run(show))
+
   group
     .command('create <name>')
     .description('create a group and join it as its founder')
@@ -71,6 +72,7 @@ export function addGroupCommands(program: Command, run: ActionRunner): void {
     )
     .option(...RENDEZVOUS)
     .action(run(internet))
+
   group
     .command('invite [label]')
     .description("create a secret invitation link for one person's devices")
@@ -85,6 +87,7 @@ export function addGroupCommands(program: Command, run: ActionRunner): void {
     .option('--force', FORCE)
     .option('--yes', 'do not ask before joining by code')
     .action(run(join))
+
   addGroupFolderCommands(group, run)
   group
     .command('members')
@@ -102,6 +105,7 @@ export function addGroupCommands(program: Command, run: ActionRunner): void {
     .option('--force', FORCE)
     .option('--yes', 'do not ask before removing other devices that use the same invitation')
     .action(run(remove))
+
   group
     .command('backup <file>')
     .description("save this node's identity, group and list of shares in a private file")
@@ -118,6 +122,7 @@ export function addGroupCommands(program: Command, run: ActionRunner): void {
     .option('--no-shares', 'do not restore shares or followed folders')
     .option('--force', FORCE)
     .action(run(restore))
+
   group
     .command('leave')
     .description('leave the group and return to the open network with nothing shared')

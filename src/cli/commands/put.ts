@@ -53,9 +53,11 @@ async function put(
   const startedAt = Date.now()
   const path = parsePathInput('path', typed, proc)
   const replicas = parseInteger('--replicas', flags.replicas, { min: 1, max: MAX_REPLICAS })
+
   const node = await client()
   const yes = flags.yes ?? (await confirmHomeFolderTransfer(context, 'put', [path]))
   const body = { path, replicas, ...(flags.encrypt && { encrypt: true }), ...(yes && { yes }) }
+
   const secret = flags.encrypt === true ? undefined : await detectSecretKind(path)
   if (secret !== undefined)
     out.warn(
@@ -65,28 +67,34 @@ async function put(
     out.warn(
       `anyone in this network will be able to find and read ${escapeForTerminal(path)}; use --encrypt to keep a file private`
     )
+
   const progress = await commandProgress<DescribedItem>({ out, proc }, ({ text }) => text)
   const events = node.events('POST /replicas', { body })
   const preparing = `${flags.encrypt === true ? 'encrypting' : 'hashing'} ${escapeForTerminal(path)}; see: p2pnode shares`
   const plainName = flags.encrypt === true ? { name: basename(path) } : {}
   let hasPrintedLink = out.json
   let orderedCid: string | undefined
+
   try {
     for await (const event of explainSlowStart(events, () => out.note(preparing))) {
       out.event(event)
       if (event.type === 'done') progress.stop()
+
       if (orderedCid === undefined)
         for (const warning of event.warnings ?? []) out.warn(escapeForTerminal(warning))
       orderedCid = event.cid
+
       // The node keeps replicating after Ctrl-C, so an encrypted link, which contains the key, is printed before waiting.
       if (!hasPrintedLink && event.link !== undefined && (event.type === 'done' || flags.encrypt === true)) {
         proc.stdout.write(`${event.link}\n`)
         hasPrintedLink = true
       }
+
       if (event.type === 'progress') {
         progress.show(describeProgress({ ...event, ...plainName }))
         continue
       }
+
       out.note(holdersText({ ...event, ...plainName }))
       if (event.isOriginalPublic === true)
         out.warn(
@@ -101,6 +109,7 @@ async function put(
           `back up this link: the copies cannot be decrypted without it\nto show the link again: p2pnode replicas ${event.cid}`
         )
       out.note('copies expire after this node has been offline for 90 days')
+
       await printLanNotices(context, startedAt)
       return event.copies < event.wanted ? EXIT_CODES.partlyDone : EXIT_CODES.done
     }
@@ -112,6 +121,7 @@ async function put(
       )
     if (proc.signal.aborted) await warnStillShared(context, [path])
   }
+
   throw new CliError('not-running', 'the node stopped; it resumes copying when it starts again')
 }
 

@@ -320,6 +320,7 @@ async function* printHits(
   const hits = new Map<number, Hit>()
   let rows: ResultRow[] | undefined
   using waiting = new DelayedStatusLine(screen)
+
   const print = ({
     folders = [],
     gaps = [],
@@ -338,6 +339,7 @@ async function* printHits(
     const lines = rows
       ? terminalLines(rows, view, above)
       : pipedResultLines(results, screen.isTTY ? screen.columns : undefined)
+
     waiting.clear()
     if (lines.length > 0 && (similarText !== undefined || rows?.some(({ isSimilar }) => isSimilar))) {
       const title =
@@ -346,19 +348,23 @@ async function* printHits(
     }
     if (lines.length > 0 && inside !== undefined) lines.unshift(t`Inside documents:`)
     if (lines.length > 0) screen.write(`${lines.join('\n')}\n`)
+
     hits.clear()
     rows = undefined
   }
+
   try {
     for await (const event of events) {
       rows = event.rows ?? rows
       if (event.type === 'done') print(event)
       else if (event.type === 'hit' || hits.has(event.row)) hits.set(event.row, event)
+
       if (all && hits.size >= MAX_LISTED_ROWS) {
         // From MAX_LISTED_ROWS hits on, the node does not group hits into result rows, so they are printed ungrouped.
         rows = undefined
         print()
       }
+
       if (hits.size > 0)
         waiting.show(() => t`${hitCountText(hits.size)} so far; still searching (Ctrl-C shows them now)`)
       yield event

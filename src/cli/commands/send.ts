@@ -76,12 +76,14 @@ async function send(context: Context, typed: string[], flags: SendFlags) {
   const { out, proc, signal } = context
   if (typed.length > 1 && typed[0] === '-')
     throw new CliError('usage', 'standard input cannot be sent together with paths', { field: 'path' })
+
   await using piped = typed.length === 0 || typed[0] === '-' ? await pipedFile(context) : undefined
   const paths =
     piped === undefined
       ? (await expandWildcards(typed, proc)).map(path => parsePathInput('path', path, proc))
       : [piped.path]
   if (flags.yes !== true) await confirmHomeFolderTransfer(context, 'send', paths)
+
   const { to, keep = false, web = false, withSecrets = false, internet = false } = flags
   if (!internet && flags.rendezvous !== undefined)
     throw new CliError('usage', '--rendezvous requires --internet', { field: 'rendezvous' })
@@ -89,6 +91,7 @@ async function send(context: Context, typed: string[], flags: SendFlags) {
     throw new CliError('usage', 'sending to a group member cannot be combined with --outside', {
       field: 'outside'
     })
+
   const internetOptions = internet && { internet, ...rendezvousOptionsOf(context, flags) }
   await using node = await nodeForSend(context, internet ? { ...flags, outside: false } : flags)
   using progress = await commandProgress<DescribedItem>({ out, proc }, ({ text }) => text)
@@ -96,22 +99,26 @@ async function send(context: Context, typed: string[], flags: SendFlags) {
     progress.stop()
     out.note(note)
   })
+
   using slowScan = setTimeout(
     () => out.note(internet ? t`contacting the DHT and listing the files` : t`listing the files`),
     SLOW_SCAN_MS
   )
+
   const checkBootstrap = async (): Promise<void> => {
     const warning = await bootstrapWarning(node.client)
     if (warning === undefined) return
     progress.stop()
     out.warn(warning)
   }
+
   using _bootstrap =
     web || internet
       ? undefined
       : setTimeout(() => {
           checkBootstrap().catch(error => out.verbose && out.note(`bootstrap check: ${error}`))
         }, BOOTSTRAP_MS)
+
   let hasSentAll = false
   let changed: FilesChangedError | undefined
   let hasShownCode = out.json
@@ -132,6 +139,7 @@ async function send(context: Context, typed: string[], flags: SendFlags) {
         showSkippedAndRenamed(context, event)
         if (to !== undefined) continue
         if (!out.json && !web) proc.stdout.write(`${event.command}\n`)
+
         if (event.rendezvous !== undefined) noteDht(context, event.rendezvous)
         else if (!web) {
           noteBootstrap(context, event.command, flags)
@@ -141,15 +149,18 @@ async function send(context: Context, typed: string[], flags: SendFlags) {
         }
         continue
       }
+
       if (event.type === 'web') {
         await printUrlWithQrCode(context, event)
         continue
       }
+
       notes.report(event)
       if (event.offer?.state === 'needs-code' && !hasShownCode) {
         hasShownCode = true
         proc.stdout.write(`p2pnode get ${event.code}\n`)
       }
+
       if (event.changed !== undefined)
         changed = new FilesChangedError(event.changed, { total: event.changedTotal })
       hasSentAll = event.receivers.some(({ hasAll }) => hasAll)
@@ -159,13 +170,16 @@ async function send(context: Context, typed: string[], flags: SendFlags) {
   } catch (error) {
     // Ctrl-C is the normal way to end --keep, or the wait after a complete transfer in case a browser repeats the download.
     if (!(keep || hasSentAll) || !signal.aborted) throw error
+
     if (changed !== undefined) {
       out.error(errorReport(changed), changed)
       return EXIT_CODES.partlyDone
     }
+
     out.event({ type: 'done' })
     return EXIT_CODES.done
   }
+
   throw new CliError(
     'not-running',
     `the node stopped, so the ${to === undefined ? 'code' : 'offer'} is no longer valid`

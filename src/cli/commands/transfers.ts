@@ -77,16 +77,19 @@ export function addTransferCommands(program: Command, run: ActionRunner): void {
       'how long to look for a source, such as 30s or 5m (default: 30s; 5m after a transfer by code has started)'
     )
   addCommandNodeOptions(getCommand).action(run(get, { stream: true }))
+
   program
     .command('update [path...]')
     .description("update saved folders to their owners' current versions (default: the current folder)")
     .option('--yes', 'confirm an update that removes most files or exceeds the trash limit')
     .action(run(update, { stream: true }))
+
   const catCommand = program
     .command('cat <target...>')
     .description('print a file while it downloads; takes the same targets as get')
     .option('--timeout <t>', 'how long to wait for a source, such as 30s or 5m (default: 30s)')
   addCommandNodeOptions(catCommand).action(run(print))
+
   const downloadsCommand = program.command('downloads').description('list downloads, including finished ones')
   downloadsCommand
     .command('ls', { isDefault: true })
@@ -97,6 +100,7 @@ export function addTransferCommands(program: Command, run: ActionRunner): void {
     .command('clear')
     .description('hide finished downloads; their files are kept and remain shared')
     .action(run(clear))
+
   program
     .command('pause <id-or-name>')
     .description('pause a download')
@@ -110,6 +114,7 @@ export function addTransferCommands(program: Command, run: ActionRunner): void {
     .command('cancel <id-or-name>')
     .description('cancel a download, or remove a finished one from the list')
     .action(run(change('DELETE /downloads/:id')))
+
   const uploadsCommand = program.command('uploads').description('list who has downloaded what from you')
   uploadsCommand
     .command('ls', { isDefault: true })

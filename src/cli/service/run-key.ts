@@ -52,6 +52,7 @@ export function isDisabled(approval = ''): boolean {
 export function windowsRunKeyManager({ proc, dataFolder, signal }: ServiceContext): ServiceManager {
   const folder = serviceFolder(proc)
   const file = join(folder, 'service.json')
+
   const reg = (verb: string, key: string, ...args: string[]) =>
     run('reg', [verb, key, '/v', NAME, ...args], { env: proc.env, signal, windowsHide: true })
   const query = (key: string): Promise<string | undefined> =>
@@ -62,6 +63,7 @@ export function windowsRunKeyManager({ proc, dataFolder, signal }: ServiceContex
   const clear = async (key: string): Promise<void> => {
     if ((await query(key)) !== undefined) await reg('delete', key, '/f')
   }
+
   const read = async (): Promise<StoredEntry | undefined> => {
     const text = await readFile(file, 'utf8').catch(ignoreMissingFile)
     try {
@@ -70,11 +72,13 @@ export function windowsRunKeyManager({ proc, dataFolder, signal }: ServiceContex
       throw new CliError('disk', `${file} is damaged; delete it, and run: p2pnode service install`, { cause })
     }
   }
+
   const running = async () => {
     const entry = await read()
     const data = entry && dataFolderOf(entry)
     return data === undefined ? undefined : await runningNode({ client: () => openClient(data, signal) })
   }
+
   return {
     location: `${KEY}\\${NAME}`,
     logLocation: logPath,
@@ -89,6 +93,7 @@ export function windowsRunKeyManager({ proc, dataFolder, signal }: ServiceContex
     async write(args, variables) {
       const command = runKeyCommand()
       const entry: StoredEntry = { node: process.execPath, program: PROGRAM_PATH, args: [...args], variables }
+
       await mkdir(folder, { recursive: true })
       await writeFile(file, JSON.stringify(entry))
       await reg('add', KEY, '/t', 'REG_SZ', '/d', command, '/f')
@@ -97,6 +102,7 @@ export function windowsRunKeyManager({ proc, dataFolder, signal }: ServiceContex
     async start() {
       const entry = await read()
       if (entry === undefined) throw new CliError('not-found', 'the service is not installed')
+
       await this.stop()
       await spawnNode({ dataFolder: dataFolderOf(entry) ?? dataFolder, signal }, entry.args, entry.variables)
     },

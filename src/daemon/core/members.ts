@@ -86,6 +86,7 @@ export function createMembersFeature(
   const { self, nickname, privateKey, options, events, clock, log } = context
   const { host, protocols, links, access } = network
   const onDebug = (err: unknown, label: string): void => log.debug({ err }, label)
+
   const roster = new Roster(self)
   const seal = new EnvelopeSigner(privateKey, envelopeKindOf('device'))
   const queue = new KeyedTaskQueue<'all'>(1)
@@ -150,20 +151,24 @@ export function createMembersFeature(
       return { nodes, failure: problemOf(error) }
     }
   }
+
   const syncDht = (): Promise<void> =>
     queue.run('all', async () => {
       const { internet } = membership.view()
       const nodes =
         isRunning && internet?.state === 'on' ? dhtBootstrapNodes(internet.rendezvous, options) : undefined
       if (nodes?.join() === inUse?.nodes.join()) return
+
       using limit = timeLimit(clock, FLUSH_MS)
       if (isRunning && inUse) await abortable(sync.flush(), limit.signal).catch(err => onDebug(err, 'roster'))
+
       const before = inUse
       inUse = undefined
       await before?.rendezvous?.[Symbol.asyncDispose]()
       inUse = nodes && open(nodes)
       sync.scheduleSync()
     })
+
   const setRunning = (value: boolean): Promise<void> => {
     isRunning = value
     return syncDht()
@@ -178,12 +183,14 @@ export function createMembersFeature(
     else if (event.type === 'peer:disconnected') sync.onDisconnected(event.peerId)
     else if (event.type === 'peer:connected' || event.type === 'neighbour:left') sync.scheduleSync()
   }
+
   const devices: MembersFeature['devices'] = () =>
     [...membership.devices].flatMap(peer =>
       peer === self || !membership.isMember(peer) || access.isBlocked(peer)
         ? []
         : { peer, isOnline: roster.isOnline(peer) }
     )
+
   const internetStatus: MembersFeature['internetStatus'] = () => {
     if (membership.view().isRemoved) return { state: 'removed' }
     if (inUse === undefined) return { state: membership.view().internet ? 'unanswered' : 'off' }
@@ -201,15 +208,18 @@ export function createMembersFeature(
           message: `the founder of ${name} has turned on the Internet option: members find each other through ${describeDht(internet.rendezvous)}, whose nodes would learn your IP address; to allow this, run: p2pnode group internet on; to decline, run: p2pnode group internet off`
         }
       ]
+
     const problem = inUse?.failure ?? inUse?.rendezvous?.problem
     if (problem !== undefined)
       return [{ ...problem, message: `members on other networks cannot be found: ${problem.message}` }]
+
     if (internet?.rendezvous.length === 0 && inUse?.nodes.length && links.neighbours().length === 0)
       return [
         {
           message: `the group uses the public DHT, but the rendezvous setting makes this node use ${describeDht(inUse.nodes)}; if no member is found there, remove that setting and restart`
         }
       ]
+
     const names = (inUse?.rendezvous?.unreachableMembers() ?? []).map(
       peer => roster.recordOf(peer ?? '')?.nickname ?? 'a member'
     )

@@ -103,6 +103,7 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
     discovers,
     onDebug: (err, label) => log.debug({ err }, label)
   })
+
   const ownAddresses = new OwnAddressMonitor({
     host,
     onAddressAdded: () => {
@@ -112,6 +113,7 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
     },
     onError: err => log.warn({ err }, 'own addresses')
   })
+
   const movedPeers = new StaleConnectionPruner({ host })
   const guard = new ConnectionGuard({
     host,
@@ -140,6 +142,7 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
       lastNeighbours = neighbours()
       // Not awaited, because `supervisor.stop()` waits for dials that are aborted only when the node stops or restarts.
       supervisor.stop().catch(err => log.debug({ err }, 'supervisor'))
+
       const unlinked = links.stop()
       for (const stream of host.getConnections().flatMap(({ streams }) => streams))
         if (isOwnProtocol(stream.protocol)) stream.abort(new Error('the node is switching networks'))

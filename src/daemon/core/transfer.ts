@@ -42,6 +42,7 @@ export function createTransferFeature({
   const { contacts, protocols, access } = network
   const { index, library } = catalog
   const isBlocked = (cid: string): boolean => access.isBlocked(cid)
+
   const hashPool = new HashPool()
   const digests = new BlockDigests({
     clock,
@@ -54,6 +55,7 @@ export function createTransferFeature({
     digest => index.locate(digest)
   )
   const holdings = new LocalContentRegistry(self, reader, library, () => server.recheckAccess())
+
   const rates = { ...NO_LIMITS, ...options.rates }
   const limit = new DownloadRateLimiter(rates.download, clock)
 
@@ -73,6 +75,7 @@ export function createTransferFeature({
     isProvider,
     onError
   })
+
   const uploads = new Uploads({
     clock,
     history: uploadLog,
@@ -87,6 +90,7 @@ export function createTransferFeature({
     log: uploadLogger(log, cid => library.entriesWithCid('public', cid)[0]?.path),
     onBegan: upload => events.emit({ type: 'upload:began', ...upload })
   })
+
   const partial = (): ContentSource['partial'] => contentSources.collect(source => source.partial)[0]
   const downloads: NonNullable<ContentSource['partial']> = {
     find: async (root, requester) => await partial()?.find(root, requester),
@@ -109,8 +113,10 @@ export function createTransferFeature({
       }),
     isBlocked
   })
+
   access.onChange(() => server.recheckAccess())
   library.onRefresh(() => server.recheckAccess())
+
   return {
     holdings,
     reader,

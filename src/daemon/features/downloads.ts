@@ -51,6 +51,7 @@ export function createDownloads(core: Core, sharing: ShareFeature): DownloadFeat
   const { reshare = true, temporary } = options
   const isBlocked = (cid: string): boolean => access.isBlocked(cid)
   const onError = (err: unknown): void => log.debug({ err }, 'downloads')
+
   const downloadStore = new DiskDownloadStore(dataPath('downloads'), onCorrupt)
   const rooms = new Rooms(transfer.recheckAccess)
   const downloads: Downloads = new Downloads({
@@ -97,6 +98,7 @@ export function createDownloads(core: Core, sharing: ShareFeature): DownloadFeat
     emit: event => events.emit(event),
     onSourceState: (id, peer, state) => log.debug(`download: ${id}, source ${peer} ${state}`)
   })
+
   const previews = new Previews({
     clock,
     downloads,
@@ -106,6 +108,7 @@ export function createDownloads(core: Core, sharing: ShareFeature): DownloadFeat
     mimeOf: mimeType,
     onError
   })
+
   const { view, links } = network
   const targets: Targets = new Targets(
     {
@@ -139,6 +142,7 @@ export function createDownloads(core: Core, sharing: ShareFeature): DownloadFeat
     },
     search.rows
   )
+
   const offlineMember = (peer: PeerKey): OfflineMember => {
     const [lastSeenAt, list] = [network.members?.lastSeenAt(peer), catalog.kept?.library.catalogStateOf(peer)]
     return {
@@ -148,9 +152,11 @@ export function createDownloads(core: Core, sharing: ShareFeature): DownloadFeat
       ...(list && { list })
     }
   }
+
   const listed = createListings({ ...core, ...sharing, downloads, targets, offlineMember })
   const { listings, downloaded, peerFolders } = listed
   const thumbnails = createThumbnails(core, { listings, downloaded, peerFolders })
+
   const requestPorts = { targets, peerFolders, onUserWaits: () => transfer.hashPool.throttle() }
   const updates = new UpdateResolver({
     self,
@@ -163,6 +169,7 @@ export function createDownloads(core: Core, sharing: ShareFeature): DownloadFeat
     }),
     onError
   })
+
   const fetching = new GetRequestHandler({
     ...requestPorts,
     ...batchPorts(core),
@@ -176,6 +183,7 @@ export function createDownloads(core: Core, sharing: ShareFeature): DownloadFeat
     files,
     mimeOf: mimeType
   })
+
   const places = new FolderInspector({
     cache: catalog.others,
     census: () => catalog.sync.census(),
@@ -187,6 +195,7 @@ export function createDownloads(core: Core, sharing: ShareFeature): DownloadFeat
     clock,
     onError: err => log.debug({ err }, 'folders of a search')
   })
+
   const lookups: Lookups = new Lookups({
     ...requestPorts,
     ...search,
@@ -209,11 +218,13 @@ export function createDownloads(core: Core, sharing: ShareFeature): DownloadFeat
           : { ...offlineMember(peer), ...(catalog.kept?.library.hasTags(peer) && { hasTags: true as const }) }
       )
   })
+
   contentSources.add({ partial: downloads })
   const onEvent = ({ type }: NodeEvent): void => {
     if (type.startsWith('peer:') || type === 'catalogue:changed') downloads.onNetworkChanged()
   }
   const migration = { start: () => downloadStore.adoptReplicas(join(dataPath('replicas'), 'downloads')) }
+
   return {
     downloads,
     fetching,

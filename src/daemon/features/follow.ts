@@ -28,9 +28,11 @@ export function createFollows(
   const { finder } = base.search
   const { self, options, privateKey, dataPath, events, clock, random, log } = context
   const { holdings } = base.transfer
+
   const seal = new EnvelopeSigner(privateKey, FOLDER_VERSION_ENVELOPE)
   const peerChanges = new ChangeSignal()
   const neighbours = (): string[] => network.links.neighbours().map(({ peer }) => peer)
+
   const versions: FolderVersionServer = new FolderVersionServer({
     self,
     shares: shares.folders,
@@ -50,6 +52,7 @@ export function createFollows(
     onError: err => log.debug({ err }, 'cannot publish a version'),
     clock
   })
+
   const links = new FollowStreams({
     dial: network.dialer.dialWithoutUpgrade,
     protocols: network.protocols,
@@ -60,6 +63,7 @@ export function createFollows(
       return versions.respond(request, requester, signal)
     }
   })
+
   base.updates.currentVersionOf = (owner, folder, signal) =>
     currentVersionOf(
       owner,
@@ -67,6 +71,7 @@ export function createFollows(
       { links, seal, clock, onError: err => log.debug({ err }, 'cannot ask for a folder version') },
       signal
     )
+
   const recoveries: ShareRecoveries = new ShareRecoveries({
     clock,
     self,
@@ -81,6 +86,7 @@ export function createFollows(
     store: new ShareRecoveryFile(dataPath('recoveries.json'), context),
     onError: err => log.debug({ err }, 'recovery')
   })
+
   const loops: LoopDetector = new LoopDetector({
     self,
     shares,
@@ -90,6 +96,7 @@ export function createFollows(
     clock,
     onError: err => log.debug({ err }, 'cannot trace a follow')
   })
+
   const follows: Follows = new Follows({
     self,
     reshares: base.reshares,
@@ -123,6 +130,7 @@ export function createFollows(
       events.emit({ type: 'follow:updated', follow, ...(removed && { removed }) }),
     onError: err => log.debug({ err }, 'follow')
   })
+
   const onExclusions = (): void => {
     follows.onAccessChanged()
     peerChanges.notify()
@@ -131,6 +139,7 @@ export function createFollows(
     versions.changes.notify()
     if (block !== undefined) onExclusions()
   }
+
   const onEvent = (event: NodeEvent): void => {
     const { type } = event
     if (type === 'share:updated') recoveries.onShareChanged(event.share)
@@ -138,6 +147,7 @@ export function createFollows(
     if (type.startsWith('share:')) versions.changes.notify()
     if (type === 'peer:connected' || type === 'neighbour:joined') peerChanges.notify()
   }
+
   return {
     follows,
     links,

@@ -150,31 +150,38 @@ export class GroupBackups {
       this.#log.debug({ err }, 'backup')
       throw damagedBackupError(path)
     })
+
     const current = await this.#folder.file.load().catch(err => void this.#log.debug({ err }, 'group file'))
     if (current !== undefined && current.id !== backup.group.id)
       throw conflictError(
         `this backup is for the group ${backup.group.name}, but this node is in another group, ${current.name}; leave the current group first (p2pnode group leave), or use another data folder (--data)`
       )
+
     const isSelf = (await this.#readPeerId()) === self
     const wasInGroup = current !== undefined || (isSelf && (await isGroupIdentity(this.#pathOf('key'))))
     const isSameNode = isSelf && wasInGroup
     if (!isSameNode && options.force !== true) await this.#refuseIfReplicasWouldBeLost()
+
     const existing = await this.#shareStore().load()
     // The node's own share list is newer than the backup, which would reinstate removed shares.
     const hasNewerState = isSameNode && existsSync(this.#pathOf('shares.json'))
     const addsShares = options.shares !== false && !hasNewerState
+
     // If the restore replaces the node's identity, the node leaves the group folders that the old identity joined. Their
     // subfolders would otherwise stay shared, with no way to `leave` them.
     const ended = isSelf
       ? []
       : (await this.#folderFile().load()).filter(({ group }) => group === backup.group.id)
     const staying = existing.filter(({ id }) => !ended.some(({ share }) => share === id))
+
     const { moved = [] } = options
     checkMoves(backup, moved)
     const { shares, skipped } = await this.#planRestoredShares(staying, backup, addsShares, moved)
     await this.#refuseShared(path, shares, 'move it')
+
     const apply = async (): Promise<RestoredGroup> => {
       const replaced = !isSelf || current === undefined ? await this.#archiveReplacedFiles(isSelf) : undefined
+
       await this.#withLedger(ledger => {
         ledger.importRecords({ files: backup.privateFiles, paths: [] })
         if (!hasNewerState) ledger.setGap('restored')
@@ -182,12 +189,14 @@ export class GroupBackups {
       await this.#addRecords(backup)
       await new VersionHistoryFile(this.#data).save(EMPTY_VERSION_HISTORY)
       if (!hasNewerState) this.#limitToPublished(backup, shares, existing)
+
       const state = await this.#mergeGroupState(
         group,
         self,
         current ?? (await this.#folder.archivedState(backup.group.id, this.#log))
       )
       await this.#folder.file.save({ ...state.state, isEntering: !wasInGroup || current?.isEntering })
+
       const store = this.#shareStore()
       await store.load()
       const removed = existing.filter(({ id }) => !shares.some(share => share.id === id))
@@ -196,11 +205,13 @@ export class GroupBackups {
         removed.map(({ id }) => id)
       )
       await store.compact()
+
       if (ended.length > 0) await this.#invalidateGroupFolders(new Set(ended.map(({ id }) => id)))
       const folders = await this.#addGroupFolders(backup, shares, moved, addsShares)
       await this.#addFollows(backup, folders, moved, addsShares)
       if (!hasNewerState) await this.#addNameAndSearches(backup)
       if (!isSelf) await this.#replaceIdentity(backup.key)
+
       return {
         ...state.view(),
         peerId: self,
@@ -217,6 +228,7 @@ export class GroupBackups {
         ...(replaced !== undefined && { replaced })
       }
     }
+
     return { apply }
   }
 

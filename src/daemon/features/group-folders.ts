@@ -26,6 +26,7 @@ export function createGroupFolders(
   const { self, nickname, group, options, privateKey, events, random, log } = context
   const seal = new EnvelopeSigner(privateKey, envelopeKindOf('folder'))
   const onError = (err: unknown): void => log.debug({ err }, 'group folders')
+
   const folders = new GroupFolders({
     clock: context.clock,
     self,
@@ -56,6 +57,7 @@ export function createGroupFolders(
     onError
   })
   if (members) members.onLostFolderPointers = pointers => folders.restoreLostPointers(pointers)
+
   const receipts = new InboxReceipts({
     clock: context.clock,
     follows,
@@ -65,6 +67,7 @@ export function createGroupFolders(
     onError
   })
   links.onReceipt = (from, share, stored) => folders.onReceipt(from, share, stored)
+
   const onEvent = (event: NodeEvent): void => {
     if (event.type === 'group:changed' || event.type === 'share:removed') folders.scheduleSync()
     if (event.type === 'arrivals:changed') folders.recordArrivals().catch(onError)
@@ -72,10 +75,12 @@ export function createGroupFolders(
     if (event.type === 'group-folders:changed') receipts.withdrawStaleReceipts().catch(onError)
     if (event.type === 'peer:connected') receipts.withdrawStaleReceipts(event.peerId).catch(onError)
   }
+
   const load = async (): Promise<void> => {
     await folders.load()
     members?.publishFolders(folders.folderPointers())
   }
+
   return {
     api: { groupFolders: folders },
     on: { onEvent },

@@ -100,6 +100,7 @@ export function createGroupFeature(base: FeatureBase): Feature & { isChanging():
   const { members } = network
   const { self, nickname, group: membership, privateKey, options, events, log } = context
   const { node, settings, restart } = context
+
   // Announcing that this node leaves its current network can take seconds, so it stops serving peers first.
   const withdraw = async (): Promise<boolean> => {
     base.shares.pauseHashing()
@@ -110,6 +111,7 @@ export function createGroupFeature(base: FeatureBase): Feature & { isChanging():
     ])
     return isReceived
   }
+
   const folder = new GroupStorage(context.dataFolder)
   const onError = (err: unknown): void => log.debug({ err }, 'group')
   const removal = (): string[] => {
@@ -121,11 +123,13 @@ export function createGroupFeature(base: FeatureBase): Feature & { isChanging():
         : `the founder has removed this node from the group ${group.name}; join with a new invitation, or run: p2pnode group leave`
     ]
   }
+
   if (membership?.formerIdentity !== undefined) {
     const message = `this node (the founder) has a new identity, because the key of ${membership.formerIdentity} is not in its data folder; memberships and invitations remain valid, but its old links and replicas no longer work, and followers get no updates; to restore the old identity: p2pnode group restore FILE`
     log.warn(message)
     context.warn(message)
   }
+
   const twin = twinWarning(context.dataPath('key'), membership)
   const { host, protocols, ownKey } = network
   ownKey.onDuplicateDetected = () => log.warn(twin.message)
@@ -136,6 +140,7 @@ export function createGroupFeature(base: FeatureBase): Feature & { isChanging():
     onDuplicateDetected: () => log.warn(twin.message),
     onDuplicateGone: () => catalog.sync.announceAgain()
   })
+
   const backups = new GroupBackups(context.dataFolder, log)
   if (membership !== undefined)
     membership.isConnected = peer => network.contacts.connectedAt(peer) !== undefined
@@ -143,6 +148,7 @@ export function createGroupFeature(base: FeatureBase): Feature & { isChanging():
     if (change === 'removals') for (const message of removal()) log.warn(message)
     events.emit({ type: 'group:changed', group: requests.current() })
   }
+
   const stopped = new AbortController()
   const requests = new GroupRequests({
     self,
@@ -178,6 +184,7 @@ export function createGroupFeature(base: FeatureBase): Feature & { isChanging():
         nodes: dhtBootstrapNodes(internet.nodes, settings.options()),
         topic: groupTopic(internet)
       }
+
       return probeGroup({ privateKey, membership: trial, addresses: direct, dht, onFailure: onError })
     },
     checkDiskSpace: () => folder.checkSpace(log),
@@ -218,6 +225,7 @@ export function createGroupFeature(base: FeatureBase): Feature & { isChanging():
     },
     onError
   })
+
   const groupTrash = new GroupTrash({
     folders: () => node().groupFolders.list(),
     files: base.files,
@@ -226,6 +234,7 @@ export function createGroupFeature(base: FeatureBase): Feature & { isChanging():
     onChange: () => events.emit({ type: 'group-folders:changed' }),
     onError
   })
+
   const switching = (): Problem[] =>
     requests.switchDescription === undefined
       ? []
@@ -235,6 +244,7 @@ export function createGroupFeature(base: FeatureBase): Feature & { isChanging():
             message: `the node is ${requests.switchDescription}; this takes a few seconds`
           }
         ]
+
   return {
     api: { group: requests, groupTrash },
     on: { onMembershipChanged: onChange },

@@ -46,9 +46,11 @@ export function createListings(
   const { contacts, access, dialer } = base.network
   const { client, providers, library } = base.search
   const { catalog, shares, targets } = base
+
   const stopping = new AbortController()
   const onError = (err: unknown): void => log.debug({ err }, 'listing of local files')
   const local = { ...base, mimeOf: mimeType, clock, stopped: stopping.signal, onError }
+
   const downloaded = new DownloadedFiles(local)
   const copies = new LocalCopySearch(local)
   const grouped = new GroupFolderFiles({
@@ -59,14 +61,17 @@ export function createListings(
     shared: shares.content,
     read: readRange
   })
+
   const nameOf = (peer: PeerKey): string => targets.nickname(peer) ?? peer
   const ensureConnected = async (
     peer: PeerKey,
     signal: AbortSignal
   ): Promise<AsyncDisposable | undefined> => {
     if (contacts.connectedAt(peer) !== undefined) return undefined
+
     const session = await client.open(peer, { signal }).catch(cause => {
       signal.throwIfAborted()
+
       const hasRandomPorts = (cause as SourceError).fault?.code === 'random-ports'
       const isRemoved = group?.view().isRemoved === true
       const why = isRemoved
@@ -81,8 +86,10 @@ export function createListings(
       const reason = isRemoved ? 'removed-from-group' : 'peer-unreachable'
       throw new NodeError({ code: 'unreachable', reason, message }, { cause })
     })
+
     return { [Symbol.asyncDispose]: () => session.close() }
   }
+
   const peerFolders = new PeerFolders({
     clock,
     self,
@@ -102,14 +109,17 @@ export function createListings(
     onError: err => base.context.log.debug({ err }, 'cannot look up the name of a share')
   })
   const contents = new FolderContents(peerFolders)
+
   const localCids = async (cids: readonly string[], isGuest: boolean): Promise<Set<string>> => {
     base.downloads.checkForMissingFiles(new Set(cids))
+
     const shared = new Set(
       cids.filter(cid => catalog.library.find(isGuest ? 'public' : 'owner', cid).some(() => true))
     )
     const others = cids.filter(cid => !shared.has(cid))
     return isGuest || others.length === 0 ? shared : shared.union(await copies.findIntact(others))
   }
+
   const savedFolders = new SavedFolders({
     ...local,
     follows: () => node().follows.list(),
@@ -128,6 +138,7 @@ export function createListings(
     stopped: stopping.signal,
     onError: err => log.debug({ err }, 'a peer has not listed its new folders')
   })
+
   const listings = new Listings({
     savedFolders,
     localCids,
@@ -139,12 +150,14 @@ export function createListings(
     downloadEntries: (id, uneditedOnly) => downloaded.entries(id, uneditedOnly),
     groupFolderEntries: (id, isGuest) => grouped.entries(id, isGuest)
   })
+
   const forgetChanged = (event: NodeEvent): void => {
     if (event.type.startsWith('share:')) listings.invalidate(self)
     if (event.type === 'catalogue:changed')
       for (const each of [listings, newFolders]) each.invalidate(event.provider)
     else if (GROUP_FOLDER_EVENTS.has(event.type)) listings.invalidateGroupFolders()
   }
+
   return {
     listings,
     downloaded: {

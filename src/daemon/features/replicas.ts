@@ -38,6 +38,7 @@ export function createReplicas(base: FeatureBase, added: IncomingFiles): Feature
   const { holdings: own } = transfer
   const onError = (err: unknown): void => log.warn({ err }, 'replicas')
   const onDebug = (err: unknown, what: string): void => log.debug({ err }, `replicas: ${what}`)
+
   const scanner = new Scanner()
   const proofs = new BlockProofs({ clock, client: search.client, own, self, random, onDebug })
   const entries = new ReplicaEntries(catalog.index, mimeType, onError)
@@ -53,6 +54,7 @@ export function createReplicas(base: FeatureBase, added: IncomingFiles): Feature
     entries,
     onError
   })
+
   const replicas = new ReplicaService({
     self,
     links: new ReplicaStreams({ host, dialer, contacts, protocols, access }),
@@ -81,6 +83,7 @@ export function createReplicas(base: FeatureBase, added: IncomingFiles): Feature
     onError,
     onDebug
   })
+
   const originals = new OriginalFiles({
     self,
     own,
@@ -93,6 +96,7 @@ export function createReplicas(base: FeatureBase, added: IncomingFiles): Feature
         error => void onDebug(error, `reading ${path}`)
       )
   })
+
   const keys = new PutKeyFiles(dataPath('put-keys'), { onCorrupt })
   const files = base.files
   const requests = new ReplicaRequests({
@@ -110,13 +114,16 @@ export function createReplicas(base: FeatureBase, added: IncomingFiles): Feature
     encrypted: new EncryptedCopies({ added, files, scanner, keys, random }),
     linkTo: async cid => (await targets.link(cid)).plainLink
   })
+
   catalog.library.add(entries)
   for (const peer of options.pledge?.peers ?? []) access.pledgedFor.add(peer)
+
   const serve = async (): Promise<void> => {
     await replicas.serve()
     if (options.pledge !== undefined || replicas.files.activeFiles().length > 0)
       await access.lan.markLanInUse()
   }
+
   return {
     api: { replicas: requests },
     on: {

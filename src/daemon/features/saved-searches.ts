@@ -29,6 +29,7 @@ export function createSavedSearchFeature({
   const { streams, listings } = restricted
   const { self, dataPath, events, clock, random, log, onCorrupt, gated, signal } = context
   const onError = (err: unknown): void => log.debug({ err }, 'wants')
+
   const matching: PeerTasks = new PeerTasks(
     clock,
     async (peer, signal) => {
@@ -40,6 +41,7 @@ export function createSavedSearchFeature({
   const matchAll = (): void => {
     for (const peer of streams.providers()) matching.schedule(peer)
   }
+
   const visible = (provider: PeerKey, entries: readonly Entry[]): Entry[] =>
     entries.filter(({ cid }) => !access.isHidden({ provider, cid }))
   const pages = new SavedSearchPageReader({
@@ -50,6 +52,7 @@ export function createSavedSearchFeature({
     onEntries: (provider, entries) => wants.onEntries(provider, visible(provider, entries)),
     onError
   })
+
   const coverage: SavedSearchCoverage = new SavedSearchCoverage({
     clock,
     savedSearches: () => wants.records(),
@@ -68,6 +71,7 @@ export function createSavedSearchFeature({
       onError
     })
   })
+
   const searchKnown = async (query: ParsedQuery, limit: number): Promise<ProviderEntry[]> => {
     const cachedMatches: ProviderEntry[] = []
     for (const provider of catalog.sync.providers()) {
@@ -77,6 +81,7 @@ export function createSavedSearchFeature({
       )
       await yieldToOthers()
     }
+
     // Add recent search results from providers that the cache of remote catalogs does not fully cover.
     const cached = new Set(
       catalog.sync
@@ -90,6 +95,7 @@ export function createSavedSearchFeature({
     const recentResults = searches.found
       .values()
       .filter(({ provider, entry }) => !cached.has(provider) && isKnown(provider) && matches(query, entry))
+
     return [
       ...cachedMatches,
       ...recentResults
@@ -97,6 +103,7 @@ export function createSavedSearchFeature({
         .take(limit - cachedMatches.length)
     ]
   }
+
   const wants: SavedSearches = new SavedSearches({
     store: new JsonSavedSearchStore(dataPath('wants.json'), { onCorrupt }),
     search: searchKnown,
@@ -120,6 +127,7 @@ export function createSavedSearchFeature({
     onRestrictedMatch: match => void listings.cids.add([match.peerId], [match]),
     onError: err => log.warn({ err }, 'wants')
   })
+
   return {
     wants,
     api: {

@@ -34,10 +34,12 @@ export function createSendFeature(base: FeatureBase): Feature & { open: ActiveSe
   const outside = new TemporaryNodeSends(context, network)
   const { self, dataFolder, nickname, clock, random, log, options, dataPath } = context
   const onError = (err: unknown): void => log.debug({ err }, 'send')
+
   const joins = new ChangeSignal()
   const streams = new SendStreams({ protocols, dialer })
   const nicknameOf = (peer: string): string | undefined =>
     links.nickname(peer) ?? base.network.members?.nicknameOf(peer)
+
   const sends = new Sends({
     ...outgoingOfferPorts(base),
     self,
@@ -69,6 +71,7 @@ export function createSendFeature(base: FeatureBase): Feature & { open: ActiveSe
     clock,
     random
   })
+
   const receiving = new CodeReceiver({
     self,
     links: streams,
@@ -92,6 +95,7 @@ export function createSendFeature(base: FeatureBase): Feature & { open: ActiveSe
     connectionProblem() {
       const { obstacle } = network.reach.status()
       if (obstacle === undefined) return undefined
+
       const check = contacts.list().length === 0 ? '' : '; otherwise check the code'
       const message = `the sender was not found, and ${obstacle.message}; ${obstacle.advice}${check}`
       return { reason: 'sender-not-found', message }
@@ -99,6 +103,7 @@ export function createSendFeature(base: FeatureBase): Feature & { open: ActiveSe
     clock,
     random
   })
+
   fetching.codes = {
     get: (request, options) => receiving.get(request, options),
     reconnect: id => receiving.reconnect(id),
@@ -110,9 +115,11 @@ export function createSendFeature(base: FeatureBase): Feature & { open: ActiveSe
       return await outside.open(request, signal)
     }
   }
+
   const { incoming, protocol } = createIncomingOffers(base, receiving)
   contentSources.add({ publicRootCids: () => sends.addresses, respond: text => sends.hitFor(text) })
   const open = new ActiveSends(() => context.events.emit({ type: 'sends:changed' }))
+
   return {
     open,
     api: {

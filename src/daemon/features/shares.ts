@@ -68,6 +68,7 @@ export function createShares({
   const { access } = network
   const reshare = options.reshare !== false && !options.temporary
   const onError = (err: unknown): void => log.debug({ err }, 'downloaded files')
+
   const scanner = new Scanner()
   const destinations = new Destinations(scanner, {
     data: [dataFolder, options.mainData ?? dataFolder],
@@ -79,6 +80,7 @@ export function createShares({
     topFolders: () => destinations.sharedRoots()
   })
   const files = diskPartFiles(disks, onError, transfer.reader)
+
   const folders = new JsonFolderStore(dataPath('folders'))
   const placed = new SqliteDownloadedFileIndex(dataPath('placed.db'), onCorrupt)
   const published = new SqlitePublishedPathStore(dataPath('published.db'), {
@@ -86,6 +88,7 @@ export function createShares({
     onCorrupt,
     onError: err => log.debug({ err }, 'index of published content')
   })
+
   const ledgerStore = createPrivacyLedgerStore(dataFolder, onCorrupt)
   const ledger = new PrivacyLedger({
     store: ledgerStore,
@@ -98,6 +101,7 @@ export function createShares({
     downloadsFolder: options.downloads,
     onError: err => log.error({ err }, 'private downloads')
   })
+
   const tagPorts = {
     reader: new TagThread((path, problem) =>
       log.debug({ problem: String(problem).replaceAll(path, 'the file') }, 'tags were not read')
@@ -114,6 +118,7 @@ export function createShares({
     freeBytes: async () => (await diskOf(dataPath('text'))).freeBytes,
     onError: (err: unknown) => log.warn({ err }, 'text index')
   }
+
   const reshareRules = new ReshareRules(createReshareRuleStore(dataFolder, onCorrupt))
   const ports: SharePorts = {
     resharePolicy: new ResharePolicy(reshareRules, { placed, destinations }),
@@ -144,6 +149,7 @@ export function createShares({
     onCacheError: err => log.warn({ err }, 'hash cache error'),
     onError: err => log.error({ err }, 'shares')
   }
+
   const list = new ShareList(ports, { group: context.group?.view().id })
   const shares = new Shares(list, { ...ports, ledger }, { dataFolder, downloadsFolder: options.downloads })
   const monitors = new CopyMonitors({ ...ports, files, onError })
@@ -154,6 +160,7 @@ export function createShares({
       if (diskGateOfRealPath(path)?.mount === mount || containsRealPath(path, mount))
         shares.scan(id, { signal }).catch(err => log.debug({ err }, 'scan of a disk that has returned'))
   }
+
   /**
    * Deletes the legacy catalog database. The migration of the trusted LAN list takes that file as evidence that the node has run
    * before, so the file is retained until the migration is saved.
@@ -161,6 +168,7 @@ export function createShares({
   const endUpgrade = async (): Promise<void> => {
     if (await access.lan.finishMigration()) deleteDatabase(dataPath('catalogue.db'))
   }
+
   /**
    * Sets `isStillListed` if no neighbour has received the withdrawal of a public share, because group members retain the names of
    * public files.
@@ -170,6 +178,7 @@ export function createShares({
     if (!wasPublic || !hasMembers || (!options.temporary && (await catalog.sync.publishNow()))) return share
     return { ...share, isStillListed: true }
   }
+
   return {
     shares,
     reshares,

@@ -21,6 +21,7 @@ export function FolderItems({ view, selection, onView }: Props) {
   const { pager, listing, folder, isGrid, order, filter } = view
   const rows = pager.rows.value
   const hrefOf = (row: FileListRow): string => pathTo('browse', { ...routeParameters.value, path: row.path })
+
   const open = ({ row, index, depth }: Pick<VisibleRow, 'row' | 'index' | 'depth'>): boolean => {
     if (row === undefined || depth > 0) return false
     onView({ index, item: row })

@@ -97,6 +97,7 @@ function FolderActions({
   const { counts, size, offlineOwner } = folder
   const row = folderRow(place, path, 0, { ...folder, restricted: folder.items[0]?.restricted })
   const follow = followOf(row.target ?? '', row.followed)
+
   const isFullyFollowed = follow !== undefined && follow.only === undefined
   const hasAll = folder.items.length >= folder.total && folder.items.every(({ have }) => have)
   const getLabel = offlineOwner ? w.getLater : w.getFolder

@@ -33,15 +33,18 @@ interface Props {
 export function Tile({ item, href, isSelected, onSelect, onOpen }: Props) {
   const w = uiStrings.value
   const { name, isFolder, mime, files, modified, author } = item
+
   const button = useRef<HTMLButtonElement>(null)
   const isShown = previewKindOf(mime) === 'picture' && (!isHeic(mime) || canDecodeHeic() !== undefined)
   const { url } = useThumbnail(isShown ? versionKey(item) : undefined, button, signal =>
     thumbnailOf(item, signal)
   )
+
   const kind = kindOf(mime)
   const note = isFolder
     ? w.files(files)
     : isHeic(mime) && canDecodeHeic() === false && albumStrings.value.noHeic
+
   const face =
     url === undefined ? (
       <span class="face">
@@ -58,8 +61,10 @@ export function Tile({ item, href, isSelected, onSelect, onOpen }: Props) {
     ) : (
       <img src={url} alt="" />
     )
+
   const label =
     author === undefined ? name : `${name}, ${albumStrings.value.by(author.name, w.f.date(modified))}`
+
   return (
     <>
       {isFolder ? (

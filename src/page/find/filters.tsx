@@ -15,9 +15,11 @@ export function Filters({ children }: { children: ComponentChildren }) {
   const w = uiStrings.value
   const [choice, setOpen] = useState<boolean>()
   const isOpen = choice ?? (filter.value.hideMine || filter.value.size !== NO_FILTER.size)
+
   const set = (change: Partial<ResultFilter>): void => {
     applyFilter({ ...filter.value, ...change })
   }
+
   return (
     <div class="filters">
       <fieldset class="tabs">

@@ -22,6 +22,7 @@ import { countHits } from './coverage.tsx'
 export function Results({ order, onOrder }: { order: SortOrder; onOrder(next: SortOrder): void }) {
   const w = uiStrings.value
   const selection = useSelection()
+
   /**
    * The rows whose order is frozen. Once the user points at the list, later results are appended, so that a click does not hit
    * the wrong row.
@@ -35,6 +36,7 @@ export function Results({ order, onOrder }: { order: SortOrder; onOrder(next: So
       frozenOrder.current?.order === order ? frozenOrder.current.rows : []
     )
   }
+
   const rows = useMemo(() => arrange(search.rows.value), [search.rows.value, groupFolders.value, order])
   const insideRows = useMemo(() => arrange(search.insideRows.value), [search.insideRows.value, order])
   const freezeOrder = (): void => {
@@ -51,6 +53,7 @@ export function Results({ order, onOrder }: { order: SortOrder; onOrder(next: So
 
   const namesTitle = rows.some(({ passage }) => passage) ? w.inside.title : w.found.inNames
   const insideCount = w.files(search.insideRows.value.length)
+
   const list = (label: string, title: string, count: string, listed: FileListRow[]) => (
     <FileList
       label={label}
@@ -68,11 +71,13 @@ export function Results({ order, onOrder }: { order: SortOrder; onOrder(next: So
       marked={search.queryText.value}
     />
   )
+
   const moreButton = (label: string, load: () => Promise<void>) => (
     <button type="button" class="more" aria-disabled={!isOver} onClick={() => void load()}>
       {label}
     </button>
   )
+
   return (
     <section class="results" aria-label={w.results} onPointerMove={freezeOrder} onFocusIn={freezeOrder}>
       {search.rows.value[0]?.isSimilar && (

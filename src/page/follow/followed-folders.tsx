@@ -41,8 +41,10 @@ export function FollowProblems({ follow }: { follow: Follow }) {
     waiting = [],
     unavailable = []
   } = follow
+
   const [isConfirming, setConfirming] = useState(false)
   const [problem, attempt] = useErrorCapture()
+
   const relativePath = (file: string): string => (file.startsWith(path) ? file.slice(path.length + 1) : file)
   const choice = (file: string, keep: 'mine' | 'theirs') => (
     <button
@@ -55,6 +57,7 @@ export function FollowProblems({ follow }: { follow: Follow }) {
       {w.keep[keep]}
     </button>
   )
+
   const needsConfirmation = state === 'needs-confirmation'
   const cause =
     error === null
@@ -62,6 +65,7 @@ export function FollowProblems({ follow }: { follow: Follow }) {
       : [explainWarning({ message: error, reason }, needsConfirmation ? w.largeUpdate : undefined)]
   // A group folder reports its extra local files separately, as `strays`.
   const extra = follow.groupFolder === undefined ? (follow.extra ?? []) : []
+
   return (
     <>
       <MessageList lines={cause} />

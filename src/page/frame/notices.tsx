@@ -17,11 +17,13 @@ export function Notices() {
   const w = uiStrings.value
   const [dismissed, setDismissed] = useState<readonly string[]>([])
   const internet = status.value?.group?.isRemoved ? undefined : status.value?.group?.internet
+
   const sharesWithError = (reason: string) =>
     shares.value.filter(({ errors }) => errors.some(error => error.reason === reason))
   const isNeeded = ({ message, reason }: Problem): boolean => {
     if (reason === 'not-in-backup')
       return sharesWithError(reason).length > 0 || shares.value.some(({ moreErrors }) => moreErrors > 0)
+
     // The home view has its own prompt for a missing group folder.
     if (reason === 'path-missing') {
       const missing = sharesWithError(reason)
@@ -30,11 +32,14 @@ export function Notices() {
         missing.some(({ path }) => !groupSubfolders.value.has(path))
       )
     }
+
     // Each followed folder shows its own problem, and the prompt below asks for Internet consent.
     return reason !== 'follow-needs-attention' && reason !== 'files-withheld' && reason !== 'internet-consent'
   }
+
   const warnings =
     status.value?.warningDetails.filter(each => isNeeded(each) && !dismissed.includes(each.message)) ?? []
+
   return (
     <div class={connectionState.value === 'gone' ? 'notices gone' : 'notices'} role="alert">
       {connectionState.value === 'gone' && (

@@ -18,10 +18,12 @@ export function InviteMember() {
   const [problem, attempt] = useErrorCapture()
   /** The existing invitation with the label that the user entered. */
   const [existing, setExisting] = useState<GroupMember & { label: string }>()
+
   const show = (created: Invitation): void => {
     setInvitation(created)
     groupRevision.value++
   }
+
   const invite = async (form: HTMLFormElement): Promise<void> => {
     const label = String(new FormData(form).get('label')).trim()
     const old = await invitationOf(label)
@@ -29,6 +31,7 @@ export function InviteMember() {
     else setExisting({ ...old, label })
     form.reset()
   }
+
   /**
    * Creates a new invitation for an invitee's name (its label). An earlier invitation with that label is revoked if it is unused.
    * A used one stays valid, because revoking it would remove the devices that joined with it.
@@ -37,28 +40,34 @@ export function InviteMember() {
     const { members } = await callApi('GET /group/members')
     const valid = members.filter(({ isRemoved }) => !isRemoved)
     const old = valid.find(member => member.label === baseLabel)
+
     let label = baseLabel
     if (old?.devices.length === 0)
       await callApi('DELETE /group/members/:label', { params: { label: old.id }, query: {} })
     else
       for (let n = 2; valid.some(member => member.label === label); n++)
         label = `${[...baseLabel].slice(0, 28).join('')} (${n})`
+
     show(await callApi('POST /group/invitations', { body: { label } }))
   }
+
   /**
    * Lets the group connect over the Internet, and reissues the invitation. The unused invitation is revoked first, because only
    * one valid invitation may have a given label.
    */
   const replace = async ({ label }: Invitation): Promise<void> => {
     await setGroupInternetAccess(true)
+
     const old = await invitationOf(label)
     if (old?.devices.length) throw new TranslatedError(internet.alreadyJoined(label))
     if (old !== undefined)
       await callApi('DELETE /group/members/:label', { params: { label: old.id }, query: {} })
+
     // Hide the revoked invitation link now, in case creating the new one fails.
     setInvitation(undefined)
     attempt(callApi('POST /group/invitations', { body: { label } }).then(show))
   }
+
   return (
     <section>
       <h2>{w.inviteTitle}</h2>

@@ -24,20 +24,24 @@ export function JoinGroupForm() {
    * Whether the DHT did not respond to the attempt to join. If the user confirms again, the node joins the group without the DHT.
    */
   const [isUnreached, setUnreached] = useState(false)
+
   const check = async (): Promise<void> => {
     setUnreached(false)
     const { kind, text } = parseQueryOrTarget(typed)
     // A code works once, so the field keeps the invitation for another attempt.
     const link = kind === 'code' ? await receiveInvitation(text, AbortSignal.timeout(CODE_TIMEOUT_MS)) : typed
+
     setTyped(link)
     setPreview({ ...(await callApi('POST /group/preview', { body: { link } })), link })
   }
+
   useEffect(() => {
     if (typed !== '') attempt(check())
     return () => {
       pastedInvitation.value = ''
     }
   }, [])
+
   const join = async (link: string, force: boolean): Promise<void> => {
     const { name, isReached } = await callApi('POST /group/join', {
       body: { link, force: force || isUnreached }
@@ -46,9 +50,11 @@ export function JoinGroupForm() {
         setUnreached(true)
       throw error
     })
+
     pastedInvitation.value = ''
     firstRunStep.value = 'over'
     navigate('find')
+
     if (isReached) showToast(w.joined(name))
     else
       showErrorToast(
@@ -57,6 +63,7 @@ export function JoinGroupForm() {
         )
       )
   }
+
   return (
     <section>
       <h2>{w.joinTitle}</h2>

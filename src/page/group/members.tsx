@@ -22,24 +22,29 @@ export function Members({ group }: { group: Group }) {
     callApi('GET /group/members', { signal })
   )
   useEffect(() => trackAction(reload()), [groupRevision.value, peers.value])
+
   const [removing, setRemoving] = useState<GroupMember>()
   const [hiding, setHiding] = useState<string>()
   const [page, setPage] = useState(0)
+
   const members =
     value?.members
       .filter(member => !isReplaced(member, value.members))
       .toSorted((a, b) => Number(a.isRemoved) - Number(b.isRemoved)) ?? []
   const { from, visible } = paginate(members, page)
+
   const self = status.value?.peerId
   const isOwn = ({ devices }: GroupMember): boolean => devices.some(({ peerId }) => peerId === self)
   const titleOf = (member: GroupMember): string =>
     isOwn(member) ? w.you : member.id === group.id ? w.founder : (member.label ?? w.member)
+
   const [lastCopies, setLastCopies] = useState<GroupMember['lastCopies']>()
   const remove = async ({ id }: GroupMember, force: boolean): Promise<void> => {
     const removed = await callApi('DELETE /group/members/:label', { params: { label: id }, query: { force } })
     setLastCopies(removed.lastCopies)
     await reload()
   }
+
   return (
     <section>
       <h2>{w.members}</h2>

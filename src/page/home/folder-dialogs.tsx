@@ -102,6 +102,7 @@ function LocationDialog({ run, fixed = null, subject = '', children, ...rest }: 
   const [isPicking, setPicking] = useState(false)
   const [refused, setRefused] = useState<string>()
   const [agreed, setAgreed] = useState<string>()
+
   const attempt = JSON.stringify([subject, output])
   const submit = async (): Promise<void> => {
     await run({ output, yes: agreed === attempt }).catch(error => {
@@ -111,6 +112,7 @@ function LocationDialog({ run, fixed = null, subject = '', children, ...rest }: 
     })
     await refreshFolders()
   }
+
   return (
     <>
       <Confirm {...rest} run={submit}>

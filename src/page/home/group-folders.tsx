@@ -143,13 +143,16 @@ function FolderList({ folders }: { folders: readonly GroupFolder[] }) {
 function FolderRow({ folder }: { folder: GroupFolder }) {
   const { folders: w, home, f } = uiStrings.value
   const { id, name, isInbox, isJoined, creator, own, members, problem } = folder
+
   const [openDialog, setOpenDialog] = useState<'join' | 'leave'>()
   const close = (): void => setOpenDialog(undefined)
   const audience = audienceOf(folder)
+
   const leave = async (): Promise<void> => {
     await callApi('POST /group/folders/:id/leave', { params: { id } })
     await refreshFolders()
   }
+
   const opener = (dialog: typeof openDialog, label: string, className = '') => (
     <button
       type="button"
@@ -161,14 +164,17 @@ function FolderRow({ folder }: { folder: GroupFolder }) {
       {label}
     </button>
   )
+
   const paths = [own, ...members].map(part => part?.path)
   const latest = arrivals.value?.find(({ path, author }) => author !== undefined && paths.includes(path))
   const canAdd = own?.share != null && problem === undefined && isGroupMember.value
+
   // The creator of an inbox has no subfolder, so only the follows notice that it is gone.
   const isMissing =
     own === null
       ? members.some(member => currentFollowOf(member)?.reason === 'path-missing')
       : problem?.reason === 'own-subfolder-unshared' && own.share !== null
+
   const share = shares.value.find(share => share.id === own?.share)
   const leftOut = isMissing ? 0 : (share?.errors.length ?? 0)
 
@@ -207,6 +213,7 @@ function FolderRow({ folder }: { folder: GroupFolder }) {
       )}
     </>
   )
+
   const { handIns = [] } = folder
   const received = handIns.filter(({ state }) => state === 'received').length
   const summary =
@@ -215,11 +222,13 @@ function FolderRow({ folder }: { folder: GroupFolder }) {
       : isWaitingForCreator(folder)
         ? w.creatorOffline(peerDisplayName(creator))
         : audience
+
   const detail = !isGroupMember.value
     ? w.frozen
     : isJoined
       ? summary
       : (isInbox ? w.inboxBy : w.albumBy)(peerDisplayName(creator))
+
   const state = hasProblem(folder) ? (
     <Chip tone="bad">{uiStrings.value.start.problem}</Chip>
   ) : (

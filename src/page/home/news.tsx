@@ -98,6 +98,7 @@ export function NewFolders({ rows }: { rows: readonly NewFolderRow[] }) {
     .slice(0, isAll ? undefined : max.lines)
   const tiles = rows.filter(({ isTile }) => isTile).slice(0, isAll ? undefined : max.tiles)
   const shown = [...lines, ...tiles]
+
   const checkboxOf = (row: NewFolderRow): ComponentChildren => (
     <RowCheckbox
       name={row.name}
@@ -115,6 +116,7 @@ export function NewFolders({ rows }: { rows: readonly NewFolderRow[] }) {
   const { unanswered, cut } = news.value
   const named = (all: string[]): string =>
     w.coverage.nodes(all.slice(0, NAMED_PEERS).map(peerNameOf), Math.max(0, all.length - NAMED_PEERS))
+
   return (
     <section class="news" aria-label={w.news.title}>
       <Title text={w.news.title} />

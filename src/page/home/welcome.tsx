@@ -31,6 +31,7 @@ function Name() {
   const { problem, isBusy, run } = useAction()
   const input = useRef<HTMLInputElement>(null)
   useLayoutEffect(() => input.current?.focus(), [])
+
   const save = async (): Promise<void> => {
     const value = input.current?.value.trim() || (status.value?.nickname ?? '')
     const { needsRestart } = await callApi('PUT /settings/:name', {
@@ -38,9 +39,11 @@ function Name() {
       body: { value }
     })
     if (needsRestart) await callApi('POST /restart')
+
     await refreshState()
     firstRunStep.value = 'over'
   }
+
   return (
     <>
       <form

@@ -44,11 +44,13 @@ interface Props {
 export function FileList(props: Props) {
   const { label, rows, kind, selection, marked = '', onOpen, onRendered } = props
   const { hrefOf = ({ place, path }) => pathToFolder(place, path) } = props
+
   const [lines, toggle] = useExpandedFolders(rows)
   const [chosen, choose] = useState<VisibleRow>()
   const closeViewer = useCloseOnBack(chosen !== undefined, () => choose(undefined))
   const files = chosen ? lines.filter(({ row, lack }) => row?.isFolder === false && !lack) : []
   const viewed = files.findIndex(({ key }) => key === chosen?.key)
+
   const hasAudio = rows.some(row => row !== undefined && isPlayable(row))
   const hasDurations = lines.some(({ row }) => row?.duration)
   const hasFormats = lines.some(({ row }) => row && formatOf(row))
@@ -66,11 +68,13 @@ export function FileList(props: Props) {
     (from: number, to: number) => onRendered?.(lines[from]?.index ?? 0, (lines[to - 1]?.index ?? 0) + 1),
     [lines, onRendered]
   )
+
   const renderLine = (at: number) => {
     const line = lines[at] as VisibleRow
     const { row, lack } = line
     if (row === undefined) return null
     if (lack !== undefined) return <IncompleteNotice lack={lack} href={hrefOf(row)} />
+
     return (
       <FileRowView
         row={row}
@@ -86,6 +90,7 @@ export function FileList(props: Props) {
       />
     )
   }
+
   return (
     <div
       class={`file-list of-${kind} ${isCompact ? 'compact' : 'stacked'} ${hasFolders ? '' : 'no-folders'} ${hasAudio ? '' : 'no-audio'} ${hasDurations ? '' : 'no-durations'} ${hasFormats ? '' : 'no-formats'} ${hasTimes ? 'with-times' : ''}`}

@@ -52,6 +52,7 @@ export function FileRowView({
   const { name, isFolder, tags, passage, matches = [] } = row
   const isStacked = !isCompact && !isWideViewport.value
   const count = isFolder && !row.isUncounted ? w.files(row.files) : ''
+
   // The tags add nothing if the name contains the title, and a folder view's heading or the path shows the rest.
   const showsAlbum =
     kind === 'folder' || Object.values(tags ?? {}).every((tag = '') => row.path.includes(tag))
@@ -72,12 +73,14 @@ export function FileRowView({
       <RowMarks row={row} />
     </>
   )
+
   const whereabouts = (
     <span class="whereabouts">
       {isStacked && <Holders row={row} />}
       <ParentFolders row={row} marked={marked} />
     </span>
   )
+
   const notes = (
     <>
       {row.showsMatches && !row.isHeading && (
@@ -90,6 +93,7 @@ export function FileRowView({
       )}
     </>
   )
+
   const facts = (
     <span class="facts">
       {isCompact && <Holders row={row} />}

@@ -37,12 +37,14 @@ interface Props {
 export function Viewer({ row, number, count, failure = '', actions, notice, moveBy, onClose }: Props) {
   const w = uiStrings.value
   const [problem, attempt] = useErrorCapture()
+
   useEffect(() => {
     const onKey = ({ key, target, altKey, metaKey }: KeyboardEvent): void => {
       if (altKey || metaKey || (target instanceof Element && target.closest('.film, .reader section'))) return
       if (key === 'ArrowLeft') moveBy(-1)
       if (key === 'ArrowRight') moveBy(1)
     }
+
     addEventListener('keydown', onKey)
     return () => removeEventListener('keydown', onKey)
   }, [moveBy])

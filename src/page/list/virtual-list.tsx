@@ -36,37 +36,45 @@ export function VirtualList({
 }: Props) {
   const list = useRef<HTMLUListElement>(null)
   const [{ scrolled, width, height }, setView] = useState({ scrolled: 0, width: 0, height: 0 })
+
   useLayoutEffect(() => {
     const measure = (): void => {
       const box = list.current?.getBoundingClientRect()
       if (box !== undefined) setView({ scrolled: -box.top, width: box.width, height: innerHeight })
     }
+
     const ended = new AbortController()
     for (const event of ['scroll', 'resize']) addEventListener(event, measure, { signal: ended.signal })
     // Content above the list can move it without a scroll event.
     const watcher = new ResizeObserver(() => requestAnimationFrame(measure))
     watcher.observe(document.body)
     measure()
+
     return () => {
       ended.abort()
       watcher.disconnect()
     }
   }, [])
+
   const isMeasured = width > 0
   useScrollRestoration(isMeasured)
+
   const columns = isGrid ? Math.max(MIN_COLUMNS, Math.floor(width / TILE_WIDTH)) : 1
   const rowHeight = isGrid && isMeasured ? Math.floor(width / columns) : lineHeight
   const [from, to] = renderedRange({ total, columns, rowHeight, scrolled, height, spare: isGrid ? 1 : 8 })
+
   useEffect(() => {
     const timer = setTimeout(() => onRendered(from, to), SETTLE_MS)
     return () => clearTimeout(timer)
   }, [onRendered, from, to])
+
   const style = {
     height: `${Math.ceil(total / columns) * rowHeight}px`,
     paddingTop: `${(from / columns) * rowHeight}px`,
     gridTemplateColumns: `repeat(${columns}, minmax(0, 1fr))`,
     gridAutoRows: `${rowHeight}px`
   }
+
   return (
     <ul
       ref={list}

@@ -84,13 +84,16 @@ function Values() {
     setProblems(failed)
     setState(Object.keys(failed).length < changed.length ? 'saved' : 'editing')
   }
+
   const restart = async (): Promise<void> => {
     if (state === 'restarting') return
+
     setState('restarting')
     await callApi('POST /restart').finally(() => setState('editing'))
     await Promise.all([reload(), refreshState()])
     showToast(w.manage.restarted)
   }
+
   const fieldOf = (setting: SettingView) => (
     <Setting
       key={setting.name}
@@ -102,6 +105,7 @@ function Values() {
   )
 
   const needsRestart = all.some(setting => setting.needsRestart)
+
   return (
     <form
       class="settings"
@@ -146,10 +150,12 @@ function Doctor() {
   const { failed = [], passed = [] } = Object.groupBy(value?.checks ?? [], ({ ok }) =>
     ok ? 'passed' : 'failed'
   )
+
   const resultOf = (name: string, ok: boolean): string | undefined =>
     name === 'reachable' && ok && status.value !== undefined
       ? w.reach[status.value.reach.hasRoutedPeers ? 'routed' : status.value.reach.by].replace(/\.$/, '')
       : w.manage.checkResults[name]?.[ok ? 0 : 1]
+
   const listOf = (checks: typeof failed) => (
     <ul class="checks">
       {checks.map(({ name, ok, detail, advice, reason }) => (

@@ -58,6 +58,7 @@ export function Setting({ setting, text, problem, onInput }: Props) {
   }
   const typing = { autocomplete: 'off', autocapitalize: 'off', spellcheck: false } as const
   const placeholders: Record<string, string> = { rate: w.manage.unlimited, size: w.manage.none }
+
   const pick = ({ path }: { path: string }): void => {
     onInput(path)
     setPicking(false)

@@ -20,10 +20,12 @@ export function AggregatesView() {
   const [name, setName] = useState(DEFAULT_NAME)
   const [answer, setAnswer] = useState<AggregateAnswer | 'asking' | undefined>()
   const [problem, setProblem] = useState<ErrorText>('')
+
   const submit = async (event: Event): Promise<void> => {
     event.preventDefault()
     setAnswer('asking')
     setProblem('')
+
     try {
       setAnswer(
         await callApi('GET /aggregate', {
@@ -35,6 +37,7 @@ export function AggregatesView() {
       setProblem(explainError(error))
     }
   }
+
   return (
     <div class="numbers">
       <LazyValueChart answer={typeof answer === 'object' ? answer : undefined} />
@@ -102,6 +105,7 @@ function OwnValues({ name }: { name: string }) {
   const listed = useSignal<readonly NamedValue[]>([])
   const values = listed.value
   const [problem, setProblem] = useState<ErrorText>('')
+
   const load = async (): Promise<void> => {
     const set = latestResponseSetter()
     set(listed, (await callApi('GET /values', { query: { name } })).values)
@@ -109,6 +113,7 @@ function OwnValues({ name }: { name: string }) {
   useEffect(() => {
     load().catch(error => setProblem(explainError(error)))
   }, [name])
+
   const change = async (method: 'POST' | 'DELETE', numbers: string[]): Promise<void> => {
     try {
       await callApi(`${method} /values`, { body: { name, values: numbers } })
@@ -118,12 +123,14 @@ function OwnValues({ name }: { name: string }) {
       setProblem(explainError(error))
     }
   }
+
   const add = async (event: SubmitEvent): Promise<void> => {
     event.preventDefault()
     const form = event.target as HTMLFormElement
     await change('POST', String(new FormData(form).get('numbers')).trim().split(/\s+/))
     form.reset()
   }
+
   return (
     <section>
       <h3>{w.ownNumbers}</h3>

@@ -15,10 +15,12 @@ import { uiStrings } from '../words/ui-strings.ts'
 export function Peers() {
   const w = uiStrings.value
   const [isInviting, setInviting] = useState(false)
+
   const all = [...peers.value].sort((a, b) => Number(b.neighbour) - Number(a.neighbour) || a.since - b.since)
   const [page, setPage] = useState(0)
   const { from, visible } = paginate(all, page)
   const { name, files, way, answer, since } = w.columns
+
   return (
     <section class="peers">
       <header>

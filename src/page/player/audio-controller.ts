@@ -86,6 +86,7 @@ export class AudioController {
     const element = this.#element
     const on = (type: string, listener: () => void): void =>
       element.addEventListener(type, listener, { signal })
+
     let position = 0
     /**
      * The playback position of the last failure that no outage explains. A second failure at the same position means that the
@@ -93,11 +94,13 @@ export class AudioController {
      */
     let failedAt: number | undefined
     let isRecovering = false
+
     const open = (url: string): void => {
       element.src = url
       element.currentTime = position
       if (!isPaused.value) this.play()
     }
+
     const giveUp = (error?: unknown): void => {
       playbackOutage.value = undefined
       this.pause()
@@ -105,10 +108,12 @@ export class AudioController {
       if (error === undefined && !isSourceOffline(current)) this.#onUnplayable(current, element.src)
       this.stepTrack(trackIndex.value === 0 ? 1 : this.#direction)
     }
+
     const reopen = async (hasFailed: boolean): Promise<void> => {
       if (isRecovering) return
       isRecovering = true
       position = element.currentTime || position
+
       try {
         const url = await urlWithRetry(current, signal, () => (playbackOutage.value = 'node'))
         if (hasFailed && isSourceOffline(current)) {
@@ -126,6 +131,7 @@ export class AudioController {
         isRecovering = false
       }
     }
+
     on('error', () => (element.error?.code === MediaError.MEDIA_ERR_DECODE ? giveUp() : void reopen(true)))
     on('canplay', () => (playbackOutage.value = undefined))
     on('playing', () => (this.#direction = 1))
@@ -134,6 +140,7 @@ export class AudioController {
     on('pause', () => (isPaused.value ||= element.paused && element.error === null && element.readyState > 0))
     // After a network error, Firefox plays its buffer and then reports the end of the track.
     on('ended', () => element.error === null && this.stepTrack(1))
+
     // A browser repeats a failed request several times before it reports an error.
     let wasStalled = false
     const timer = setInterval(() => {
@@ -142,6 +149,7 @@ export class AudioController {
       if (isStalled && wasStalled) void reopen(true)
       wasStalled = isStalled && !wasStalled
     }, SOURCE_TIMEOUT_MS / 2)
+
     signal.addEventListener('abort', () => {
       clearInterval(timer)
       playbackOutage.value = undefined
@@ -149,6 +157,7 @@ export class AudioController {
       element.removeAttribute('src')
       element.load()
     })
+
     isPaused.value = false
     const known = urls.get(current)
     if (known === undefined) void reopen(false)

@@ -23,6 +23,7 @@ const CONTROLS = { play: Play, pause: Pause, previous: SkipBack, next: SkipForwa
 export function Player({ onUnplayable }: { onUnplayable: UnplayableListener }) {
   const w = uiStrings.value
   const current = currentTrack.value
+
   // One audio element plays all tracks, because phones let it continue without another tap.
   const audio = useRef<HTMLAudioElement>(null)
   const [deck, setDeck] = useState<AudioController>()
@@ -31,6 +32,7 @@ export function Player({ onUnplayable }: { onUnplayable: UnplayableListener }) {
     setDeck(newDeck)
     return newDeck.start()
   }, [])
+
   const [{ hasData, time, length }, setState] = useState({ hasData: false, time: 0, length: 0 })
   const cover = useCover(current)
   const read = ({
@@ -43,12 +45,14 @@ export function Player({ onUnplayable }: { onUnplayable: UnplayableListener }) {
       time: currentTime,
       length: Number.isFinite(duration) ? duration : 0
     })
+
   const waitText =
     playbackOutage.value === 'node'
       ? w.player.reconnecting
       : playbackOutage.value === 'source'
         ? w.player.waitingFor(peerNameOf(current?.place ?? ''))
         : !hasData && !isPaused.value && w.player.loading
+
   const folder = folderOf(current?.path ?? '')
   const {
     title = current?.name ?? w.player.looking,
@@ -60,6 +64,7 @@ export function Player({ onUnplayable }: { onUnplayable: UnplayableListener }) {
       (downloadAt(current?.place)?.name ?? '')
   } = current?.tags ?? {}
   useMediaSession(deck, { title, artist, album, artwork: cover === undefined ? [] : [{ src: cover }] })
+
   return (
     <section class="player" aria-label={w.player.title}>
       <span class="cover" data-kind="sound">

@@ -30,10 +30,12 @@ function Call({ operation }: { operation: DocumentedOperation }) {
   const { method, path, summary, parameters, body } = operation
   const output = useSignal('')
   const running = useRef<AbortController>(null)
+
   const send = async (event: SubmitEvent): Promise<void> => {
     event.preventDefault()
     running.current?.abort()
     running.current = new AbortController()
+
     const fields = Object.fromEntries(new FormData(event.target as HTMLFormElement)) as Record<string, string>
     try {
       const response = await fetch(absoluteUrl(requestUrlOf(operation, fields)), {
@@ -43,6 +45,7 @@ function Call({ operation }: { operation: DocumentedOperation }) {
         headers: { authorization: authorizationHeader(), ...(body && { 'content-type': body.type }) },
         ...(body && { body: fields.body ?? '' })
       })
+
       output.value = `${response.status} ${response.statusText}\n\n`
       await show(response, text => {
         output.value += text
@@ -52,6 +55,7 @@ function Call({ operation }: { operation: DocumentedOperation }) {
       output.value += `\n${(error as Error).message}`
     }
   }
+
   return (
     <details>
       <summary>

@@ -78,6 +78,7 @@ export function AudienceDialog({
   const [chosen, setChosen] = useState(current)
   const [isConfirmed, setConfirmed] = useState(!holdsHome)
   const [problem, attempt] = useErrorCapture()
+
   const network = status.value?.group?.id
   const [initialNetwork] = useState(network)
   // Close the dialog if the network changes, because "Everyone" would then mean different people.
@@ -101,6 +102,7 @@ export function AudienceDialog({
     const next = named.includes(peer) ? named.filter(each => each !== peer) : [...named, peer]
     setChosen(next.length > 0 ? next : undefined)
   }
+
   return (
     <Dialog title={w.ask.title(name)} onClose={onClose}>
       <h2>

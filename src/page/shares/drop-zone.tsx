@@ -33,25 +33,31 @@ type Purpose = 'share' | 'send'
 export function DropZone() {
   const w = uiStrings.value
   const [hovered, setHovered] = useState<Purpose>()
+
   // The listeners must exist before the page is painted, or the browser would handle an early drop.
   useLayoutEffect(() => {
     const controller = new AbortController()
     const { signal } = controller
     const hasFiles = (event: DragEvent): boolean => event.dataTransfer?.types.includes('Files') === true
+
     const onDragOver = (event: DragEvent): void => {
       if (!hasFiles(event)) return
       event.preventDefault()
       if (!isViewer.value) setHovered(purposeOf(event))
     }
+
     const onDragLeave = (event: DragEvent): void => {
       if (event.relatedTarget === null) setHovered(undefined)
     }
+
     const onDrop = (event: DragEvent): void => {
       setHovered(undefined)
       if (!hasFiles(event) || event.dataTransfer === null) return
+
       // By default, the browser would leave the page and show the file.
       event.preventDefault()
       if (isViewer.value) return void showBrowserUploadErrorText(uiStrings.value.dropRefused.viewer)
+
       const purpose = purposeOf(event)
       const folder = browserUploadTarget.value
       const device = pickerMode.value === 'send' ? pickedDevice.value : undefined
@@ -61,24 +67,29 @@ export function DropZone() {
         else if (folder !== undefined) addDroppedFiles(files, folder)
         else promptForAudience(files)
       }
+
       pickerMode.value = undefined
       listDroppedFiles(event.dataTransfer.items).then(onFiles, showBrowserUploadError)
     }
+
     addEventListener('dragover', onDragOver, { signal })
     addEventListener('dragleave', onDragLeave, { signal })
     addEventListener('drop', onDrop, { signal })
     return () => controller.abort()
   }, [])
+
   const target = hovered === 'share' ? browserUploadTarget.value : undefined
   const [pending] = pendingBrowserUploads.value
   const next = (): void => {
     pendingBrowserUploads.value = pendingBrowserUploads.value.filter(each => each !== pending)
   }
   const name = w.items([...new Set(pending?.files.map(({ path }) => path.split('/', 1)[0] as string))])
+
   const answer = (use: (files: readonly DroppedFile[]) => void): void => {
     if (pending !== undefined) use(pending.files)
     next()
   }
+
   return (
     <>
       {hovered !== undefined && (

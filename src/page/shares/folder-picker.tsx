@@ -26,6 +26,7 @@ export function FolderPicker() {
   const isSend = pickerMode.value === 'send'
   const member = pickedDevice.value && peerDisplayName(pickedDevice.value)
   const [chosen, setChosen] = useState<Folder | 'text' | 'phone'>()
+
   const close = (): void => {
     pickerMode.value = undefined
   }
@@ -33,6 +34,7 @@ export function FolderPicker() {
     close()
     navigate('myShares')
   }
+
   const sendPath = async (sent: string): Promise<void> => {
     if (!(await confirmReplacingSend())) return
     void send([sent], pickedDevice.value ?? consumeRecipientScope())
@@ -62,6 +64,7 @@ export function FolderPicker() {
       {label}
     </button>
   )
+
   return (
     <PathPicker
       title={isSend ? w.pickSend(member) : w.pickFolder}
@@ -118,6 +121,7 @@ export function PathPicker({
   const [listing, setListing] = useState<Folder>()
   const [problem, setProblem] = useState<ErrorText>('')
   const list = useRef<HTMLUListElement>(null)
+
   useEffect(() => {
     const controller = new AbortController()
     callApi('GET /folders', { query: { path }, signal: controller.signal }).then(
@@ -130,9 +134,11 @@ export function PathPicker({
     )
     return () => controller.abort()
   }, [path])
+
   const reportFailure = (choice: Promise<void> | void): void =>
     void Promise.resolve(choice).catch(error => setProblem(explainError(error)))
   const entries = listing?.entries.filter(({ isFolder }) => onFile !== undefined || isFolder) ?? []
+
   return (
     <Dialog title={title} onClose={onClose}>
       <h2>{title}</h2>

@@ -64,6 +64,7 @@ export function ReceiveDialog({
     finished: [],
     received: 0
   })
+
   useEffect(() => {
     const controller = new AbortController()
     const listen = async (): Promise<void> => {
@@ -76,6 +77,7 @@ export function ReceiveDialog({
       }
       throw new ApiError('offline', '')
     }
+
     listen().catch(error => {
       const hasStopped = error instanceof ApiError && error.code === 'stopping'
       const failure = hasStopped ? uiStrings.value.receive.stopped : explainError(error)
@@ -83,14 +85,17 @@ export function ReceiveDialog({
     })
     return () => controller.abort()
   }, [links])
+
   const renew = (): void => {
     setState(({ finished, received }) => ({ running: [], finished, received }))
     setLinks(links + 1)
   }
+
   const close = (): void => {
     if (running.length === 0) onClose()
     else void ifAgreed(w.receive.stopSure, w.receive.stop, onClose)
   }
+
   return (
     <Dialog title={title} class="receive" onClose={close}>
       <h2>

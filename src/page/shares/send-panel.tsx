@@ -18,11 +18,13 @@ export function SendPanel() {
   const { value } = currentSend
   const codeElement = useRef<HTMLParagraphElement>(null)
   const state = useRef<HTMLDivElement>(null)
+
   // Scrolls the transfer code into view, because the page may have been scrolled down.
   useEffect(() => {
     const shown = codeElement.current ?? state.current
     shown?.scrollIntoView({ block: 'nearest' })
   }, [value?.code])
+
   if (value === undefined) return null
 
   const { name, code, command, url, otherUrls, leftOut, progress, isOver, failure } = value
@@ -30,6 +32,7 @@ export function SendPanel() {
   const needsCommand = Boolean(value.rendezvous?.length)
   const isOffer = typeof value.to === 'object' && progress?.offer?.state !== 'needs-code'
   const size = progress?.size ?? null
+
   return (
     <section class="send" data-sends>
       <p>

@@ -63,6 +63,7 @@ export function MyShares() {
   const all = shares.value.filter(({ reshared, path }) => !(reshared && groupSubfolders.value.has(path)))
   const [page, setPage] = useState(0)
   const { from, visible } = paginate(all, page)
+
   const errors = all.flatMap(share =>
     share.errors.map(error => ({
       ...error,
@@ -72,8 +73,10 @@ export function MyShares() {
     }))
   )
   const more = all.reduce((sum, { moreErrors }) => sum + moreErrors, 0)
+
   // A new peer may offer space for backups.
   useEffect(() => void replicasRevision.value++, [peers.value.length])
+
   return (
     <div class="my-shares">
       <Title text={w.myShares} detail={all.length > 0 && w.youShare(all.length)} />
@@ -171,6 +174,7 @@ function ShareRow({ share }: { share: Share }) {
   const { name } = album ?? share
   const isFile =
     !album && (files === 1 || (files === 0 && state === 'paused')) && extensionLabelOf(name) !== ''
+
   const isMissing = state === 'paused' && share.pending === 0 && !share.reshared
   const isReplaced = !isMissing && share.reason === 'folder-replaced' && !share.kept?.isFetching
   const needsAttention = isMissing || isReplaced || warning !== null || share.kept !== undefined
@@ -246,6 +250,7 @@ function ShareMenu({ share, name, isMissing }: { share: Share; name: string; isM
     cid !== null &&
     share.to === 'all' &&
     !replicas.value.replicas.some(each => each.isOwn && each.cid === cid)
+
   const stop = (): Promise<unknown> => {
     const sure = share.reshared ? w.unshareDownloadSure : w.unshareSure
     const question = DROPPED.test(path) ? w.unshareDropSure(name, path) : sure(name)
@@ -256,15 +261,18 @@ function ShareMenu({ share, name, isMissing }: { share: Share; name: string; isM
     }
     return ifAgreed(withReplicaNote(question, share), w.unshare, unshare)
   }
+
   const release = (): Promise<unknown> => {
     const publish = () => callApi('POST /shares', { body: { path, withPrivate: true } })
     return ifAgreed(w.received.releaseSure(name), w.received.releaseAll, publish)
   }
+
   const switchReceived = (): Promise<unknown> => {
     const includeReceived = share.includeReceived !== true
     const change = () => callApi('POST /shares', { body: { path, includeReceived } })
     return includeReceived ? ifAgreed(w.received.includeSure(name), w.received.include, change) : change()
   }
+
   const hasReceived = share.errors.some(({ reason }) => reason === 'received-privately')
   const backUp = (): Promise<unknown> =>
     ifAgreed(w.copies.ownHelp, w.copies.order, () => requestReplicas(path))

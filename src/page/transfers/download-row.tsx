@@ -103,6 +103,7 @@ function pendingParts(download: Download, name: string, isWaiting: boolean): Row
     (state === 'failed' && (
       <ActionButton icon={RotateCw} label={w.retry} name={name} run={change('resume')} />
     ))
+
   const all = [restart, startNext, pause].filter(Boolean)
   // No button helps a download that is waiting for a source.
   const [action, ...others] = download.waitReason === 'no-source' && !restart ? [undefined, ...all] : all
@@ -152,6 +153,7 @@ function savedParts(download: Listed, name: string, isFolder: boolean): RowParts
   const w = uiStrings.value
   const { id, size, readOnly, decrypted, ids = [id], latest = download } = download
   const { updated, skipped = [], waitingFiles } = latest
+
   const conflicts = updated?.conflicts.length ?? 0
   const change = updated && (conflicts > 0 ? keptEditsText(updated.conflicts) : updateSummary(updated))
   const isIncomplete = skipped.length > 0 || Boolean(waitingFiles || updated?.isOwnerUnavailable)

@@ -36,6 +36,7 @@ export function FollowRow({ follow }: { follow: Follow }) {
   const w = uiStrings.value.follow
   const { id, name, path, author, only, obstacle, pending } = follow
   const [isStopping, setStopping] = useState(false)
+
   const stop = async (): Promise<void> => {
     await callApi('DELETE /follows/:id', { params: { id } })
     follows.value = follows.value.filter(other => other.id !== id)
@@ -45,6 +46,7 @@ export function FollowRow({ follow }: { follow: Follow }) {
   const hasConflicts = follow.conflicts.length > 0
   const isBlocked = savedStateOf({ follow: { ...follow, conflicts: [] } }, uiStrings.value).tone === 'bad'
   const needsDecision = isBlocked || follow.kept !== undefined
+
   const details = (
     <>
       {obstacle !== null && <p>{w.obstacles[obstacle]}</p>}

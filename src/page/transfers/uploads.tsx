@@ -26,6 +26,7 @@ export function Uploads() {
   const { history, totals, droppedRows, problem, reload } = useUploadHistory()
   const [page, setPage] = useState(0)
   const [isDeleting, setDeleting] = useState(false)
+
   const waiting = uploads.value.filter(({ state }) => state === 'waiting')
 
   // The node lists rows by their last activity, which would keep reordering the active ones.

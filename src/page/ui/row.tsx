@@ -53,6 +53,7 @@ export function Row({
   const [choice, setOpen] = useState<boolean>()
   const isOpen = Boolean(details) && (choice ?? isOpenAtFirst)
   const label = <bdi>{name}</bdi>
+
   const toggle = (): void => setOpen(!isOpen)
   const toggleOnBlankSpace = ({ target }: MouseEvent): void => {
     const isControl = (target as Element).closest('a, button, input, label, dialog, .menu, .details') !== null

@@ -105,6 +105,7 @@ export function addAliasRoutes(
   ): void => {
     const known = Object.keys(params.shape)
     const extras = new WeakMap<FastifyRequest, { ignored: string[]; upload: FormUpload | undefined }>()
+
     for (const method of isPostOnly ? ['POST'] : ['GET', 'POST']) {
       const part = method === 'GET' ? 'query' : 'body'
       app.route({
@@ -120,11 +121,13 @@ export function addAliasRoutes(
           const upload = takesFiles && new FormUpload(node.drops, responses.abortSignalFor(reply))
           const body = await postedFields(request, upload && (file => upload.add(file)))
           await rejectRestrictedAudience({ query: request.query, body })
+
           // POST-only routes ignore the query string, because a password in a URL would end up in logs and histories.
           const { fields, ignored } = resolveFieldAliases(
             { ...(!isPostOnly && (request.query as object)), ...body },
             upload?.hasFiles ? [] : known
           )
+
           request[part] = fields
           extras.set(request, { ignored, upload: upload?.hasFiles ? upload : undefined })
         },
@@ -142,6 +145,7 @@ export function addAliasRoutes(
             upload,
             ignored
           }
+
           const result = await run(input, call)
           reply.code(status ?? 200)
           return ignored.length === 0 ? result : { ...result, ignored }
@@ -149,14 +153,18 @@ export function addAliasRoutes(
       })
     }
   }
+
   const files = (): object => ({ files: node.entries() })
   const search = ({ query: text }: { query: string }, { caller, signal }: Call): Promise<object> =>
     collectSearch(caller.search({ text }, { signal, terminal: '' }))
+
   const putOrUpload = async (input: Partial<z.infer<typeof named>>, call: Call): Promise<object> => {
     const { upload, request, caller, signal } = call
     if (upload !== undefined) return { files: await upload.share(node, callers.accountOf(request)) }
+
     const { name, content } = input
     if (name !== undefined && content !== undefined) return await put(node, caller, { name, content }, signal)
+
     const field = name === undefined ? 'name' : 'content'
     throw badInputError(
       field,
@@ -181,10 +189,12 @@ export function addAliasRoutes(
       status: 202
     }
   )
+
   alias('index', 'list the files that this node shares', noParams, files)
   alias('show_files', 'list the files that this node shares', noParams, files)
   alias('search', 'search all nodes', query, search)
   alias('search_file', 'search all nodes', query, search)
+
   alias('register_peer', 'connect to a node', connectBodySchema, ({ address }, { signal }) =>
     node.connect(address, { signal })
   )
@@ -193,12 +203,14 @@ export function addAliasRoutes(
     if (!hasMinimumRole(callers.roleOf(call.request), 'user')) return { neighbors }
     return { neighbors: await Promise.all(neighbors.map(peer => withEntries(peer, call))) }
   })
+
   alias('put', 'save and share text or an uploaded file', named.partial(), putOrUpload, {
     takesFiles: true
   })
   alias('get', 'return the contents of a text file', file, (input, { caller, signal }) =>
     read(caller, input.file, signal)
   )
+
   alias(
     'upload_file',
     'share an uploaded file or a local path',
@@ -206,18 +218,22 @@ export function addAliasRoutes(
     async ({ path, yes, ...text }, call) => {
       if (call.upload !== undefined || (path === undefined && text.content !== undefined))
         return await putOrUpload(text, call)
+
       if (path === undefined)
         throw badInputError(
           'path',
           'upload a file (curl -F file=@lake.txt), or set the path field to an absolute path on this machine'
         )
+
       checkRole(callers.roleOf(call.request), 'admin')
       await checkHomeFolderConfirmed({ path, yes })
+
       call.ignored.push(...Object.keys(text))
       return await node.share(path)
     },
     { takesFiles: true }
   )
+
   alias('download_file', 'download a file in the background', file, async (input, { caller, signal }) => {
     const { target, more } = await targetOf(caller, input.file, signal)
     return {
@@ -225,6 +241,7 @@ export function addAliasRoutes(
       ...more
     }
   })
+
   alias('finger_table', 'return the DHT routing table', noParams, () => node.dht.table())
   alias('get_predecessor', 'return the known peer that precedes this node in id order', noParams, () => ({
     predecessor: node.dht.ring().predecessor

@@ -34,6 +34,7 @@ export function metricsText(node: NodeApi): string {
   const stats = node.stats()
   const downloads = Map.groupBy(node.downloads(), ({ state }) => state)
   const { user, system } = process.cpuUsage()
+
   const gauge = (name: string, help: string, value: number | Sample[]): string =>
     metricFamily(name, 'gauge', help, typeof value === 'number' ? [[{}, value]] : value)
   const counter = (name: string, help: string, samples: Sample[]): string =>
@@ -44,6 +45,7 @@ export function metricsText(node: NodeApi): string {
         ? [[{ protocol: name.slice(direction.length + 1) }, bytes] as const]
         : []
     )
+
   return [
     gauge('p2pnode_info', 'Version of the node.', [[{ version: status.version }, 1]]),
     gauge('p2pnode_peers', 'Peers with an open connection.', status.peers),

@@ -60,19 +60,23 @@ export function fileHandlers(
     const { headers, url, raw } = request
     if (headers['upload-id'] === undefined)
       return await save(bodyOf(request), responses.abortSignalFor(reply))
+
     const { data, error } = resumeSchema.safeParse(headers)
     if (data === undefined)
       throw badInputError('headers', `${error.issues[0]?.path}: ${error.issues[0]?.message}`)
+
     const { 'upload-length': size, 'upload-offset': offset } = data
     const id = JSON.stringify([accountOf(request), url, size, data['upload-id']])
     if ('upload-cancel' in headers) uploads.cancel(id)
     prune()
+
     const chunk = { ...bodyOf(request), id, file: id, size, abort: () => destroyIfIncomplete(raw) }
     // A browser may repeat a request whose response was lost.
     const state = await (offset === undefined || uploads.hasEnded(id)
       ? uploads.get(id)
       : uploads.put({ ...chunk, offset }, bytes => save({ bytes, size }, responses.closing)))
     if (state !== undefined && !('offset' in state)) return state as Saved
+
     reply.header('upload-offset', state?.offset ?? 0)
     throw new HttpError(
       'incomplete',
@@ -85,6 +89,7 @@ export function fileHandlers(
     'POST /drops/:id/share': (request, reply, node) => {
       const { to } = request.body
       if (to !== 'all') checkRole(roleOf(request), 'admin')
+
       return node.drops.share(request.params.id, {
         to,
         account: accountOf(request),
@@ -102,6 +107,7 @@ export function fileHandlers(
         if (replicas !== undefined)
           throw badInputError('replicas', 'the replicas and groupFolder parameters cannot be combined')
       }
+
       return await upload(request, reply, async (body, signal) => {
         const added = await node.addFile({ ...file, ...body }, { signal })
         if (replicas === undefined) return added

@@ -28,6 +28,7 @@ function addRoutes(app: FastifyInstance, send: WebSend, path: string, meter: Bro
   /** The ranges sent to each browser, by IP address. */
   const browsers = new Map<string, SentRanges>()
   let contentPromise: Promise<WebSendContent> | undefined
+
   app.addHook('onRequest', async () => send.onRequest())
   app.setErrorHandler((error, _, reply) =>
     reply
@@ -35,12 +36,14 @@ function addRoutes(app: FastifyInstance, send: WebSend, path: string, meter: Bro
       .type('text/plain; charset=utf-8')
       .send((error as Error).message)
   )
+
   app.get('/:path', async (request, reply) => {
     const { name, size } = await content()
     const language = String(request.headers['accept-language'])
     reply.header('content-security-policy', LANDING_PAGE_CSP).type('text/html; charset=utf-8')
     return landingPage({ nickname: send.nickname, name, size, link: `/${path}/file`, language })
   })
+
   app.route({
     method: ['GET', 'HEAD'],
     url: '/:path/file',
@@ -86,11 +89,14 @@ function addRoutes(app: FastifyInstance, send: WebSend, path: string, meter: Bro
     // The browser may have disconnected while the files were hashed.
     if (ip === undefined || socket.destroyed || method === 'HEAD') return content
     if (!browsers.has(ip) && browsers.size >= MAX_BROWSERS) return content
+
     const sent = browsers.get(ip) ?? new SentRanges()
     browsers.set(ip, sent)
+
     const receiver = send.onReceiverConnected(ip)
     socket.setTimeout(STALLED_MS)
     reply.raw.once('close', () => receiver[Symbol.dispose]())
+
     return {
       ...content,
       async *read(range = {}) {
@@ -102,6 +108,7 @@ function addRoutes(app: FastifyInstance, send: WebSend, path: string, meter: Bro
           sent.add({ start, end })
           send.onProgress(ip, sent.bytes / content.size)
         }
+
         reply.raw.once('finish', () => sent.bytes === content.size && send.onSent(ip))
       }
     }

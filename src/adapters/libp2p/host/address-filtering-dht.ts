@@ -61,11 +61,13 @@ export function addressFilteringDht(
     const host = {
       getConnections: (peer?: PeerId) => components.connectionManager.getConnections(peer)
     }
+
     const filterAddresses = (info: PeerInfo, from: PeerKey | undefined): void => {
       const addresses = info.multiaddrs.map(String)
       info.multiaddrs =
         from === undefined ? [] : acceptedAddresses(host, { peer: info.id.toString(), addresses }, from)
     }
+
     const self = Buffer.from(components.peerId.toMultihash().bytes)
     const withDisclosableAddresses = (message: DhtMessage, to: PeerId): DhtMessage => {
       const isPublicOnly = host.getConnections(to).some(({ remoteAddr }) => isWebSocket(remoteAddr))
@@ -73,6 +75,7 @@ export function addressFilteringDht(
         isPublicOnly
           ? scopeOf(address) === 'public'
           : self.equals(owner) || policy.mayForward(address, to.toString())
+
       const limited = (peers: DhtPeer[] = []): DhtPeer[] =>
         peers.map(peer => ({
           ...peer,
@@ -80,11 +83,13 @@ export function addressFilteringDht(
         }))
       return { ...message, providers: limited(message.providers), closer: limited(message.closer) }
     }
+
     let sendRequest: Request | undefined
     const traceFunction = (name: string, run: Request): Request => {
       if (name === SEND_MESSAGE)
         return (to, message, ...rest) => run(to, withDisclosableAddresses(message as DhtMessage, to), ...rest)
       if (name !== SEND_REQUEST) return run
+
       sendRequest = async function* (to, ...rest) {
         const from = to.toString()
         const events = run(to, ...rest)
@@ -92,6 +97,7 @@ export function addressFilteringDht(
           for (;;) {
             const { done, value: event } = await currentResponder.run(from, () => events.next())
             if (done === true) return
+
             if (event.name === 'PEER_RESPONSE') {
               for (const info of [...event.closer, ...event.providers]) {
                 filterAddresses(info, from)
@@ -107,6 +113,7 @@ export function addressFilteringDht(
       return sendRequest
     }
     const metrics = Object.create(components.metrics ?? null, { traceFunction: { value: traceFunction } })
+
     // The addresses in an incoming provider record are filtered as addresses that the provider itself reported.
     const peerStore = withOverrides(components.peerStore, {
       merge(id, { multiaddrs, ...data }, options) {
@@ -119,6 +126,7 @@ export function addressFilteringDht(
         )
       }
     })
+
     const datastore = withRecordQuota(components.datastore, {
       self: components.peerId.toString(),
       max: maxRecords,
@@ -127,6 +135,7 @@ export function addressFilteringDht(
         return connection === undefined ? UNKNOWN_NETWORK : networkOfAddress(connection.remoteAddr)
       }
     })
+
     const dht = kadDHT(init)(
       Object.create(components, {
         metrics: { value: metrics },
@@ -135,6 +144,7 @@ export function addressFilteringDht(
       })
     )
     limitResponses(dht, withDisclosableAddresses)
+
     // Filters a discovered peer's addresses before libp2p's own `peer` listener adds them to the peer store.
     const discovery = dht as unknown as PeerDiscovery
     discovery.addEventListener('peer', ({ detail }) => filterAddresses(detail, currentResponder.getStore()))
@@ -148,6 +158,7 @@ export function addressFilteringDht(
       }
       return []
     }
+
     return Object.assign(dht, { requestAddresses })
   }
 }

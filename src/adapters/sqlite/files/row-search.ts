@@ -38,21 +38,25 @@ export function searchRows(
   const candidates = candidatesOf(database, query.cids, indexFtsQuery(database, query, usesTags))
   const isIncluded = (section: LoadedSection | undefined): section is LoadedSection =>
     section !== undefined && !section.isDropped && includes(section.id)
+
   const nextBelow = (number: number): LoadedSection | undefined => {
     for (let below = rowIdRangeOf(number)[0]; ; ) {
       const [id] = candidates(0, below, 1)
       if (id === undefined) return undefined
+
       const section = sections.getByNumber(sectionOf(id))
       if (isIncluded(section)) return section
       below = rowIdRangeOf(sectionOf(id))[0]
     }
   }
+
   let budget = MAX_CANDIDATES
   const examine = (section: LoadedSection, { floor, below }: IdRange): number | undefined => {
     const [base] = rowIdRangeOf(section.number)
     const ids = candidates(base + floor, base + below, Math.max(budget, 0) + 1)
     const examined = ids.slice(0, Math.max(budget, 0))
     budget -= examined.length
+
     for (let at = 0; at < examined.length; at += ROWS_PER_QUERY) {
       const rows = database
         .arrayRowStatement(`${SELECT_ROWS} where f.id in (select value from json_each(?)) and f.size between ? and ? and f.modified >= ?
@@ -63,11 +67,13 @@ export function searchRows(
           query.maxSize,
           query.newerThan
         )
+
       const rest = (rows as unknown as FileRowColumns[]).find(
         columns => !visit(new StoredRow(section, columns))
       )
       if (rest !== undefined) return rest[0] - base + 1
     }
+
     return ids.length > examined.length ? (ids.at(-1) as number) - base + 1 : undefined
   }
 
@@ -78,6 +84,7 @@ export function searchRows(
     ? parts.map(part => Number.parseInt(part, 36) || 0)
     : []
   if (!isIncluded(section)) section = nextBelow(MAX_SECTIONS)
+
   for (;;) {
     for (; section !== undefined; section = nextBelow(section.number), below = Infinity) {
       const rest = examine(section, {
@@ -88,8 +95,10 @@ export function searchRows(
         return [run, ...[since, until, rest].map(each => each.toString(36)), section.id].join(':')
       budget -= SECTION_COST
     }
+
     if (!sections.all().some(each => addedRowCountAt(each, until) < each.added && isIncluded(each)))
       return undefined
+
     since = until
     until = monotonicMicros()
     section = nextBelow(MAX_SECTIONS)

@@ -54,10 +54,12 @@ export async function claimCopy(
   const earlier = saved.isNew
     ? (atPath.findLast(isSame) ?? atPath.findLast(isEnded))
     : legacyCopy(saved, ports)
+
   const exists = (await files.stat(saved.path))?.isFolder === true
   const target = followedAt(saved.path, { identity, name: saved.name })
   const parts = saved.isNew && exists ? await findSavedParts(target, ports) : []
   const whole = parts.findLast(({ relation }) => relation === 'same')?.copy
+
   const isReused = earlier?.root === saved.path && placed.totals(earlier.id).written > 0
   const id = isReused ? earlier.id : `follow-${saved.id}`
   const unlisted = saved.isNew ? [] : [...unlistedRows(saved, id, ports)]
@@ -72,9 +74,11 @@ export async function claimCopy(
     const isUnknown = saved.isNew ? saved.isUnshared || wasUnshared : earlier === undefined
     const inherited = saved.isNew ? undefined : earlier?.share
     const share = isUnknown ? { id: UNKNOWN_SHARE, real: saved.path } : inherited
+
     placed.drop(id)
     placed.create({ id, target: saved.path, root: saved.path, isFolder: true, identity, share })
   }
+
   const copy = placed.localCopy(id) as LocalCopy
   await takeOverFiles({ copy, target, parts }, ports, signal)
 
@@ -102,6 +106,7 @@ export async function claimCopy(
     copy: { follow, identity, hasFinished: false, removed: undefined },
     rows: [...rows, ...unlisted]
   }
+
   placed.write(id, { ...change, isDurable: true })
   return copy
 }

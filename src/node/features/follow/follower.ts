@@ -227,6 +227,7 @@ export class Follower {
   async #run(signal: AbortSignal): Promise<void> {
     let savedVersion = this.saved.version
     let { obstacle } = this.watch
+
     for (let failures = 0, retryAt = 0; !signal.aborted; ) {
       const seen = this.#changes.count
       const { latest } = this.watch
@@ -234,13 +235,16 @@ export class Follower {
         this.#earlierConfirmation = this.#pendingConfirmation()
         this.#failure = undefined
       }
+
       // An update that failed while the author was offline may succeed now.
       if (obstacle !== null && this.watch.obstacle === null) retryAt = 0
       obstacle = this.watch.obstacle
+
       const onlyNeedsConfirmation =
         this.#failure?.error instanceof NeedsConfirmationError && this.copy.differences.waiting.length === 0
       const mayRetry = this.#ports.clock.timers.uptime() >= retryAt && !onlyNeedsConfirmation
       const answer = this.#answer
+
       try {
         if (latest !== undefined && this.watch.authorExclusionReason === undefined)
           await this.#loopGuard.check(latest, signal)
@@ -255,25 +259,31 @@ export class Follower {
           if (failures > 0) await this.#ports.save()
           failures = 0
         }
+
         if (savedVersion !== this.saved.version) {
           savedVersion = this.saved.version
           await this.#ports.save()
         }
       } catch (error) {
         if (signal.aborted) return
+
         this.#ports.onError(error)
         this.#currentVersion = undefined
         // The user answered the confirmation request while this folder version was examined.
         if (error instanceof NeedsConfirmationError && this.#answer !== answer) continue
+
         this.#failure = { root: latest?.root ?? '', error: error as Error }
         const isDiskUnavailable = error instanceof NodeError && 'isAway' in error.fault
         // File watchers do not survive an unmount, and files may change while the disk is mounted elsewhere.
         if (isDiskUnavailable) await this.copy.close()
+
         retryAt =
           this.#ports.clock.timers.uptime() +
           backoffMs(isDiskUnavailable ? 0 : failures++, FIRST_RETRY_MS, MAX_RETRY_MS)
       }
+
       this.#emitIfChanged()
+
       const idleMs = this.saved.loop === undefined || obstacle !== null ? MAX_RETRY_MS : LOOP_CHECK_MS
       const untilCheck =
         this.#currentVersion === undefined
@@ -366,15 +376,18 @@ export class Follower {
     const { downloads, finder, save } = this.#ports
     const { saved } = this
     if (this.watch.authorExclusionReason !== undefined) return false
+
     const outdated = new AbortController()
     this.#outdated = outdated
     if (this.#answer !== undefined) this.#answer.root ??= root
     const choice = this.#answer?.root === root ? this.#answer.choice : undefined
+
     const copy = await this.copy.prepareForUpdate(version, choice === 'decline', signal)
     saved.isNew = undefined
     // Save first, so that an older folder version is not applied over this one after a crash.
     await save()
     if (outdated.signal.aborted) return false
+
     finder.addHints(root, [this.watch.source ?? signer, signer])
     const id = await downloads.add({
       target: { cid: root, name: saved.name, restricted, from: signer, folder: { share, path } },
@@ -385,6 +398,7 @@ export class Follower {
       yes: choice === 'confirm',
       sources: restricted ? { only: signer } : undefined
     })
+
     using _check = disposableTimer(
       this.#ports.clock.timers.every(
         STALL_CHECK_MS,
@@ -399,6 +413,7 @@ export class Follower {
         KEEP_ALIVE
       )
     )
+
     try {
       for await (const event of downloads.watch(id, AbortSignal.any([signal, outdated.signal]))) {
         if (event.state === 'paused' && this.#download?.state !== 'paused') this.copy.refreshDifferences()
@@ -406,6 +421,7 @@ export class Follower {
         if (event.type === 'done') this.#onApplied(event)
         else this.#emitIfChanged()
       }
+
       if (saved.adoption !== undefined && saved.applied === undefined)
         saved.adoption = adoptionOf(this.#ports.placed.rows(copy))
       return true

@@ -94,11 +94,14 @@ export class Reshares {
   ): Promise<void> {
     const { scanner, placed, destinations, resharePolicy: policy } = this.#ports
     policy.onCopyChanged(copy.id)
+
     const root = await scanner.inspect(path)
     if (typeof root === 'string') throw new ContentError({ code: 'vanished', name: path })
+
     const { real } = root
     const resolved = (file: string): string => (real === path ? file : join(real, relative(path, file)))
     const fetched = files.map(file => ({ ...file, placed: resolved(file.placed) }))
+
     // A follower's files reproduce the author's cid, unless a file had to be renamed or saved next to an edited one.
     const hasOtherNames = (): boolean =>
       placed.renamedRows(copy.id, 1).length + placed.rowsWithState(copy.id, ['conflict'], 1).length > 0
@@ -111,14 +114,17 @@ export class Reshares {
       withdrawn: withdrawn.map(resolved),
       nodes: needsNodes ? placed.allNodes(copy.id) : undefined
     }
+
     const overlapsShare = destinations.realPathOverlapsShare(real)
     // Multi-block files are cached even outside a share, so that other downloads can find and reuse their blocks.
     const cached = fetched.filter(
       ({ wasThere, manifest }) => !wasThere && (overlapsShare || manifest.blocks > 1)
     )
     await cacheHashes(cached, { scanner, cache: this.#ports.index })
+
     const top = tree === undefined ? 'missing' : await scanner.inspect(tree)
     const share = this.#list.sharesContaining(real).find(({ saved }) => saved.kind === 'share')
+
     const link = async ({ saved: { id, isTree }, real: top }: ActiveShare): Promise<boolean> => {
       const next = {
         id,
@@ -126,19 +132,23 @@ export class Reshares {
         ...(isTree && { branch: pathInside(top, real) })
       }
       if (isDeepStrictEqual(copy.share, next)) return false
+
       placed.write(copy.id, { copy: { share: next } })
       await placed.sync()
       return true
     }
+
     if (share !== undefined && copy.share === undefined) await link(share)
     if (share !== undefined) return await share.onDownloadFinished(arrival)
 
     const listed =
       this.#reshareAt(root, copy) ?? (isUpdate ? this.#reshareOfAncestor(ancestor, real) : undefined)
     if (listed === undefined && overlapsShare) return
+
     const found = files.filter(({ wasThere }) => wasThere)
     if (listed === undefined && copy.isFolder && found.length > 0)
       await this.#inheritFromMovedCopies(copy, found)
+
     const reshare = await this.#reshareFor(
       { copy, name, ancestor, root, top: typeof top === 'string' ? undefined : top },
       listed
@@ -150,6 +160,7 @@ export class Reshares {
     const isNew = await link(reshare)
     // The reshare is saved, so a node that is stopping need not wait until the files are checked.
     await abortable(reshare.onDownloadFinished(arrival, isNew), signal)
+
     if ((isNew || (isUpdate && !copy.follow)) && reshare.isFolder && !reshare.isTree)
       await this.#absorbInto(reshare)
   }

@@ -60,12 +60,14 @@ export async function checkFiles(
   const isLeftToRun = ({ state, path, source }: DownloadedFileRow): boolean =>
     state === 'pending' || state === 'waiting' || state === 'skipped' || !isWanted(path, source)
   const expectsRun = monitoring === undefined || copy.follow !== undefined
+
   const inspect = async (
     row: DownloadedFileRow
   ): Promise<CheckedFile & { next: DownloadedFileRow | undefined }> => {
     const path = join(copy.root, savedPathOf(row))
     if (row.written?.stamp && monitoring?.trusted?.has(path))
       return { row, next: row, file: writtenFileMetadata(path, row.written, row.written.stamp) }
+
     // Copy the row, because `inspectPath` may fill in its cid.
     const rowCopy = { ...row, written: row.written && { ...row.written } }
     const found = await inspectPath(path, rowCopy, ports, signal)
@@ -75,6 +77,7 @@ export async function checkFiles(
     const isEdited = found !== undefined && file === undefined && row.placing === null
     return { row, file, isEdited, next: await updatedRow(copy, rowCopy, found, ports, signal) }
   }
+
   const check = async (batch: DownloadedFileRow[]): Promise<void> => {
     const seen: Array<Awaited<ReturnType<typeof inspect>>> = []
     await forEachLimit(batch, CONCURRENT_FILES, async row => {
@@ -89,6 +92,7 @@ export async function checkFiles(
         seen.push({ row, error, next: { ...row, state: 'pending' } })
       }
     })
+
     const changed = seen
       .filter(
         ({ row, next }) =>
@@ -97,6 +101,7 @@ export async function checkFiles(
       // Skip index rows that have changed, because a download run may have started during the check.
       .filter(({ row }) => isDeepStrictEqual(row, ports.placed.row(copy.id, row.source)))
     const dropped = changed.flatMap(({ row, next }) => (next === undefined ? row.source : []))
+
     try {
       if (changed.length > 0)
         ports.placed.write(copy.id, { dropped, rows: changed.flatMap(({ next }) => next ?? []) })
@@ -106,9 +111,11 @@ export async function checkFiles(
       // A full disk must not prevent the intact files from being served.
       ports.onError(error)
     }
+
     await monitoring?.onFilesChecked(seen)
     await yieldTurn()
   }
+
   const batch: DownloadedFileRow[] = []
   for (const row of rowsIn(copy, paths, ports)) {
     if (isFolderRow(row) || (isLeftToRun(row) && !(monitoring && row.written))) continue

@@ -136,6 +136,7 @@ export class LocalCopyUpdater {
     )
     const wanted = steps.filter(({ row }) => row.wanted !== null)
     this.#deleted = steps.filter(({ row }) => row.wanted === null)
+
     if (isEmpty) for (const { row } of steps) row.savedAs = null
     else {
       await this.#planner.decideActions(steps)
@@ -143,8 +144,10 @@ export class LocalCopyUpdater {
       await this.#planner.protectAdoptedFiles(steps)
       await this.#planner.preserveReplacedFiles(wanted)
     }
+
     for (const step of steps) if (step.row.placing !== null) await this.#recoverOrigin(step)
     await this.#deferUnconfirmedSteps(wanted)
+
     const donors = this.#findMovableFiles(wanted)
     // Delete the part files that an interrupted update may have left for these rows.
     for (const { row } of this.#deleted)
@@ -152,11 +155,13 @@ export class LocalCopyUpdater {
         await this.#ports.files
           .remove({ id: this.#record.id, target: this.#absolute(savedPathOf(row)) })
           .catch(error => this.#ports.onError(error))
+
     if (await this.#removeBlocking(wanted, donors))
       await this.#planner.decideActions(
         wanted.filter(({ action }) => !['add', 'failed', 'held'].includes(action))
       )
     await this.#planner.nameConflictCopies(wanted)
+
     const moves = new Map<StepOutcome, PlanStep>()
     for (const step of wanted) {
       const { row, action } = step
@@ -164,18 +169,21 @@ export class LocalCopyUpdater {
       const donor = action === 'add' || action === 'replace' ? donors.get(cid)?.pop() : undefined
       if (donor !== undefined) moves.set(step, donor)
       if (donor?.row.adoption !== undefined) row.adoption = donor.row.adoption
+
       // The existing file must stay recognisable until it is replaced.
       if (action === 'replace') row.written = (step.found as InspectedFile).content ?? null
       if (action === 'replace' || action === 'add') row.isUsers = false
       if (donor !== undefined || (action === 'adopt' && this.copy.follow)) row.placing = cid
       this.#wanted.set(this.#absolute(savedPathOf(row)), step)
     }
+
     this.#replacesOwn = this.#record.changed === true && steps.some(({ row }) => row.written !== null)
     for (const row of rows)
       Object.assign(row, { state: 'pending', note: row.note === 'empty' ? row.note : null })
     const follow = this.copy.follow && { ...this.copy.follow, isAdopting: false }
     const copy = { ...change.copy, cid: this.#record.cid, origin: originOf(this.#record), follow }
     await writeInSlices(this.#ports.placed, this.copy.id, { ...change, copy, rows }, this.#signal)
+
     if (this.#record.update !== undefined) {
       const changing = steps.filter(({ action }) => CHANGING_ACTIONS.has(action))
       releaseFiles(
@@ -185,6 +193,7 @@ export class LocalCopyUpdater {
       )
     }
     if (!isEmpty) await forEachLimit(wanted, CONCURRENT_FILES, step => this.#registerExisting(step))
+
     const renames = Array.from(moves, ([step, donor]) => ({
       from: savedPathOf(donor.row),
       to: savedPathOf(step.row)

@@ -41,6 +41,7 @@ export class DownloadAudiences {
     const inner = isWholePath ? this.resharesInside(real) : []
     const removed = [...inner, ...(share ? [share] : [])].map(({ saved }) => saved)
     const remaining = this.#list.all('share').filter(other => other !== share)
+
     const found = share && !isWholePath ? this.#downloadsOf(share) : await policy.subjectsAt(real)
     const subjects = found.filter(
       ({ path, isUnfinished }) => isUnfinished || !remaining.some(own => containsRealPath(own.real, path))
@@ -55,15 +56,18 @@ export class DownloadAudiences {
     const unindexed = removed.filter(
       ({ kind, isTree, path }) => kind === 'download' && !isTree && !paths.has(path)
     )
+
     // The audience of a directory of downloads ends with its reshare, so that later downloads are not affected.
     const trees = new Set(removed.filter(({ isTree }) => isTree).map(({ path }) => path))
     for (const path of trees) policy.rules.delete({ path })
+
     // A parent folder that downloads have recreated is not a download itself, but later ones are saved into it.
     const isParentFolder =
       shared.length > 0 &&
       isWholePath &&
       this.#list.sharesContaining(real).some(outer => outer.saved.isTree && outer.real !== real)
     if (isParentFolder && !paths.has(real)) subjects.push({ path: real })
+
     policy.decide(
       [...subjects.filter(({ path, origin }) => origin || !trees.has(path)), ...unindexed],
       'nobody'

@@ -33,6 +33,7 @@ export function networkChecks(
   const firewall = mayBeFirewalled(reachStatus)
     ? `; if other nodes cannot join this one, ${firewallAdvice(reachStatus)}`
     : ''
+
   const isExplained =
     reachStatus.internet?.state === 'removed' ||
     warningDetails.some(({ reason }) => reason === 'duplicate-identity')
@@ -41,13 +42,16 @@ export function networkChecks(
     (reachStatus.bootstrap ?? []).length === 0 && unreached === undefined
       ? NO_NEIGHBOUR_ADVICE[reachStatus.internet?.state ?? 'open'] + firewall
       : (unreached ?? 'the bootstrap node is connected, but has not accepted this node as a neighbour')
+
   const listening =
     addresses.join(', ') ||
     'the node is not listening on any address: check the --listen option and whether the port is in use'
   // Listening only on loopback is valid for a node that has neighbours on the same machine.
   const isIsolated = reachStatus.isLoopbackOnly === true && !reachStatus.hasAddress && neighbours === 0
+
   // Omit advice about an unreachable bootstrap address, because the neighbours or bootstrap check already gives it.
   const advice = reach.advice === unreached ? null : reach.advice
+
   return [
     {
       name: 'listening',

@@ -65,13 +65,16 @@ export class ListedRows {
     const continues = after !== undefined && earlier?.tokens.includes(after) === true
     const rows = continues && earlier ? [...earlier.rows] : []
     let isShown = false
+
     const set = (
       row: number,
       { cid, name, size, restricted, from, path, isHidden, isHeading, copies }: SavedResultRow
     ): void => {
       if (row > MAX_LISTED_ROWS || terminal === HIDDEN_LIST_TERMINAL_ID) return
+
       if (!isShown) this.#setCurrentList(rows, terminal)
       isShown = true
+
       rows[row - 1] = {
         cid,
         name,
@@ -85,6 +88,7 @@ export class ListedRows {
         ...(terminal === '' ? {} : { terminal })
       }
     }
+
     const replace = (last: number, results: readonly ResultRow[]): void => {
       rows.splice(last)
       for (const result of results) {
@@ -93,6 +97,7 @@ export class ListedRows {
         for (const match of result.matches ?? []) if (match.row !== undefined) set(match.row, savedRow(match))
       }
     }
+
     const recordSearch = (end?: SearchEnd): void => {
       // Do not record the start of a later result page, so that the page can be requested again if it is interrupted.
       if (terminal === HIDDEN_LIST_TERMINAL_ID || (end === undefined && after !== undefined)) return
@@ -108,6 +113,7 @@ export class ListedRows {
       }
       for (const key of [terminal, '']) setMostRecent(this.#searches, key, search, MAX_TERMINALS)
     }
+
     return { set, replace, recordSearch, saveSoon: () => this.#saveSoon(rows) }
   }
 

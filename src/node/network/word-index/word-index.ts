@@ -103,6 +103,7 @@ export class WordIndex {
   constructor(options: WordIndexOptions) {
     const { self, nickname, links, clock, random } = options
     const space = new XorSpace(self)
+
     this.#options = options
     this.#space = space
     this.#ticks = new OnDemandInterval(clock, {
@@ -110,6 +111,7 @@ export class WordIndex {
       task: () => this.#tick(),
       hasWork: () => this.#hasWork()
     })
+
     this.#table = new ServerTable({ self, space, commonPrefixBits: peer => space.commonPrefixBits(peer) })
     this.#responder = new IndexResponder({
       self,
@@ -123,6 +125,7 @@ export class WordIndex {
       isIndexInUse: () => this.isNeeded,
       ownEntries: (query, limit) => options.store.search(query, { limit, provider: self })
     })
+
     this.#publisher = new IndexPublisher(
       {
         keyOf: wordKey,
@@ -145,6 +148,7 @@ export class WordIndex {
       signal: () => this.#stopping.signal,
       isUsable: peer => peer !== self && links.canReach(peer) && !this.#table.hasFailedRecently(peer)
     })
+
     this.search = new IndexSearch({
       ...options,
       isNeeded: () => this.isNeeded,

@@ -76,6 +76,7 @@ export function HopRingChart({
     width: labelWidth(text)
   }))
   const paths = rings.map(ring => ringPath(middle, ring, SEED))
+
   return (
     <svg width={width} height={height} role="img" aria-label={title}>
       <mask id={mask} maskUnits="userSpaceOnUse" x="0" y="0" width={width} height={height}>

@@ -27,6 +27,7 @@ export function FloodChart({
 }) {
   const w = mapStrings.value
   const { box, size } = useSize()
+
   useEffect(() => {
     // Mouse only: the map is a single image to a screen reader, and the tables offer the same links to keyboard users.
     const browse = ({ target }: MouseEvent): void => {
@@ -35,9 +36,11 @@ export function FloodChart({
     }
     box.current?.addEventListener('click', browse)
   }, [])
+
   const me = status.value?.peerId ?? ''
   const { width, height, isNarrow } = size
   const layout = useMemo(() => mapLayout(me, copies, size), [me, copies, width, height, isNarrow])
+
   const names = nicknames(flood)
   const textOf = ({ peer, hops, hits }: NodeMarker): LabelText | undefined => {
     if (isNarrow && flood !== undefined) return hits > 0 ? { name: w.f.number(hits), rest: '' } : undefined
@@ -49,6 +52,7 @@ export function FloodChart({
     () => labelsFor(layout, size, textOf, labelWidth),
     [layout, flood, [...names.values()].join(), w]
   )
+
   const collapsed = useMemo(
     () =>
       layout.marks
@@ -56,17 +60,20 @@ export function FloodChart({
         .map(mark => ({ ...mark, width: labelWidth({ name: w.f.number(mark.count), rest: '' }) })),
     [layout, w]
   )
+
   // A node's hit count is hidden until the replayed query has reached it.
   const visibleLabel = (label: Label): Label[] => {
     const mark = layout.marks.find(({ peer }) => peer === label.key)
     if (mark === undefined || wasReached(mark, completedHops.value)) return [label]
     return mark.hops === 1 && !isNarrow ? [{ ...label, rest: '' }] : []
   }
+
   const reached = copies.filter(({ again }) => !again)
   const deepest = Math.max(1, ...reached.map(({ hops }) => hops))
   const found = reached.filter(({ hits }) => hits > 0).length
   const title =
     flood === undefined ? w.map.restPicture(copies.length) : w.map.picture(flood.text, reached.length, found)
+
   return (
     <figure class={isViewer.value ? 'chart' : 'chart browsable'} ref={box}>
       {width > 0 && (

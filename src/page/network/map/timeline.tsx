@@ -68,17 +68,21 @@ function TimeAxis({ flood }: { flood: Flood }) {
   const last = Math.max(Date.now(), latest.at + replayEnd.value * 1_000)
   const first = last - GRAPH_SPAN_S * 1_000
   const secondOf = (at: number): number => Math.max(0, (at - first) / 1_000)
+
   const seen = floods.value.filter(({ at }) => at >= first)
   const named = labelledFloods(seen, flood)
+
   const highest = Math.max(1, ...rateSamples.value.map(({ down, up }) => down + up))
   const bars = rateSamples.value
     .filter(({ at }) => at >= first)
     .map(({ at, down, up }) => `M${secondOf(at).toFixed(1)} 24v${(-20 * ((down + up) / highest)).toFixed(1)}`)
+
   const move = (second: number): void => {
     const at = first + second * 1_000
     const under = seen.findLast(each => each.at <= at) ?? seen[0] ?? flood
     seekReplay(under, (at - under.at) / 1_000)
   }
+
   return (
     <div class="minutes-of">
       {seen.map(each => (
@@ -109,6 +113,7 @@ function TimeAxis({ flood }: { flood: Flood }) {
         onKeyDown={event => {
           const by = { ArrowRight: 1, ArrowUp: 1, ArrowLeft: -1, ArrowDown: -1 }[event.key]
           if (by === undefined) return
+
           event.preventDefault()
           stepReplay(by as 1 | -1)
         }}

@@ -21,6 +21,7 @@ export function ValueChart({ answer }: { answer: AggregateAnswer | undefined }) 
   const w = mapStrings.value
   const { box, size } = useSize()
   const { width, height, isNarrow } = size
+
   const me = status.value?.peerId ?? ''
   const neighbours = peers.value.filter(({ neighbour }) => neighbour).map(({ peerId }) => peerId)
   const flood = floods.value.at(-1)
@@ -29,6 +30,7 @@ export function ValueChart({ answer }: { answer: AggregateAnswer | undefined }) 
     () => mapLayout(me, inferRoutes(me, neighbours, flood?.visits ?? [], answer), size),
     [me, neighbours.join(), flood, answer, width, height, isNarrow]
   )
+
   const names = nicknames(flood)
   const valueAt = (peer: string): string => {
     const value = values.get(peer) ?? (answer === undefined ? '' : '?')
@@ -39,10 +41,12 @@ export function ValueChart({ answer }: { answer: AggregateAnswer | undefined }) 
     return hops === 1 ? { name, rest: valueAt(peer) } : undefined
   }
   const labels = labelsFor(layout, size, textOf, labelWidth)
+
   const lines = layout.marks.flatMap(mark =>
     mark.parent === undefined ? [] : [{ from: mark.parent, to: mark }]
   )
   const isSilent = (mark: NodeMarker): boolean => answer !== undefined && !values.has(mark.peer)
+
   const textAt = ({ peer, count }: NodeMarker): string =>
     count > 1 ? `+${w.f.number(count)}` : valueAt(peer)
   const texts = withoutOverlaps(
@@ -51,6 +55,7 @@ export function ValueChart({ answer }: { answer: AggregateAnswer | undefined }) 
       .map(mark => ({ ...mark, width: labelWidth({ name: textAt(mark), rest: '' }) }))
   )
   const isText = new Set(texts.map(({ peer }) => peer))
+
   return (
     <figure class="chart" ref={box}>
       {width > 0 && (
@@ -71,6 +76,7 @@ export function ValueChart({ answer }: { answer: AggregateAnswer | undefined }) 
           {layout.marks.map(mark => {
             const { peer, x, y, radius } = mark
             const title = `${peerDisplayName({ peerId: peer, nickname: names.get(peer) })}: ${values.get(peer) ?? w.map.noValue}`
+
             if (!isText.has(peer))
               return (
                 <circle key={peer} cx={x} cy={y} r={radius} class={isSilent(mark) ? 'waiting' : 'asked'}>
