@@ -85,7 +85,8 @@ async function put(
       orderedCid = event.cid
 
       // The node keeps replicating after Ctrl-C, so an encrypted link, which contains the key, is printed before waiting.
-      if (!hasPrintedLink && event.link !== undefined && (event.type === 'done' || flags.encrypt === true)) {
+      const isLinkDue = event.type === 'done' || flags.encrypt === true
+      if (!hasPrintedLink && event.link !== undefined && isLinkDue) {
         proc.stdout.write(`${event.link}\n`)
         hasPrintedLink = true
       }

@@ -341,7 +341,8 @@ async function* printHits(
       : pipedResultLines(results, screen.isTTY ? screen.columns : undefined)
 
     waiting.clear()
-    if (lines.length > 0 && (similarText !== undefined || rows?.some(({ isSimilar }) => isSimilar))) {
+    const hasSimilarWords = similarText !== undefined || rows?.some(({ isSimilar }) => isSimilar)
+    if (lines.length > 0 && hasSimilarWords) {
       const title =
         similarText === undefined ? t`similar words:` : t`similar words (${escapeForTerminal(similarText)}):`
       lines.unshift(shorten(title, terminalWidth(screen)))

@@ -169,7 +169,8 @@ async function send(context: Context, typed: string[], flags: SendFlags) {
     }
   } catch (error) {
     // Ctrl-C is the normal way to end --keep, or the wait after a complete transfer in case a browser repeats the download.
-    if (!(keep || hasSentAll) || !signal.aborted) throw error
+    const isNormalEnd = (keep || hasSentAll) && signal.aborted
+    if (!isNormalEnd) throw error
 
     if (changed !== undefined) {
       out.error(errorReport(changed), changed)

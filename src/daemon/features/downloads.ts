@@ -211,12 +211,15 @@ export function createDownloads(core: Core, sharing: ShareFeature): DownloadFeat
     sharedPathOf: (cid, { publicOnly }) =>
       catalog.library.entriesWithCid(publicOnly ? 'account' : 'owner', cid)[0]?.path,
     offlineMembers: () =>
-      (network.members?.devices() ?? []).flatMap(({ peer, isOnline }) =>
-        (isOnline && catalog.kept?.library.catalogStateOf(peer) === undefined) ||
-        context.group?.state.hidden?.includes(peer)
-          ? []
-          : { ...offlineMember(peer), ...(catalog.kept?.library.hasTags(peer) && { hasTags: true as const }) }
-      )
+      (network.members?.devices() ?? []).flatMap(({ peer, isOnline }) => {
+        const isAvailable = isOnline && catalog.kept?.library.catalogStateOf(peer) === undefined
+        if (isAvailable || context.group?.state.hidden?.includes(peer)) return []
+
+        return {
+          ...offlineMember(peer),
+          ...(catalog.kept?.library.hasTags(peer) && { hasTags: true as const })
+        }
+      })
   })
 
   contentSources.add({ partial: downloads })

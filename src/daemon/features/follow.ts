@@ -120,8 +120,10 @@ export function createFollows(
     neighbours,
     nicknameOf: peer => targets.nickname(peer),
     isDisallowed: peer => network.dialer.isDisallowed(peer),
-    exclusionReasonOf: peer =>
-      network.access.isBlocked(peer) ? 'blocked' : context.group?.isRemoved(peer) ? 'removed' : undefined,
+    exclusionReasonOf: peer => {
+      if (network.access.isBlocked(peer)) return 'blocked'
+      return context.group?.isRemoved(peer) ? 'removed' : undefined
+    },
     peerChanges,
     clock,
     random,

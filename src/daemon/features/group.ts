@@ -218,7 +218,8 @@ export function createGroupFeature(base: FeatureBase): Feature & { isChanging():
       }
     },
     waitForFirstContact: async isExpected => {
-      const end = performance.now() + (isExpected ? EXPECTED_MS : options.lan === false ? 0 : LAN_MS)
+      const lanMs = options.lan === false ? 0 : LAN_MS
+      const end = performance.now() + (isExpected ? EXPECTED_MS : lanMs)
       const isWaiting = (): boolean => node().status().neighbours === 0 && !node().group.current()?.isRemoved
       while (performance.now() < end && isWaiting()) await sleep(systemClock, POLL_MS)
       return node().status().peers > 0

@@ -74,11 +74,8 @@ export function createListings(
 
       const hasRandomPorts = (cause as SourceError).fault?.code === 'random-ports'
       const isRemoved = group?.view().isRemoved === true
-      const why = isRemoved
-        ? ': this node was removed from the group'
-        : hasRandomPorts
-          ? `: ${RANDOM_PORTS_MESSAGE}`
-          : '; it may be offline'
+      const networkHint = hasRandomPorts ? `: ${RANDOM_PORTS_MESSAGE}` : '; it may be offline'
+      const why = isRemoved ? ': this node was removed from the group' : networkHint
       const message =
         !isRemoved && dialer.isDisallowed(peer)
           ? disallowedPeerMessage(nameOf(peer))

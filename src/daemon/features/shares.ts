@@ -175,8 +175,10 @@ export function createShares({
    */
   const afterWithdrawal = async (share: Share, wasPublic: boolean): Promise<Share> => {
     const hasMembers = Boolean(network.members?.devices().length)
-    if (!wasPublic || !hasMembers || (!options.temporary && (await catalog.sync.publishNow()))) return share
-    return { ...share, isStillListed: true }
+    if (!wasPublic || !hasMembers) return share
+
+    const isReceived = !options.temporary && (await catalog.sync.publishNow())
+    return isReceived ? share : { ...share, isStillListed: true }
   }
 
   return {

@@ -45,16 +45,11 @@ export function Tile({ item, href, isSelected, onSelect, onOpen }: Props) {
     ? w.files(files)
     : isHeic(mime) && canDecodeHeic() === false && albumStrings.value.noHeic
 
+  const fileIcon = () => (kind === 'video' ? <span class="play" /> : <Kind of={iconKindOf(name)} />)
   const face =
     url === undefined ? (
       <span class="face">
-        {isFolder ? (
-          <FolderCover folder={item} />
-        ) : kind === 'video' ? (
-          <span class="play" />
-        ) : (
-          <Kind of={iconKindOf(name)} />
-        )}
+        {isFolder ? <FolderCover folder={item} /> : fileIcon()}
         <bdi>{name}</bdi>
         {note && <small>{note}</small>}
       </span>

@@ -35,8 +35,10 @@ export function Members({ group }: { group: Group }) {
 
   const self = status.value?.peerId
   const isOwn = ({ devices }: GroupMember): boolean => devices.some(({ peerId }) => peerId === self)
-  const titleOf = (member: GroupMember): string =>
-    isOwn(member) ? w.you : member.id === group.id ? w.founder : (member.label ?? w.member)
+  const titleOf = (member: GroupMember): string => {
+    if (isOwn(member)) return w.you
+    return member.id === group.id ? w.founder : (member.label ?? w.member)
+  }
 
   const [lastCopies, setLastCopies] = useState<GroupMember['lastCopies']>()
   const remove = async ({ id }: GroupMember, force: boolean): Promise<void> => {

@@ -216,18 +216,16 @@ function FolderRow({ folder }: { folder: GroupFolder }) {
 
   const { handIns = [] } = folder
   const received = handIns.filter(({ state }) => state === 'received').length
-  const summary =
-    received > 0 && received === handIns.length
-      ? w.handedIn(peerDisplayName(creator), received, received)
-      : isWaitingForCreator(folder)
-        ? w.creatorOffline(peerDisplayName(creator))
-        : audience
+  const summaryOf = () => {
+    const isAllReceived = received > 0 && received === handIns.length
+    if (isAllReceived) return w.handedIn(peerDisplayName(creator), received, received)
+    return isWaitingForCreator(folder) ? w.creatorOffline(peerDisplayName(creator)) : audience
+  }
+  const summary = summaryOf()
 
-  const detail = !isGroupMember.value
-    ? w.frozen
-    : isJoined
-      ? summary
-      : (isInbox ? w.inboxBy : w.albumBy)(peerDisplayName(creator))
+  const memberDetail = () =>
+    isJoined ? summary : (isInbox ? w.inboxBy : w.albumBy)(peerDisplayName(creator))
+  const detail = isGroupMember.value ? memberDetail() : w.frozen
 
   const state = hasProblem(folder) ? (
     <Chip tone="bad">{uiStrings.value.start.problem}</Chip>

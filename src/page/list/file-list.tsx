@@ -61,7 +61,8 @@ export function FileList(props: Props) {
   const isWide = isWideViewport.value
   const isMusic = !hasPassages && rows.filter(row => row && isPlayable(row)).length > rows.length / 2
   const isCompact = isWide && (kind === 'folder' || isMusic)
-  const layout = isCompact ? 'compact' : isWide || kind === 'folder' ? 'stacked' : 'narrowResult'
+  const stackedLayout = isWide || kind === 'folder' ? 'stacked' : 'narrowResult'
+  const layout = isCompact ? 'compact' : stackedLayout
   const lineHeight = ROW_HEIGHT[layout] + (hasPassages ? PASSAGE_HEIGHT[isWide ? 'wide' : 'narrow'] : 0)
 
   const onLinesRendered = useCallback(

@@ -156,6 +156,17 @@ function Doctor() {
       ? w.reach[status.value.reach.hasRoutedPeers ? 'routed' : status.value.reach.by].replace(/\.$/, '')
       : w.manage.checkResults[name]?.[ok ? 0 : 1]
 
+  const explanationOf = ({ name, ok, detail, advice, reason }: (typeof failed)[number]) => {
+    if (reason === 'internet-consent') return <a href={pathTo('group')}>{w.internet.question}</a>
+    if (advice === undefined) return explainWarning({ message: detail, reason }, resultOf(name, ok))
+
+    return (
+      <>
+        {resultOf(name, ok)}.<UntranslatedMessage text={advice} />
+      </>
+    )
+  }
+
   const listOf = (checks: typeof failed) => (
     <ul class="checks">
       {checks.map(({ name, ok, detail, advice, reason }) => (
@@ -165,15 +176,7 @@ function Doctor() {
           </span>
           <p>
             <b class={ok ? '' : 'trouble'}>{w.manage.checkNames[name] ?? name}</b>{' '}
-            {reason === 'internet-consent' ? (
-              <a href={pathTo('group')}>{w.internet.question}</a>
-            ) : advice === undefined ? (
-              explainWarning({ message: detail, reason }, resultOf(name, ok))
-            ) : (
-              <>
-                {resultOf(name, ok)}.<UntranslatedMessage text={advice} />
-              </>
-            )}
+            {explanationOf({ name, ok, detail, advice, reason })}
           </p>
         </li>
       ))}

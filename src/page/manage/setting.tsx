@@ -58,6 +58,7 @@ export function Setting({ setting, text, problem, onInput }: Props) {
   }
   const typing = { autocomplete: 'off', autocapitalize: 'off', spellcheck: false } as const
   const placeholders: Record<string, string> = { rate: w.manage.unlimited, size: w.manage.none }
+  const canReset = isSaved && fixedBy === null && kind !== 'switch' && text !== ''
 
   const pick = ({ path }: { path: string }): void => {
     onInput(path)
@@ -86,7 +87,7 @@ export function Setting({ setting, text, problem, onInput }: Props) {
       </div>
       <p id={`${id}-hint`}>
         {fixedBy === null ? hint : <b>{w.manage.fixedBy(fixedBy)}</b>}{' '}
-        {isSaved && fixedBy === null && kind !== 'switch' && text !== '' && (
+        {canReset && (
           <button
             type="button"
             class="link"

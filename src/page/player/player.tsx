@@ -46,12 +46,12 @@ export function Player({ onUnplayable }: { onUnplayable: UnplayableListener }) {
       length: Number.isFinite(duration) ? duration : 0
     })
 
-  const waitText =
-    playbackOutage.value === 'node'
-      ? w.player.reconnecting
-      : playbackOutage.value === 'source'
-        ? w.player.waitingFor(peerNameOf(current?.place ?? ''))
-        : !hasData && !isPaused.value && w.player.loading
+  const describeWait = () => {
+    if (playbackOutage.value === 'node') return w.player.reconnecting
+    if (playbackOutage.value === 'source') return w.player.waitingFor(peerNameOf(current?.place ?? ''))
+    return !hasData && !isPaused.value && w.player.loading
+  }
+  const waitText = describeWait()
 
   const folder = folderOf(current?.path ?? '')
   const {

@@ -103,12 +103,14 @@ export function AudienceDialog({
     setChosen(next.length > 0 ? next : undefined)
   }
 
+  const newShareHelp = isAdmin.value ? w.ask.help : w.ask.userHelp
+
   return (
     <Dialog title={w.ask.title(name)} onClose={onClose}>
       <h2>
         <bdi>{w.ask.title(name)}</bdi>
       </h2>
-      <p>{current ? w.ask.changeHelp : isAdmin.value ? w.ask.help : w.ask.userHelp}</p>
+      <p>{current ? w.ask.changeHelp : newShareHelp}</p>
       {note && <p>{note}</p>}
       <fieldset class="choices" aria-label={w.seenBy}>
         {(isAdmin.value ? (['all', 'lan'] as const) : (['all'] as const)).map(value => (

@@ -31,6 +31,7 @@ export function SendPanel() {
   // With a private DHT the recipient needs the full download command, because the transfer code does not identify the DHT.
   const needsCommand = Boolean(value.rendezvous?.length)
   const isOffer = typeof value.to === 'object' && progress?.offer?.state !== 'needs-code'
+  const isActive = !isOver && failure === undefined
   const size = progress?.size ?? null
 
   return (
@@ -54,7 +55,7 @@ export function SendPanel() {
           </ul>
         </>
       )}
-      {code !== undefined && !isOffer && !isOver && failure === undefined && (
+      {code !== undefined && !isOffer && isActive && (
         <>
           <h2>{w.tellCode}</h2>
           <p class="spoken" data-code={code} ref={codeElement}>
@@ -79,12 +80,12 @@ export function SendPanel() {
       <div role="status" ref={state}>
         <State sent={value} />
       </div>
-      {isOffer && !isOver && failure === undefined && (
+      {isOffer && isActive && (
         <button type="button" onClick={stopSending}>
           {w.stopSending}
         </button>
       )}
-      {url !== undefined && !isOver && failure === undefined && (
+      {url !== undefined && isActive && (
         <div class="scan">
           <Qr text={url} />
           <div>
@@ -94,7 +95,7 @@ export function SendPanel() {
           </div>
         </div>
       )}
-      {(isOver || failure !== undefined) && (
+      {!isActive && (
         <button type="button" onClick={stopSending}>
           {w.close}
         </button>

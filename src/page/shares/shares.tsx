@@ -73,6 +73,9 @@ export function MyShares() {
     }))
   )
   const more = all.reduce((sum, { moreErrors }) => sum + moreErrors, 0)
+  const needsConfirmation = errors.some(
+    ({ reason }) => reason === 'private-list-damaged' || reason === 'not-in-backup'
+  )
 
   // A new peer may offer space for backups.
   useEffect(() => void replicasRevision.value++, [peers.value.length])
@@ -130,21 +133,18 @@ export function MyShares() {
                 </li>
               ))}
             </ul>
-            {isAdmin.value &&
-              errors.some(
-                ({ reason }) => reason === 'private-list-damaged' || reason === 'not-in-backup'
-              ) && (
-                <button
-                  type="button"
-                  onClick={() =>
-                    void ifAgreed(w.received.confirmSure, w.received.confirm, () =>
-                      callApi('POST /shares/confirm')
-                    ).catch(showErrorToast)
-                  }
-                >
-                  {w.received.confirm}
-                </button>
-              )}
+            {isAdmin.value && needsConfirmation && (
+              <button
+                type="button"
+                onClick={() =>
+                  void ifAgreed(w.received.confirmSure, w.received.confirm, () =>
+                    callApi('POST /shares/confirm')
+                  ).catch(showErrorToast)
+                }
+              >
+                {w.received.confirm}
+              </button>
+            )}
           </Notice>
         )}
         {isAdmin.value && <OtherServedContent />}

@@ -46,6 +46,7 @@ export function FollowRow({ follow }: { follow: Follow }) {
   const hasConflicts = follow.conflicts.length > 0
   const isBlocked = savedStateOf({ follow: { ...follow, conflicts: [] } }, uiStrings.value).tone === 'bad'
   const needsDecision = isBlocked || follow.kept !== undefined
+  const hasLastingObstacle = obstacle !== null && obstacle !== 'author-unreachable'
 
   const details = (
     <>
@@ -86,7 +87,7 @@ export function FollowRow({ follow }: { follow: Follow }) {
         </>
       }
       details={details}
-      isOpenAtFirst={needsDecision || (obstacle !== null && obstacle !== 'author-unreachable')}
+      isOpenAtFirst={needsDecision || hasLastingObstacle}
     >
       {isStopping && (
         <Confirm title={w.stopNamed(name)} action={w.stop} run={stop} onClose={() => setStopping(false)}>

@@ -216,8 +216,8 @@ export function addAliasRoutes(
     'share an uploaded file or a local path',
     uploadFields,
     async ({ path, yes, ...text }, call) => {
-      if (call.upload !== undefined || (path === undefined && text.content !== undefined))
-        return await putOrUpload(text, call)
+      const isText = path === undefined && text.content !== undefined
+      if (call.upload !== undefined || isText) return await putOrUpload(text, call)
 
       if (path === undefined)
         throw badInputError(

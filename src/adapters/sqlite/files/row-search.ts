@@ -96,8 +96,10 @@ export function searchRows(
       budget -= SECTION_COST
     }
 
-    if (!sections.all().some(each => addedRowCountAt(each, until) < each.added && isIncluded(each)))
-      return undefined
+    const hasNewRows = sections
+      .all()
+      .some(each => addedRowCountAt(each, until) < each.added && isIncluded(each))
+    if (!hasNewRows) return undefined
 
     since = until
     until = monotonicMicros()

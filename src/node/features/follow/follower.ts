@@ -403,10 +403,8 @@ export class Follower {
       this.#ports.clock.timers.every(
         STALL_CHECK_MS,
         () => {
-          if (
-            this.watch.latest?.root !== root &&
-            (downloads.isStalled(id, STALLED_MS) || downloads.isSafeToInterrupt(id))
-          )
+          const isSuperseded = this.watch.latest?.root !== root
+          if (isSuperseded && (downloads.isStalled(id, STALLED_MS) || downloads.isSafeToInterrupt(id)))
             outdated.abort()
           this.#checkStall(id)
         },

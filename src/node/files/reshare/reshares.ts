@@ -161,8 +161,8 @@ export class Reshares {
     // The reshare is saved, so a node that is stopping need not wait until the files are checked.
     await abortable(reshare.onDownloadFinished(arrival, isNew), signal)
 
-    if ((isNew || (isUpdate && !copy.follow)) && reshare.isFolder && !reshare.isTree)
-      await this.#absorbInto(reshare)
+    const mayAbsorb = isNew || (isUpdate && !copy.follow)
+    if (mayAbsorb && reshare.isFolder && !reshare.isTree) await this.#absorbInto(reshare)
   }
 
   /** Returns the reshare that may serve a download, and creates it if necessary. @param top - the root of its tree of downloads */

@@ -118,7 +118,8 @@ export async function checkFiles(
 
   const batch: DownloadedFileRow[] = []
   for (const row of rowsIn(copy, paths, ports)) {
-    if (isFolderRow(row) || (isLeftToRun(row) && !(monitoring && row.written))) continue
+    const needsCheck = !isFolderRow(row) && (!isLeftToRun(row) || (monitoring && row.written))
+    if (!needsCheck) continue
     if (batch.push(row) === BATCH_ROWS) await check(batch.splice(0))
   }
   await check(batch)

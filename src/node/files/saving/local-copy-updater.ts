@@ -150,11 +150,14 @@ export class LocalCopyUpdater {
 
     const donors = this.#findMovableFiles(wanted)
     // Delete the part files that an interrupted update may have left for these rows.
-    for (const { row } of this.#deleted)
-      if (row.state === 'pending' || (row.state === 'waiting' && row.note !== AWAITING_CONFIRMATION))
+    for (const { row } of this.#deleted) {
+      const mayHavePartFile =
+        row.state === 'pending' || (row.state === 'waiting' && row.note !== AWAITING_CONFIRMATION)
+      if (mayHavePartFile)
         await this.#ports.files
           .remove({ id: this.#record.id, target: this.#absolute(savedPathOf(row)) })
           .catch(error => this.#ports.onError(error))
+    }
 
     if (await this.#removeBlocking(wanted, donors))
       await this.#planner.decideActions(

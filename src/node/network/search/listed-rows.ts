@@ -103,8 +103,8 @@ export class ListedRows {
       if (terminal === HIDDEN_LIST_TERMINAL_ID || (end === undefined && after !== undefined)) return
 
       // Results inside documents interrupt the names, which `--more` continues first.
-      const pending =
-        continues && end?.documents && earlier?.end?.next !== after ? earlier?.end?.next : undefined
+      const interruptsNames = continues && end?.documents && earlier?.end?.next !== after
+      const pending = interruptsNames ? earlier?.end?.next : undefined
       const open = continues ? (earlier?.tokens ?? []).filter(token => token !== after) : []
       const search = {
         rows,
