@@ -53,6 +53,19 @@ jobs:
       - if: failure()
         run: docker compose logs
 
+  audit:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-latest
+    timeout-minutes: 10
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: '^24.15'
+      - run: npm audit --omit=dev
+
   # `npm test` and `npm run test:system` on every push, and `npm run test:long` every night.
   suites:
     runs-on: ubuntu-latest
