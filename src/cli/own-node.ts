@@ -24,6 +24,7 @@ import { daemonOptions, type StartFlags } from './input/start-options.ts'
 import { collectRepeatedFlag } from './input/values.ts'
 import { t } from './language/language.ts'
 import { isNodeStoppedError, runningNode } from './node-process.ts'
+import { unrefTimersOf } from './stop-timers.ts'
 
 /** How long another process may lock the data folder without responding, while its node starts or stops, in ms. */
 const HANDOVER_MS = 10_000
@@ -282,7 +283,7 @@ async function start(
   const daemon = await awaitStartUnlessAborted(runDaemon({ ...options, logLevel, logTo }), signal)
   if (daemon === undefined) throw new CliError('interrupted', 'interrupted')
   starting.use(logUncaughtErrors(out))
-  starting.defer(async () => void (await stopWithTimeout(daemon)))
+  starting.defer(() => unrefTimersOf(() => stopWithTimeout(daemon)))
   const client = await openClient(options.data, signal)
   const started = starting.move()
   return { client, owner: 'this-command', [Symbol.asyncDispose]: () => started.disposeAsync() }
