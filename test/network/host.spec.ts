@@ -220,6 +220,30 @@ describe('the libp2p host', () => {
     })
   }
 
+  it('lists a peer as outbound if both nodes have dialled, although the inbound connection is older', async () => {
+    await using resources = new AsyncDisposableStack()
+    const [ann, bob] = [await startHost(resources), await startHost(resources)]
+    const ignore = (): void => undefined
+    const contacts = new HostContacts({
+      host: ann,
+      policy: new DialPolicy({ dial: true }),
+      protocol: '/test',
+      events: {
+        onConnected: ignore,
+        onConnectionClosed: ignore,
+        onDisconnected: ignore,
+        onIdentified: ignore
+      }
+    })
+    const directions = (): string[] => contacts.list().map(({ direction }) => direction)
+
+    await bob.dial(ann.getMultiaddrs())
+    await eventually(() => assert.deepEqual(directions(), ['inbound']))
+
+    await ann.dial(bob.getMultiaddrs(), { force: true })
+    assert.deepEqual(directions(), ['outbound'])
+  })
+
   it('uses plaintext only when it has no network transport', async () => {
     await using resources = new AsyncDisposableStack()
     const [inMemory, both] = [`/memory/${randomUUID()}`, `/memory/${randomUUID()}`]

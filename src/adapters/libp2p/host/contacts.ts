@@ -91,7 +91,7 @@ export class HostContacts extends HostService<HostContactsOptions> implements Co
     })
   }
 
-  /** Returns one contact per peer, based on its oldest open connection. A direct connection takes precedence over a relayed one. */
+  /** Returns one contact per peer, based on its preferred open connection. */
   list(): ContactView[] {
     const byPeer = new Map<PeerKey, Connection>()
     for (const connection of this.options.host.getConnections()) {
@@ -327,9 +327,15 @@ export class HostContacts extends HostService<HostContactsOptions> implements Co
   }
 }
 
+/**
+ * Prefers a direct connection, then an outbound one, then the oldest. Two nodes that have dialled each other simultaneously would
+ * otherwise both see an inbound connection, and each would wait for the other to open the search link.
+ */
 function isPreferred(a: Connection, b: Connection): boolean {
   const [isRelayed, isOtherRelayed] = [isCircuit(a.remoteAddr), isCircuit(b.remoteAddr)]
-  return isRelayed === isOtherRelayed ? a.timeline.open < b.timeline.open : isOtherRelayed
+  if (isRelayed !== isOtherRelayed) return isOtherRelayed
+
+  return a.direction === b.direction ? a.timeline.open < b.timeline.open : a.direction === 'outbound'
 }
 
 /** Whether an address may be sent to a peer that can reach `scopes`. An IPv6 zone is meaningful only on this machine. */
