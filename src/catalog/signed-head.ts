@@ -18,19 +18,19 @@ export type HeadVerification =
   | { kind: 'open'; signed: SignedHead }
   | { kind: 'bad'; reason: 'bad-signature' | 'bad-head' | 'not-the-provider' }
 
-export async function signHead(seal: HeadSigner, head: Head): Promise<SignedHead> {
-  return { head, envelope: await seal.sign(encodeHead(head)) }
+export async function signHead(signer: HeadSigner, head: Head): Promise<SignedHead> {
+  return { head, envelope: await signer.sign(encodeHead(head)) }
 }
 
 export class HeadVerifier {
-  readonly #seal: HeadSigner
+  readonly #signer: HeadSigner
   /** Verified catalog heads, by the hash of their envelope. */
   readonly #verified = new Map<string, Head>()
   /** The envelope hashes of each provider's latest catalog heads. The most recently updated provider is last. */
   readonly #hashesByProvider = new Map<PeerKey, readonly string[]>()
 
-  constructor(seal: HeadSigner) {
-    this.#seal = seal
+  constructor(signer: HeadSigner) {
+    this.#signer = signer
   }
 
   /** Whether this envelope is cached, so that `verify` needs no signature check. */
@@ -44,7 +44,7 @@ export class HeadVerifier {
     const known = this.#verified.get(id)
     if (known != null) return { kind: 'open', signed: { head: known, envelope } }
 
-    const opened = await this.#seal.open(envelope)
+    const opened = await this.#signer.open(envelope)
     if (opened == null) return { kind: 'bad', reason: 'bad-signature' }
     const head = readHead(opened.payload)
     if (head == null) return { kind: 'bad', reason: 'bad-head' }

@@ -16,21 +16,21 @@ function rowOf(path: string): DownloadedFileRow {
 
 /** @returns a function that searches a followed folder and lists the matching names, grouped by the block of rows read */
 function follow(
-  { placed, folder, files, reshares }: ShareFixture,
+  { downloadedFiles, folder, files, reshares }: ShareFixture,
   ports: Partial<DownloadedFilesPorts> = {}
 ): (text: string) => Promise<string[][]> {
-  placed.create({
+  downloadedFiles.create({
     id: 'copy',
     target: folder.path,
     root: folder.path,
     isFolder: true,
     follow: {}
   } as LocalCopy)
-  placed.write('copy', {
+  downloadedFiles.write('copy', {
     rows: Array.from({ length: 3 * ENTRIES_PER_FILTER }, (_, i) => rowOf(`scan n${i}`))
   })
   const search = new LocalCopySearch({
-    placed,
+    downloadedFiles,
     files,
     reshares,
     downloads: { internalCopyIds: () => new Set(), list: () => [], finishedDownload: assert.fail },
@@ -53,7 +53,9 @@ describe("A search of the local mirrors of other nodes' folders", () => {
     for (const name of ['scan n70', 'old will', 'new will']) await net.folder.write(name, 'x')
     assert.deepEqual((await find('scan')).flat(), ['scan n70'])
     assert.deepEqual([await find('n70'), await find('will')], [[['scan n70']], []])
-    net.placed.write('copy', { rows: [{ ...rowOf('scan n0'), savedAs: 'old will' }, rowOf('new will')] })
+    net.downloadedFiles.write('copy', {
+      rows: [{ ...rowOf('scan n0'), savedAs: 'old will' }, rowOf('new will')]
+    })
     assert.deepEqual((await find('will')).sort(), [['new will'], ['old will']])
   })
 

@@ -21,65 +21,68 @@ const rowsOf = (count: number, prefix = ''): DownloadedFileRow[] =>
 
 describe('The index of downloaded files', () => {
   let folder: string
-  let placed: SqliteDownloadedFileIndex
+  let downloadedFiles: SqliteDownloadedFileIndex
   const reopen = (onCorrupt?: (path: string) => void) => {
-    placed.close()
-    placed = new SqliteDownloadedFileIndex(join(folder, 'placed.db'), onCorrupt)
+    downloadedFiles.close()
+    downloadedFiles = new SqliteDownloadedFileIndex(join(folder, 'placed.db'), onCorrupt)
   }
 
   beforeEach(async () => {
     folder = await mkdtemp(join(tmpdir(), 'p2pnode-placed-'))
-    placed = new SqliteDownloadedFileIndex(join(folder, 'placed.db'))
-    placed.create({ id: 'a', target: '/a', root: '/a', isFolder: true, hasFinished: true })
+    downloadedFiles = new SqliteDownloadedFileIndex(join(folder, 'placed.db'))
+    downloadedFiles.create({ id: 'a', target: '/a', root: '/a', isFolder: true, hasFinished: true })
   })
   afterEach(async () => {
-    placed.close()
+    downloadedFiles.close()
     await rm(folder, { recursive: true })
   })
 
   it('lists and counts each file of a downloaded folder once, even across result pages', () => {
-    placed.create({ id: 'b', target: '/b', root: '/b', isFolder: true })
-    placed.write('a', { rows: [...rowsOf(1_001, 'Sub/'), ...rowsOf(1, 'Sub2/')] })
-    placed.write('b', { rows: rowsOf(3, 'Sub/') })
-    placed.write('a', { dropped: ['Sub/7'], rows: rowsOf(2, 'Sub/') })
+    downloadedFiles.create({ id: 'b', target: '/b', root: '/b', isFolder: true })
+    downloadedFiles.write('a', { rows: [...rowsOf(1_001, 'Sub/'), ...rowsOf(1, 'Sub2/')] })
+    downloadedFiles.write('b', { rows: rowsOf(3, 'Sub/') })
+    downloadedFiles.write('a', { dropped: ['Sub/7'], rows: rowsOf(2, 'Sub/') })
     reopen()
-    assert.equal(new Set([...placed.rowsBelow('a', 'sub')].map(({ source }) => source)).size, 1_000)
-    assert.equal([...placed.rows('a', 'Sub/')].length, 1_000)
-    assert.deepEqual(placed.totals('a'), { files: 1_001, bytes: 10_010, written: 0 })
+    assert.equal(new Set([...downloadedFiles.rowsBelow('a', 'sub')].map(({ source }) => source)).size, 1_000)
+    assert.equal([...downloadedFiles.rows('a', 'Sub/')].length, 1_000)
+    assert.deepEqual(downloadedFiles.totals('a'), { files: 1_001, bytes: 10_010, written: 0 })
   })
 
   it('reports a damaged database file, and starts again empty', async () => {
     const damaged: string[] = []
     reopen(path => damaged.push(path))
     await writeFile(join(folder, 'placed.db'), 'not a database'.repeat(100))
-    assert.deepEqual([placed.copies(), damaged.length], [[], 1])
+    assert.deepEqual([downloadedFiles.copies(), damaged.length], [[], 1])
   })
 
   it('marks a downloaded folder as unfinished if an index update that spans several batches is interrupted', async () => {
     const change = { copy: { cid: 'next' }, rows: rowsOf(2 * SLICE_ROWS) }
     const stop = new AbortController()
-    const writing = writeInSlices(placed, 'a', change, stop.signal)
+    const writing = writeInSlices(downloadedFiles, 'a', change, stop.signal)
     stop.abort(new Error('stopped'))
     await assert.rejects(writing, /stopped/)
     reopen()
-    assert.deepEqual([placed.localCopy('a')?.hasFinished, placed.localCopy('a')?.cid], [false, undefined])
+    assert.deepEqual(
+      [downloadedFiles.localCopy('a')?.hasFinished, downloadedFiles.localCopy('a')?.cid],
+      [false, undefined]
+    )
   })
 
   it('marks a downloaded folder as finished once an index update that spans several batches completes', async () => {
     const change = { copy: { cid: 'next' }, rows: rowsOf(SLICE_ROWS + 1) }
-    await writeInSlices(placed, 'a', change, new AbortController().signal)
-    assert.partialDeepStrictEqual(placed.localCopy('a'), { cid: 'next', hasFinished: true })
-    assert.equal(placed.totals('a').files, SLICE_ROWS + 1)
+    await writeInSlices(downloadedFiles, 'a', change, new AbortController().signal)
+    assert.partialDeepStrictEqual(downloadedFiles.localCopy('a'), { cid: 'next', hasFinished: true })
+    assert.equal(downloadedFiles.totals('a').files, SLICE_ROWS + 1)
   })
 
   it('limits a continuously mirrored folder to 250,000 files, but lets a one-time download exceed that limit', () => {
-    placed.totals = () => ({ files: MAX_FOLLOWED_FILES - 1, bytes: 0, written: 0 })
+    downloadedFiles.totals = () => ({ files: MAX_FOLLOWED_FILES - 1, bytes: 0, written: 0 })
     const adding = (count: number, follow: boolean) => () => {
       const files = rowsOf(count).map(row => ({ ...row, ...row.wanted }))
       const empty = { allFolders: [], folders: [], removed: [], unmatched: [], stored: [] }
       const listing = { ...empty, files, hasBase: true, isDifference: true } as unknown as FetchListing
-      const copy = { ...placed.localCopy('a'), follow: follow ? {} : undefined } as LocalCopy
-      versionChangesOf({ name: 'Photos' } as DownloadRecord, copy, listing, placed)
+      const copy = { ...downloadedFiles.localCopy('a'), follow: follow ? {} : undefined } as LocalCopy
+      versionChangesOf({ name: 'Photos' } as DownloadRecord, copy, listing, downloadedFiles)
     }
     assert.doesNotThrow(adding(1, true))
     assert.throws(adding(2, true), {

@@ -281,13 +281,13 @@ describe('Resharing a finished download', () => {
       const placed = await net.folder.write(`album/ben/${copy}`, Buffer.alloc(5))
       await net.downloaded(path, [{ placed, manifest: zeroManifest(5) }], { copy })
       const follow = { id: copy, cid: '', marks: [], keepsDeleted: false, isAdopting: false }
-      net.placed.write(copy, { copy: { follow } })
+      net.downloadedFiles.write(copy, { copy: { follow } })
     }
     const album = new GroupFolderFiles({
       self: { peerId: 'ana', name: 'ana' },
       folders: async () => [{ id: 'album', isJoined: true, members: [{ path }] } as GroupFolder],
       scanner: Object.assign(new Scanner(), { scan: () => assert.fail('a subfolder was scanned') }),
-      placed: net.placed,
+      downloadedFiles: net.downloadedFiles,
       shared: net.shares.content,
       read: absolute => readFile(absolute),
       mimeOf: () => 'text/plain',

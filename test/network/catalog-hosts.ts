@@ -81,7 +81,7 @@ export async function startCatalogNode(
     own: pages,
     others: store,
     store,
-    seal: new EnvelopeSigner(privateKey),
+    signer: new EnvelopeSigner(privateKey),
     links: exchange,
     topic: new GossipAnnounceTopic(host.services.pubsub),
     clock: systemClock,

@@ -23,9 +23,9 @@ describe('private content', () => {
     const getter = test.use(
       await startGetter([test.use(await startSeed(sources))], {
         self: 'me',
-        holdings: local.served,
+        localContent: local.served,
         destinations: local.destinations,
-        placed: local.placed,
+        downloadedFiles: local.downloadedFiles,
         reshares: local.reshares
       })
     )

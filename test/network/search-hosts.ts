@@ -72,7 +72,7 @@ export async function startSearchNode(
       readPages: () => Promise.reject(new Error('these hosts exchange no catalogs'))
     },
     library,
-    seal: receiptSigner(privateKey),
+    signer: receiptSigner(privateKey),
     links: {
       neighbours: () => links.neighbours(),
       infoOf: peer => links.infoOf(peer),

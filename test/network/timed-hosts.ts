@@ -184,7 +184,7 @@ export class TimedNet implements AsyncDisposable {
         serve: server => this.#servers.set(id, server),
         find: (peer, request, { onSent }) => this.#find(index, peer, request, onSent)
       },
-      seal: receiptSigner(privateKey),
+      signer: receiptSigner(privateKey),
       knownNodeCount: () => 0,
       links: {
         neighbours: () => links.neighbours().map(({ peer }) => ({ peer, ...infoOf(peer) })),

@@ -36,7 +36,7 @@ const { signal } = new AbortController()
 
 interface ScriptedPeer extends AsyncDisposable {
   peerId: string
-  seals: Record<'order' | 'revocation', EnvelopeSigner>
+  signers: Record<'order' | 'revocation', EnvelopeSigner>
   request(message: ReplicaMessage): Promise<ReplicaMessage>
 }
 
@@ -81,7 +81,7 @@ async function scriptedPeer(
   if (onRequest !== undefined) await noticed.promise
   return {
     peerId: host.peerId.toString(),
-    seals: {
+    signers: {
       order: new EnvelopeSigner(privateKey, REPLICA_ORDER_ENVELOPE),
       revocation: new EnvelopeSigner(privateKey, REPLICA_REVOCATION_ENVELOPE)
     },
@@ -150,7 +150,7 @@ describe('replication', () => {
       }
       const answer = await author.request({
         type: 'offer',
-        order: await author.seals.order.sign(encodeOrder(order)),
+        order: await author.signers.order.sign(encodeOrder(order)),
         holders: []
       })
       assert.equal(answer.type, 'accepted')
@@ -164,7 +164,7 @@ describe('replication', () => {
     const ana = await net.join('ana')
     const { cid, author } = await ana.backUp(await net.write('a.txt'))
     const other = test.use(await scriptedPeer(ben))
-    const revocation = await other.seals.revocation.sign(
+    const revocation = await other.signers.revocation.sign(
       encodeRevocation({ cid, author, issuedAt: Date.now() })
     )
     await other.request({

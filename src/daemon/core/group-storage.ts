@@ -178,14 +178,18 @@ export class GroupStorage {
 
   /** Sets the origin of the files downloaded in the group to `local`, so that they are neither reshared nor reused in the open network. */
   #keepDownloadedFilesPrivate({ onCorrupt }: Required<Pick<StateFileOptions, 'onCorrupt'>>): void {
-    const placed = new SqliteDownloadedFileIndex(this.#pathOf('placed.db'), onCorrupt)
+    const downloadedFiles = new SqliteDownloadedFileIndex(this.#pathOf('placed.db'), onCorrupt)
     try {
-      for (const { id } of placed.copies()) {
-        const rows = [...placed.rows(id)].map(row => ({ ...row, origin: 'local' as const, placing: null }))
-        placed.write(id, { copy: { origin: 'local' }, rows, isDurable: true })
+      for (const { id } of downloadedFiles.copies()) {
+        const rows = [...downloadedFiles.rows(id)].map(row => ({
+          ...row,
+          origin: 'local' as const,
+          placing: null
+        }))
+        downloadedFiles.write(id, { copy: { origin: 'local' }, rows, isDurable: true })
       }
     } finally {
-      placed.close()
+      downloadedFiles.close()
     }
   }
 

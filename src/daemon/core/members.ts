@@ -88,7 +88,7 @@ export function createMembersFeature(
   const onDebug = (err: unknown, label: string): void => log.debug({ err }, label)
 
   const roster = new Roster(self)
-  const seal = new EnvelopeSigner(privateKey, envelopeKindOf('device'))
+  const signer = new EnvelopeSigner(privateKey, envelopeKindOf('device'))
   const queue = new KeyedTaskQueue<'all'>(1)
   let inUse: { nodes: string[]; rendezvous?: GroupRendezvous; failure?: Problem } | undefined
   let isRunning = false
@@ -98,8 +98,8 @@ export function createMembersFeature(
     self,
     membership,
     roster,
-    seals: GROUP_SIGNER,
-    sign: payload => seal.sign(payload),
+    signers: GROUP_SIGNER,
+    sign: payload => signer.sign(payload),
     ownRecord: () => ({
       nickname,
       addresses: preferredAddresses(

@@ -19,7 +19,7 @@ import { uploadLogger } from './transfer-log.ts'
 const NO_LIMITS: TransferRates = { upload: null, peerUpload: null, download: null }
 
 export interface TransferFeature extends Feature {
-  holdings: LocalContentRegistry
+  localContent: LocalContentRegistry
   reader: DiskReader
   hashPool: HashPool
   uploads: Uploads
@@ -54,7 +54,7 @@ export function createTransferFeature({
     file => digests.forFile(file),
     digest => index.locate(digest)
   )
-  const holdings = new LocalContentRegistry(self, reader, library, () => server.recheckAccess())
+  const localContent = new LocalContentRegistry(self, reader, library, () => server.recheckAccess())
 
   const rates = { ...NO_LIMITS, ...options.rates }
   const limit = new DownloadRateLimiter(rates.download, clock)
@@ -99,7 +99,7 @@ export function createTransferFeature({
   }
   const server: FileServer = new FileServer({
     protocols,
-    sources: [holdings, downloads],
+    sources: [localContent, downloads],
     downloads,
     uploads,
     knownSources: (root, requester) =>
@@ -108,7 +108,7 @@ export function createTransferFeature({
         store: search.searches.relayed,
         uploads,
         downloads,
-        own: holdings,
+        own: localContent,
         contacts
       }),
     isBlocked
@@ -118,7 +118,7 @@ export function createTransferFeature({
   library.onRefresh(() => server.recheckAccess())
 
   return {
-    holdings,
+    localContent,
     reader,
     hashPool,
     uploads,

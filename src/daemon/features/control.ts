@@ -83,7 +83,7 @@ export function createGuestAccessFeature(
     ...base,
     ...more,
     self,
-    holdings: base.transfer.holdings,
+    localContent: base.transfer.localContent,
     uploadLog: base.transfer.uploadLog,
     batch: batchPorts(base),
     downloadsFolder: options.downloads

@@ -44,8 +44,8 @@ export type FeatureBase = Core & Omit<ShareFeature & DownloadFeature, keyof Feat
 export function createDownloads(core: Core, sharing: ShareFeature): DownloadFeature {
   const { context, network, catalog, search, transfer, contentSources } = core
   const { self, options, dataPath, events, clock, random, log, onCorrupt } = context
-  const { shares, ledger, placed, reshares, destinations, disks, files } = sharing
-  const { holdings, limit } = transfer
+  const { shares, ledger, downloadedFiles, reshares, destinations, disks, files } = sharing
+  const { localContent, limit } = transfer
   const { contacts, access } = network
   const { client, finder } = search
   const { reshare = true, temporary } = options
@@ -61,9 +61,9 @@ export function createDownloads(core: Core, sharing: ShareFeature): DownloadFeat
     store: downloadStore,
     placements: sharing.placements,
     mimeOf: mimeType,
-    placed,
+    downloadedFiles,
     finder,
-    holdings,
+    localContent,
     ledger,
     isBlocked,
     isPrivate: (path, cid) => ledger.isPrivate(path, cid),
@@ -129,7 +129,7 @@ export function createDownloads(core: Core, sharing: ShareFeature): DownloadFeat
       downloads,
       searches: search.searches,
       searchRows: (...request) => lookups.search(...request),
-      own: holdings,
+      own: localContent,
       peerOf,
       // A node without neighbours cannot know which members are offline.
       memberCatalogContent: async remotePath =>
@@ -176,7 +176,7 @@ export function createDownloads(core: Core, sharing: ShareFeature): DownloadFeat
     updates,
     guard: destinations.guard,
     self,
-    holdings,
+    localContent,
     downloads,
     previews,
     downloaded,

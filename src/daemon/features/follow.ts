@@ -27,16 +27,16 @@ export function createFollows(
   const { context, network, shares, downloads, targets } = base
   const { finder } = base.search
   const { self, options, privateKey, dataPath, events, clock, random, log } = context
-  const { holdings } = base.transfer
+  const { localContent } = base.transfer
 
-  const seal = new EnvelopeSigner(privateKey, FOLDER_VERSION_ENVELOPE)
+  const signer = new EnvelopeSigner(privateKey, FOLDER_VERSION_ENVELOPE)
   const peerChanges = new ChangeSignal()
   const neighbours = (): string[] => network.links.neighbours().map(({ peer }) => peer)
 
   const versions: FolderVersionServer = new FolderVersionServer({
     self,
     shares: shares.folders,
-    seal,
+    signer,
     seqStore: new SeqFile(dataPath('version-seq.json'), context),
     history: new ShareHistoryLog({
       random,
@@ -68,7 +68,7 @@ export function createFollows(
     currentVersionOf(
       owner,
       folder,
-      { links, seal, clock, onError: err => log.debug({ err }, 'cannot ask for a folder version') },
+      { links, signer, clock, onError: err => log.debug({ err }, 'cannot ask for a folder version') },
       signal
     )
 
@@ -78,7 +78,7 @@ export function createFollows(
     shares,
     versions,
     links,
-    seal,
+    signer,
     downloads,
     neighbours,
     files: base.files,
@@ -102,13 +102,13 @@ export function createFollows(
     reshares: base.reshares,
     store: new JsonFollowStore(dataPath('follows.json'), context),
     links,
-    seal,
+    signer,
     targets,
-    holdings,
+    localContent,
     downloads,
     finder,
     files: base.files,
-    placed: base.placed,
+    downloadedFiles: base.downloadedFiles,
     placements: base.placements,
     mimeOf: mimeType,
     folders: base.folders,

@@ -24,7 +24,7 @@ export function createGroupFolders(
   const { context } = base
   const { members } = base.network
   const { self, nickname, group, options, privateKey, events, random, log } = context
-  const seal = new EnvelopeSigner(privateKey, envelopeKindOf('folder'))
+  const signer = new EnvelopeSigner(privateKey, envelopeKindOf('folder'))
   const onError = (err: unknown): void => log.debug({ err }, 'group folders')
 
   const folders = new GroupFolders({
@@ -33,8 +33,8 @@ export function createGroupFolders(
     nickname,
     membership: group,
     roster: () => members?.records ?? new Roster(self),
-    seals: GROUP_SIGNER,
-    sign: payload => seal.sign(payload),
+    signers: GROUP_SIGNER,
+    sign: payload => signer.sign(payload),
     store: new GroupFolderFile(context.dataPath('group-folders.json'), context),
     shares: base.shares,
     follows,
@@ -42,7 +42,7 @@ export function createGroupFolders(
     createDirectory: async path => {
       await mkdir(path, { recursive: true }).catch(error => Promise.reject(diskError(error, 'write', path)))
     },
-    placed: base.placed,
+    downloadedFiles: base.downloadedFiles,
     arrivals: () => arrivals.list(),
     files: base.files,
     realPath: path => base.destinations.realPath(path),
@@ -62,7 +62,7 @@ export function createGroupFolders(
     clock: context.clock,
     follows,
     links,
-    placed: base.placed,
+    downloadedFiles: base.downloadedFiles,
     sharesOfLostInboxes: () => folders.sharesOfLostInboxes(),
     onError
   })

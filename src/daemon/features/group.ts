@@ -155,7 +155,7 @@ export function createGroupFeature(base: FeatureBase): Feature & { isChanging():
     membership,
     statements: groupStatements,
     node,
-    hasContent: cid => base.transfer.holdings.isShared(cid),
+    hasContent: cid => base.transfer.localContent.isShared(cid),
     nicknameOf: peer => (peer === self ? nickname : targets.nickname(peer)),
     fileCountOf: peer => catalog.sync.fileCountOf(peer),
     roster: () => members?.currentRoster() ?? new Roster(self),

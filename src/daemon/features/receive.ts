@@ -30,7 +30,7 @@ export function createReceiveFeature(
     files: disk,
     ledger,
     shares,
-    transfer: { holdings }
+    transfer: { localContent }
   }: FeatureBase,
   arrivals: ArrivalLog,
   groupFolders: GroupFoldersApi | undefined
@@ -50,7 +50,7 @@ export function createReceiveFeature(
   const incoming = new IncomingFiles({ ...ports, disk, ledger, writer: uploadedFileWriter(self, disks) })
   const staging = join(options.downloads, `.p2pnode-drops-${self.slice(-8)}`)
   const guestItems = new GuestItems(new JsonGuestItemStore(dataPath('account-items.json'), { onCorrupt }))
-  const drops = new BrowserUploads({ ...ports, incoming, staging, holdings, guestItems, random })
+  const drops = new BrowserUploads({ ...ports, incoming, staging, localContent, guestItems, random })
   const listener = inboxListener({ addresses: () => lanAddresses(network), onError })
   const groupName = (): string | undefined => context.group?.view().name
   const receives = new WebInboxes({ ...ports, incoming, nickname, guard, listener, groupName })

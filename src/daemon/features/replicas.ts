@@ -35,7 +35,7 @@ export function createReplicas(base: FeatureBase, added: IncomingFiles): Feature
   const { context, network, catalog, search, transfer, shares, downloads, targets } = base
   const { self, privateKey, events, options, dataPath, clock, random, log, onCorrupt } = context
   const { host, dialer, contacts, links, protocols, access } = network
-  const { holdings: own } = transfer
+  const { localContent: own } = transfer
   const onError = (err: unknown): void => log.warn({ err }, 'replicas')
   const onDebug = (err: unknown, what: string): void => log.debug({ err }, `replicas: ${what}`)
 
@@ -46,7 +46,7 @@ export function createReplicas(base: FeatureBase, added: IncomingFiles): Feature
     disk: new DiskReplicaFolders(dataPath('replicas'), self),
     reserveMs: options.replicaTimes?.reserveMs ?? REPLICA_DEFAULTS.reserveMs,
     downloads,
-    holdings: own,
+    localContent: own,
     folders: base.folders,
     hasher: transfer.hashPool,
     cache: catalog.index,
@@ -60,7 +60,7 @@ export function createReplicas(base: FeatureBase, added: IncomingFiles): Feature
     links: new ReplicaStreams({ host, dialer, contacts, protocols, access }),
     isBlocked: id => access.isBlocked(id),
     isRemoved: peer => context.group?.isRemoved(peer) === true || context.group?.view().isRemoved === true,
-    seals: {
+    signers: {
       order: new EnvelopeSigner(privateKey, REPLICA_ORDER_ENVELOPE),
       revocation: new EnvelopeSigner(privateKey, REPLICA_REVOCATION_ENVELOPE)
     },

@@ -28,7 +28,7 @@ const NICKNAME_TIMEOUT_MS = 3_000
 export function createSendFeature(base: FeatureBase): Feature & { open: ActiveSends } {
   const { context, network, search, transfer, downloads, fetching, contentSources } = base
   const { finder } = search
-  const { hashPool, holdings } = transfer
+  const { hashPool, localContent } = transfer
   const { view, dialer, contacts, links, protocols, access } = network
   const internet = new InternetSendCodes(context, network, () => context.settings.options().rendezvous ?? [])
   const outside = new TemporaryNodeSends(context, network)
@@ -65,7 +65,7 @@ export function createSendFeature(base: FeatureBase): Feature & { open: ActiveSe
     scanner: new Scanner(),
     hasher: hashPool,
     cache: base.catalog.index,
-    holdings,
+    localContent,
     dataFolders: [dataFolder, options.mainData ?? dataFolder],
     onError,
     clock,

@@ -49,7 +49,7 @@ export interface ShareFeature extends Feature {
   ledger: PrivacyLedger
   ledgerStore: SqlitePrivacyLedgerStore
   published: SqlitePublishedPathStore
-  placed: SqliteDownloadedFileIndex
+  downloadedFiles: SqliteDownloadedFileIndex
   placements: Placements
   folders: JsonFolderStore
 }
@@ -63,7 +63,7 @@ export function createShares({
   contentSources
 }: Core): ShareFeature {
   const { dataFolder, options, dataPath, events, clock, random, log, onCorrupt } = context
-  const { holdings, hashPool } = transfer
+  const { localContent, hashPool } = transfer
   const { index, library } = catalog
   const { access } = network
   const reshare = options.reshare !== false && !options.temporary
@@ -82,7 +82,7 @@ export function createShares({
   const files = diskPartFiles(disks, onError, transfer.reader)
 
   const folders = new JsonFolderStore(dataPath('folders'))
-  const placed = new SqliteDownloadedFileIndex(dataPath('placed.db'), onCorrupt)
+  const downloadedFiles = new SqliteDownloadedFileIndex(dataPath('placed.db'), onCorrupt)
   const published = new SqlitePublishedPathStore(dataPath('published.db'), {
     onNetwork: isOnNetworkDisk(dataFolder),
     onCorrupt,
@@ -94,8 +94,8 @@ export function createShares({
     store: ledgerStore,
     scanner,
     cache: index,
-    holdings,
-    placed,
+    localContent,
+    downloadedFiles,
     clock,
     destinations,
     downloadsFolder: options.downloads,
@@ -121,7 +121,7 @@ export function createShares({
 
   const reshareRules = new ReshareRules(createReshareRuleStore(dataFolder, onCorrupt))
   const ports: SharePorts = {
-    resharePolicy: new ResharePolicy(reshareRules, { placed, destinations }),
+    resharePolicy: new ResharePolicy(reshareRules, { downloadedFiles, destinations }),
     tags: tagPorts,
     text: textPorts,
     scanner,
@@ -131,9 +131,9 @@ export function createShares({
     watcher: new Watcher(),
     store: new JsonShareStore(dataPath('shares.json'), { onCorrupt }),
     published,
-    holdings,
+    localContent,
     folders,
-    placed,
+    downloadedFiles,
     clock,
     random,
     mimeOf: mimeType,
@@ -153,7 +153,7 @@ export function createShares({
   const list = new ShareList(ports, { group: context.group?.view().id })
   const shares = new Shares(list, { ...ports, ledger }, { dataFolder, downloadsFolder: options.downloads })
   const monitors = new CopyMonitors({ ...ports, files, onError })
-  const reshares = new Reshares(list, { ...ports, files, monitors, placementStore: placed }, reshare)
+  const reshares = new Reshares(list, { ...ports, files, monitors, placementStore: downloadedFiles }, reshare)
 
   const rescan = (mount: string, signal: AbortSignal): void => {
     for (const { id, path } of shares.list())
@@ -184,7 +184,7 @@ export function createShares({
   return {
     shares,
     reshares,
-    placements: new Placements(placed, onError),
+    placements: new Placements(downloadedFiles, onError),
     monitors,
     destinations,
     disks,
@@ -192,7 +192,7 @@ export function createShares({
     ledger,
     ledgerStore,
     published,
-    placed,
+    downloadedFiles,
     folders,
     api: {
       ...pickApiMethods(shares, 'list'),
@@ -212,7 +212,7 @@ export function createShares({
     on: { onAccessChanged: block => void (block?.kind === 'cid' && shares.onBlocklistChanged()) },
     services: {
       load: [
-        { stop: () => placed.close() },
+        { stop: () => downloadedFiles.close() },
         tagPorts.reader,
         textPorts.reader,
         textPorts.store,

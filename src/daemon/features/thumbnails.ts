@@ -16,7 +16,7 @@ export function createThumbnails(
   listed: Pick<ThumbnailPorts, 'listings' | 'downloaded' | 'peerFolders'>
 ): Feature {
   const { self, clock, log } = context
-  const { holdings, uploads } = transfer
+  const { localContent, uploads } = transfer
   const onError = (err: unknown): void => log.debug({ err }, 'a thumbnail could not be made')
   const stopping = new AbortController()
   const decoder = new ThumbnailProcess(onError)
@@ -31,7 +31,7 @@ export function createThumbnails(
     self,
     maker,
     library: catalog.library,
-    holdings,
+    localContent,
     uploads,
     isConnected: peer => search.library.isConnected(peer),
     isBlocked: cid => network.access.isBlocked(cid),

@@ -26,7 +26,7 @@ export function createValueAggregationFeature({ context, network, shares }: Feat
     self,
     neighbours,
     links,
-    seal: new Ed25519Signer(privateKey),
+    signer: new Ed25519Signer(privateKey),
     summaryOf: name => builtInSummary(name, () => shares.content.totals()) ?? values.summaryOf(name),
     clock,
     random

@@ -14,19 +14,19 @@ describe('EnvelopeSigner', () => {
 
   it('opens an envelope that it sealed, and returns the signer', async () => {
     const key = await generateKeyPair('Ed25519')
-    const seal = new EnvelopeSigner(key)
-    const opened = await seal.open(await seal.sign(payload))
+    const signer = new EnvelopeSigner(key)
+    const opened = await signer.open(await signer.sign(payload))
     assert.equal(opened?.signer, peerIdFromPrivateKey(key).toString())
     assert.deepEqual(new Uint8Array(opened?.payload ?? []), payload)
   })
 
   it('rejects an envelope in which any single byte was changed', async () => {
-    const seal = new EnvelopeSigner(await generateKeyPair('Ed25519'))
-    const envelope = await seal.sign(payload)
+    const signer = new EnvelopeSigner(await generateKeyPair('Ed25519'))
+    const envelope = await signer.sign(payload)
     for (let i = 0; i < envelope.length; i++) {
       const changed = envelope.slice()
       changed[i] = (changed[i] as number) ^ 1
-      assert.equal(await seal.open(changed), undefined, `byte ${i}`)
+      assert.equal(await signer.open(changed), undefined, `byte ${i}`)
     }
   })
 
@@ -42,10 +42,10 @@ describe('EnvelopeSigner', () => {
   })
 
   it('rejects a non-canonical encoding of a valid envelope', async () => {
-    const seal = new EnvelopeSigner(await generateKeyPair('Ed25519'))
-    const envelope = await seal.sign(payload)
+    const signer = new EnvelopeSigner(await generateKeyPair('Ed25519'))
+    const envelope = await signer.sign(payload)
     const unknownField = Uint8Array.of(0xa0, 0x06, 0x01)
-    assert.equal(await seal.open(Buffer.concat([envelope, unknownField])), undefined)
+    assert.equal(await signer.open(Buffer.concat([envelope, unknownField])), undefined)
   })
 
   const foreignRecords = [
@@ -62,8 +62,8 @@ describe('EnvelopeSigner', () => {
   }
 
   it('rejects empty and malformed input', async () => {
-    const seal = new EnvelopeSigner(await generateKeyPair('Ed25519'))
-    assert.equal(await seal.open(new Uint8Array()), undefined)
-    assert.equal(await seal.open(new Uint8Array(100).fill(7)), undefined)
+    const signer = new EnvelopeSigner(await generateKeyPair('Ed25519'))
+    assert.equal(await signer.open(new Uint8Array()), undefined)
+    assert.equal(await signer.open(new Uint8Array(100).fill(7)), undefined)
   })
 })

@@ -41,7 +41,7 @@ export function peer(name: string): PeerKey {
 }
 
 /** Envelopes that carry their signer's name instead of a signature. A first byte of 0 is a bad one. */
-export function fakeSeal(self: PeerKey): HeadSigner {
+export function fakeSigner(self: PeerKey): HeadSigner {
   return {
     async sign(payload) {
       return Buffer.concat([Buffer.from([1, self.length]), Buffer.from(self), payload])
@@ -61,8 +61,14 @@ export function fakeSeal(self: PeerKey): HeadSigner {
 export class TestCatalog extends OwnCatalog {
   readonly store: MemoryPages
 
-  constructor(name: string, ttlS = 600, store = new MemoryPages(), lastSeq = 0, seal = fakeSeal(peer(name))) {
-    super({ self: peer(name), nickname: name, pages: store, seal, ttlS, lastSeq })
+  constructor(
+    name: string,
+    ttlS = 600,
+    store = new MemoryPages(),
+    lastSeq = 0,
+    signer = fakeSigner(peer(name))
+  ) {
+    super({ self: peer(name), nickname: name, pages: store, signer, ttlS, lastSeq })
     this.store = store
     store.onChanged = count => this.onEntriesChanged(count)
   }

@@ -6,7 +6,7 @@ import type { Entry } from '../../../src/wire/entry.ts'
 import type { SignedHead } from '../../../src/wire/head.ts'
 import { MemoryEntryStore } from '../../support/memory-entry-store.ts'
 import { MemoryPages } from '../../support/memory-pages.ts'
-import { entries, fakeSeal, peer } from './fixtures.ts'
+import { entries, fakeSigner, peer } from './fixtures.ts'
 import { DAY_MS, NOW } from './known-providers.ts'
 
 const [SELF, ANA, BEN] = [peer('self'), peer('ana'), peer('ben')]
@@ -24,7 +24,7 @@ async function listOf(self: string, all: Entry[], now: number, isKept = true): P
     self,
     nickname: '',
     pages,
-    seal: fakeSeal(self),
+    signer: fakeSigner(self),
     ttlS: 600,
     lastSeq: 0,
     isKept

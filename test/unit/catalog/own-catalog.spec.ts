@@ -3,7 +3,7 @@ import { SUPERSEDED_PAGE_TTL_MS } from '../../../src/catalog/own-catalog.ts'
 import { decodeAnnouncement } from '../../../src/wire/announcement.ts'
 import { MAX_ANNOUNCEMENT_BYTES } from '../../../src/wire/limits.ts'
 import { decodePage, pageHash, pagesRoot } from '../../../src/wire/page.ts'
-import { entries, entry, fakeSeal, peer, publishAll, TestCatalog } from './fixtures.ts'
+import { entries, entry, fakeSigner, peer, publishAll, TestCatalog } from './fixtures.ts'
 
 const NOW = 1_750_000_000_000
 
@@ -128,11 +128,11 @@ describe('OwnCatalog, which publishes catalog pages and their signed summary (he
 
   it('retains its pending changes if signing fails', async () => {
     const self = peer('ana')
-    const seal = fakeSeal(self)
+    const signer = fakeSigner(self)
     let fails = true
     const flaky = {
-      ...seal,
-      sign: async (p: Uint8Array) => (fails ? Promise.reject(new Error('no')) : seal.sign(p))
+      ...signer,
+      sign: async (p: Uint8Array) => (fails ? Promise.reject(new Error('no')) : signer.sign(p))
     }
     const catalogue = new TestCatalog('ana', 60, undefined, 0, flaky)
     catalogue.change([entry('a')], [])

@@ -178,7 +178,13 @@ describe('the wire format', () => {
     modified: 1_250_000_000_000,
     executable: true
   } as const
-  golden('a block with traits', dated, '4a0d080318072880a8b9ceb0243001', encodeFileMessage, decodeFileMessage)
+  golden(
+    'a block with attributes',
+    dated,
+    '4a0d080318072880a8b9ceb0243001',
+    encodeFileMessage,
+    decodeFileMessage
+  )
   const resumed = { type: 'block', id: 3, block: 0, length: 7, skip: 2 } as const
   golden('a resumed block', resumed, '4a06080318074002', encodeFileMessage, decodeFileMessage)
   const packed = { type: 'packed', id: 3, length: 5, unpacked: 9 } as const

@@ -193,19 +193,19 @@ export class DiskPartFile {
    * Gives the complete file its final name. The caller syncs the folder.
    *
    * @param size - file size in bytes; any excess left by an earlier attempt is truncated
-   * @param traits - the file attributes that the file's sources reported
+   * @param attributes - the file attributes that the file's sources reported
    * @returns the final path. `placed` is false if the target existed and `onExists` is `skip`
    * @throws NodeError `conflict` if the target exists and `onExists` is `fail`; the part file is kept
    */
   async finish(
     size: number,
     onExists: OverwritePolicy,
-    traits: FileAttributes = {}
+    attributes: FileAttributes = {}
   ): Promise<FinalizeResult> {
     try {
       await this.#syncing
       await this.close()
-      const file = { part: this.path, target: this.#target, onExists, traits, size }
+      const file = { part: this.path, target: this.#target, onExists, attributes, size }
       const [placed] = await this.#thread.finalizeFiles([file])
       if (placed === undefined || placed instanceof NodeError) throw placed
       return placed

@@ -40,12 +40,12 @@ function msOf(ns: bigint): number {
 
 export function targetStats(stats: Stats): TargetStats {
   const { size, mtimeMs, mode } = stats
-  const traits = {
+  const attributes = {
     ...fileAttributesOf({ mode, mtimeNs: BigInt(Math.round(mtimeMs)) * 1_000_000n }),
     private: (mode & 0o077) === 0
   }
   const kind = stats.isFile() ? 'file' : stats.isDirectory() ? 'folder' : 'other'
-  return { size, mtimeMs, isFolder: kind === 'folder', kind, traits, stamp: fileStampOf(stats) }
+  return { size, mtimeMs, isFolder: kind === 'folder', kind, attributes, stamp: fileStampOf(stats) }
 }
 
 export function statsAt(path: string): Stats | undefined {

@@ -121,7 +121,7 @@ export class WriteThread {
     const batch = files.map(file => ({
       ...file,
       bytes: file.bytes && moved(file.bytes),
-      traits: withDate(file.traits),
+      attributes: withDate(file.attributes),
       isOnNetwork: gate !== undefined
     }))
     const { results, unmarked } = (await this.#request(gate, batch, [memory.buffer])) as BatchResponse
@@ -148,9 +148,9 @@ export class WriteThread {
 }
 
 /** Returns the trash folder that receives the replaced file, if any. */
-function withDate(traits: FileToFinalize['traits']): FileToFinalize['traits'] {
-  const modified = dateOfSavedFile(traits?.modified)
-  return modified === undefined ? traits : { ...traits, modified }
+function withDate(attributes: FileToFinalize['attributes']): FileToFinalize['attributes'] {
+  const modified = dateOfSavedFile(attributes?.modified)
+  return modified === undefined ? attributes : { ...attributes, modified }
 }
 
 function trashOf({ onExists }: FileToFinalize): string | undefined {

@@ -54,7 +54,7 @@ export interface FileToFinalize {
   part: string
   target: string
   onExists: OverwritePolicy
-  traits?: FileAttributes | undefined
+  attributes?: FileAttributes | undefined
   /**
    * The complete content, which overwrites anything that an earlier download attempt left in `part`. Undefined if `part` already
    * has the content; the part file is then kept on failure.
@@ -134,7 +134,7 @@ async function placeAll(files: readonly FileToFinalize[]): Promise<BatchResponse
   // Marking a file as downloaded can change its modification time, so it is done before the date and mode are set.
   const unmarked = marks.mark(files.filter((_, i) => 'value' in written[i]!).map(({ part }) => part))
   for (const [i, step] of written.entries())
-    if ('value' in step) setTraits(step.value, files[i]!.traits ?? {})
+    if ('value' in step) setAttributes(step.value, files[i]!.attributes ?? {})
 
   const failures = await Promise.all(
     written.map((step, i) => ('fault' in step ? undefined : sync(step.value, files[i]!)))
@@ -206,9 +206,11 @@ function failed({ part, target, bytes }: FileToFinalize, error: unknown): FaultR
   return { fault: diskError(error, 'write', target).fault }
 }
 
-function prepare({ part, bytes, size, traits = {} }: FileToFinalize): number {
+function prepare({ part, bytes, size, attributes = {} }: FileToFinalize): number {
   const fd =
-    bytes === undefined ? openSync(part, 'r+') : create(part, traits.private ? PRIVATE_FILE_MODE : undefined)
+    bytes === undefined
+      ? openSync(part, 'r+')
+      : create(part, attributes.private ? PRIVATE_FILE_MODE : undefined)
 
   try {
     for (let at = 0; bytes !== undefined && at < size; ) at += writeSync(fd, bytes, at, size - at, at)
@@ -222,15 +224,16 @@ function prepare({ part, bytes, size, traits = {} }: FileToFinalize): number {
 }
 
 /** Sets the date and mode. Ignores errors from a disk that does not support them, because only the content matters. */
-function setTraits(fd: number, traits: FileAttributes): void {
-  const hasTraits = traits.modified !== undefined || traits.executable !== undefined || traits.private
-  if (!hasTraits) return
+function setAttributes(fd: number, attributes: FileAttributes): void {
+  const hasAttributes =
+    attributes.modified !== undefined || attributes.executable !== undefined || attributes.private
+  if (!hasAttributes) return
 
   try {
     const head = Buffer.alloc(MAGIC_NUMBER_BYTES)
-    if (traits.executable) readSync(fd, head, 0, MAGIC_NUMBER_BYTES, 0)
-    const before = traits.executable || traits.private ? fstatSync(fd).mode : 0
-    const { mode, date } = attributesToSet(traits, head, { mode: before, now: Date.now() })
+    if (attributes.executable) readSync(fd, head, 0, MAGIC_NUMBER_BYTES, 0)
+    const before = attributes.executable || attributes.private ? fstatSync(fd).mode : 0
+    const { mode, date } = attributesToSet(attributes, head, { mode: before, now: Date.now() })
 
     if (mode !== undefined) fchmodSync(fd, mode)
     if (date !== undefined) futimesSync(fd, date, date)

@@ -37,7 +37,7 @@ const PATH_CHECK_MS = 1_000
 /** Reads of files up to this size are batched, so that the read thread handles many in one message. */
 const MAX_GROUPED_BYTES = 64 * 1024
 
-const traitsInGroup = batchedWorkerCall('traits', traitsOnDisk)
+const attributesInGroup = batchedWorkerCall('attributes', attributesOnDisk)
 
 /**
  * Returns the concatenated block digests of the file version that `file` describes. Called only for files of more than one block.
@@ -56,9 +56,10 @@ export class DiskReader implements FileReader, OpenFiles {
   }
 
   async open(held: LocalFile, onStale?: StaleFileListener): Promise<ServedFile | undefined> {
-    const traits = await this.#traitsOf(held.file)
-    if (traits === 'unknown') return undefined
-    if (traits !== undefined) return Object.assign(this.#serve(held, onStale), traits, held.traits)
+    const attributes = await this.#attributesOf(held.file)
+    if (attributes === 'unknown') return undefined
+    if (attributes !== undefined)
+      return Object.assign(this.#serve(held, onStale), attributes, held.attributes)
     onStale?.(held.file.absolute)
     return undefined
   }
@@ -79,9 +80,9 @@ export class DiskReader implements FileReader, OpenFiles {
   /**
    * Returns the file's attributes: undefined if the file is missing or has changed, and `unknown` if its disk is not responding.
    */
-  async #traitsOf(file: FileMetadata): Promise<FileAttributes | 'unknown' | undefined> {
+  async #attributesOf(file: FileMetadata): Promise<FileAttributes | 'unknown' | undefined> {
     try {
-      return await currentTraits(file)
+      return await currentAttributes(file)
     } catch (error) {
       // A deleted file and an unreadable one look the same to the requester.
       return isHungDiskError(error) ? 'unknown' : undefined
@@ -98,7 +99,7 @@ export class DiskReader implements FileReader, OpenFiles {
     }
     const checkPath = async (): Promise<void> => {
       if (performance.now() - checkedAt < PATH_CHECK_MS) return
-      if ((await currentTraits(file)) === undefined) throw changedError()
+      if ((await currentAttributes(file)) === undefined) throw changedError()
       checkedAt = performance.now()
     }
     const read = async (block: number, into?: Uint8Array): Promise<Uint8Array> => {
@@ -169,11 +170,11 @@ function isGrouped({ size, absolute }: FileMetadata): boolean {
   return size <= MAX_GROUPED_BYTES && diskGateOfRealPath(absolute) === undefined
 }
 
-function currentTraits(file: FileMetadata): Promise<FileAttributes | undefined> {
-  return isGrouped(file) ? traitsInGroup(file) : traitsOnDisk(file)
+function currentAttributes(file: FileMetadata): Promise<FileAttributes | undefined> {
+  return isGrouped(file) ? attributesInGroup(file) : attributesOnDisk(file)
 }
 
-async function traitsOnDisk(file: FileMetadata): Promise<FileAttributes | undefined> {
+async function attributesOnDisk(file: FileMetadata): Promise<FileAttributes | undefined> {
   return attributesIfUnchanged(file, await stat(file.absolute, { bigint: true }))
 }
 

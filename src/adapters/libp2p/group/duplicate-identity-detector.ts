@@ -54,7 +54,7 @@ export interface DuplicateIdentityDetectorOptions {
 }
 
 export class DuplicateIdentityDetector extends HostService<DuplicateIdentityDetectorOptions> {
-  readonly #seal: EnvelopeSigner
+  readonly #signer: EnvelopeSigner
   readonly #rates = new PeerTokenBuckets(REQUEST_RATE, MAX_LIMITED_PEERS)
   /** The nonce of each duplicate identity check in progress. */
   readonly #checks = new Map<Connection, Buffer>()
@@ -70,7 +70,7 @@ export class DuplicateIdentityDetector extends HostService<DuplicateIdentityDete
 
   constructor(options: DuplicateIdentityDetectorOptions) {
     super(options)
-    this.#seal = new EnvelopeSigner(options.privateKey, DUPLICATE_IDENTITY_PROOF_ENVELOPE)
+    this.#signer = new EnvelopeSigner(options.privateKey, DUPLICATE_IDENTITY_PROOF_ENVELOPE)
   }
 
   get hasDuplicate(): boolean {
@@ -105,7 +105,7 @@ export class DuplicateIdentityDetector extends HostService<DuplicateIdentityDete
     if (message.type === 'notice') return void this.#check(connection)
     const { nonce } = message
     if (message.type === 'prove')
-      return this.#checks.values().some(own => own.equals(nonce)) ? undefined : await this.#seal.sign(nonce)
+      return this.#checks.values().some(own => own.equals(nonce)) ? undefined : await this.#signer.sign(nonce)
     const proofs = this.#siblingsOf(connection).map(other => this.#request(other, { type: 'prove', nonce }))
     return (await Promise.all(proofs)).find(proof => proof !== undefined)
   }
@@ -120,7 +120,7 @@ export class DuplicateIdentityDetector extends HostService<DuplicateIdentityDete
       { type: 'ask', nonce },
       2 * DUPLICATE_IDENTITY_PROTOCOL.timeoutMs
     )
-    const opened = proof && (await this.#seal.open(proof))
+    const opened = proof && (await this.#signer.open(proof))
     this.#checks.delete(connection)
     if (opened?.signer !== this.options.host.peerId.toString() || !nonce.equals(opened.payload)) {
       if (this.#witnesses.delete(connection) && !this.hasDuplicate) this.options.onDuplicateGone()

@@ -57,7 +57,7 @@ export function blockRequestCost(length: number | undefined): number {
   return Math.min(length ?? BLOCK_BYTES, BLOCK_BYTES)
 }
 
-function traitsOf(response: FileResponse): FileAttributes {
+function attributesOf(response: FileResponse): FileAttributes {
   const { modified, executable, private: isPrivate } = response as Extract<FileResponse, { type: 'block' }>
   return { modified, executable, ...(isPrivate === true && { private: true }) }
 }
@@ -187,7 +187,7 @@ export class FileChannel {
             throw protocolError('wrong-length')
           return response.length
         },
-        take: (response, bytes) => ({ kind: 'block', bytes, traits: traitsOf(response) })
+        take: (response, bytes) => ({ kind: 'block', bytes, attributes: attributesOf(response) })
       }
     )
     return response.kind === 'ok' ? response.value : response
@@ -223,7 +223,7 @@ export class FileChannel {
           return response.length
         },
         take(response, bytes) {
-          responses.push({ kind: 'block', bytes, traits: traitsOf(response) })
+          responses.push({ kind: 'block', bytes, attributes: attributesOf(response) })
           return responses.length === roots.length ? responses : undefined
         },
         takeRefused(refused) {

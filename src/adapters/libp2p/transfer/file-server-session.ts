@@ -336,8 +336,8 @@ export class FileServerSession {
 
         const length = bytes.byteLength
         const { restricted, modified, executable } = file
-        const traits = { modified, executable, private: file.private }
-        const head = header({ type: 'block', id, block: index, length, skip, restricted, ...traits })
+        const attributes = { modified, executable, private: file.private }
+        const head = header({ type: 'block', id, block: index, length, skip, restricted, ...attributes })
         return joinInPlace(head, bytes.subarray(skip), memory)
       } catch (error) {
         return [header({ type: 'refused', id, reason: refusalFor(error), block: index })]

@@ -43,12 +43,12 @@ export async function claimCopy(
   ports: ClaimPorts & { backup: TreeBackup },
   signal: AbortSignal
 ): Promise<LocalCopy> {
-  const { placed, files } = ports
+  const { downloadedFiles, files } = ports
   const identity = folderIdentityOf({ from: version.signer, folder: version })
   const isSame = (copy: LocalCopy): boolean =>
     copy.isFolder &&
     (copy.identity === identity || copy.cid === version.root || (saved.cid !== '' && copy.cid === saved.cid))
-  const atPath = placed.copies({ target: saved.path })
+  const atPath = downloadedFiles.copies({ target: saved.path })
   // A local copy of another share by the same author is at this path only if the user chose the path explicitly.
   const isEnded = (copy: LocalCopy): boolean => isFormerFollow(copy, identity)
   const earlier = saved.isNew
@@ -60,7 +60,7 @@ export async function claimCopy(
   const parts = saved.isNew && exists ? await findSavedParts(target, ports) : []
   const whole = parts.findLast(({ relation }) => relation === 'same')?.copy
 
-  const isReused = earlier?.root === saved.path && placed.totals(earlier.id).written > 0
+  const isReused = earlier?.root === saved.path && downloadedFiles.totals(earlier.id).written > 0
   const id = isReused ? earlier.id : `follow-${saved.id}`
   const unlisted = saved.isNew ? [] : [...unlistedRows(saved, id, ports)]
 
@@ -75,16 +75,16 @@ export async function claimCopy(
     const inherited = saved.isNew ? undefined : earlier?.share
     const share = isUnknown ? { id: UNKNOWN_SHARE, real: saved.path } : inherited
 
-    placed.drop(id)
-    placed.create({ id, target: saved.path, root: saved.path, isFolder: true, identity, share })
+    downloadedFiles.drop(id)
+    downloadedFiles.create({ id, target: saved.path, root: saved.path, isFolder: true, identity, share })
   }
 
-  const copy = placed.localCopy(id) as LocalCopy
+  const copy = downloadedFiles.localCopy(id) as LocalCopy
   await takeOverFiles({ copy, target, parts }, ports, signal)
 
   // Clears the `pending` and `waiting` states in the index: the first update checks every selected file anyway, and a file that
   // `only` excludes would stay pending forever.
-  const rows = placed
+  const rows = downloadedFiles
     .rowsWithState(id, ['pending', 'waiting'])
     .map((row): DownloadedFileRow => ({ ...row, state: null }))
   if (exists && saved.isNew && saved.adoption !== undefined)
@@ -92,11 +92,19 @@ export async function claimCopy(
       rows.push({ ...row, adoption: row.adoption ?? saved.adoption })
 
   if (!isReused && exists) {
-    const other = placed.copies().findLast(each => saved.isNew && each.follow !== undefined && isSame(each))
+    const other = downloadedFiles
+      .copies()
+      .findLast(each => saved.isNew && each.follow !== undefined && isSame(each))
     const known = whole === undefined ? await recognisedRows(saved, { version, other }, ports, signal) : []
-    for (const row of known.filter(({ source }) => placed.row(id, source) === undefined)) rows.push(row)
+    for (const row of known.filter(({ source }) => downloadedFiles.row(id, source) === undefined))
+      rows.push(row)
     if (saved.groupFolder !== undefined)
-      for await (const row of unknownFileRows(saved.path, [...known, ...placed.rows(id)], ports, signal))
+      for await (const row of unknownFileRows(
+        saved.path,
+        [...known, ...downloadedFiles.rows(id)],
+        ports,
+        signal
+      ))
         rows.push(row)
   }
 
@@ -107,7 +115,7 @@ export async function claimCopy(
     rows: [...rows, ...unlisted]
   }
 
-  placed.write(id, { ...change, isDurable: true })
+  downloadedFiles.write(id, { ...change, isDurable: true })
   return copy
 }
 
@@ -156,11 +164,11 @@ async function* unknownFileRows(
 /** Returns the rows whose file has another date than the one that the download wrote, because the user has put it there. */
 async function recreatedRows(
   { id, root }: LocalCopy,
-  { placed, files, onError }: ClaimPorts,
+  { downloadedFiles, files, onError }: ClaimPorts,
   signal: AbortSignal
 ): Promise<DownloadedFileRow[]> {
   const recreated: DownloadedFileRow[] = []
-  await forEachLimit([...placed.rows(id)], CONCURRENT_FILES, async row => {
+  await forEachLimit([...downloadedFiles.rows(id)], CONCURRENT_FILES, async row => {
     signal.throwIfAborted()
     const stamp = row.written?.stamp
     const stats = stamp ? await files.lstat(join(root, savedPathOf(row))).catch(onError) : undefined
@@ -199,13 +207,14 @@ export async function findRenamedPath(
   ports: ClaimPorts,
   signal: AbortSignal
 ): Promise<string | undefined> {
-  const { files, placed, onError } = ports
+  const { files, downloadedFiles, onError } = ports
   const parent = dirname(copy.root)
   const folders = [parent]
   for (const folder of folders) {
     signal.throwIfAborted()
     const entries = (await files.list(folder).catch(onError)) ?? []
-    const isAlike = folder !== parent && entries.some(({ name }) => placed.rowsAt(copy.id, name).length > 0)
+    const isAlike =
+      folder !== parent && entries.some(({ name }) => downloadedFiles.rowsAt(copy.id, name).length > 0)
     if (isAlike && (await hasMoved({ copy, from: copy.root, to: folder }, 'most', ports))) return folder
     if (folder === parent || dirname(folder) === parent)
       for (const { name, isFolder } of entries)
@@ -235,7 +244,7 @@ async function equalRows(
   signal: AbortSignal
 ): Promise<DownloadedFileRow[]> {
   const rows: DownloadedFileRow[] = []
-  await forEachLimit([...ports.placed.rows(copy.id)], CONCURRENT_FILES, async row => {
+  await forEachLimit([...ports.downloadedFiles.rows(copy.id)], CONCURRENT_FILES, async row => {
     signal.throwIfAborted()
     if (isFolderRow(row)) return void rows.push(row)
     const found = await inspectPath(join(root, savedPathOf(row)), row, ports, signal).catch(ports.onError)
@@ -245,9 +254,12 @@ async function equalRows(
   return rows
 }
 
-function legacyCopy({ name, path }: SavedFollow, { downloads, placed }: ClaimPorts): LocalCopy | undefined {
+function legacyCopy(
+  { name, path }: SavedFollow,
+  { downloads, downloadedFiles }: ClaimPorts
+): LocalCopy | undefined {
   const updates = downloads.recordsByDestination(path).filter(({ update }) => update !== undefined)
-  return placed.localCopy(findDownloadToReplace({ name, target: path }, updates)?.copy ?? '')
+  return downloadedFiles.localCopy(findDownloadToReplace({ name, target: path }, updates)?.copy ?? '')
 }
 
 /**
@@ -256,16 +268,17 @@ function legacyCopy({ name, path }: SavedFollow, { downloads, placed }: ClaimPor
 function* unlistedRows(
   { path: root, conflicts }: SavedFollow,
   id: string,
-  { downloads, placed }: ClaimPorts
+  { downloads, downloadedFiles }: ClaimPorts
 ): Iterable<DownloadedFileRow> {
   for (const { path, savedAs } of conflicts) {
     const inside = relative(root, path).replaceAll(sep, '/')
-    if (savedAs === null && !placed.row(id, inside)) yield { ...newRow(inside, inside), state: 'orphan' }
+    if (savedAs === null && !downloadedFiles.row(id, inside))
+      yield { ...newRow(inside, inside), state: 'orphan' }
   }
   for (const { copy, state, update } of downloads.recordsByDestination(root))
     if (copy !== undefined && copy !== id && state !== 'done' && update !== undefined)
-      for (const row of placed.rows(copy))
-        yield { ...(placed.row(id, row.source) ?? row), placing: row.placing, state: 'pending' }
+      for (const row of downloadedFiles.rows(copy))
+        yield { ...(downloadedFiles.row(id, row.source) ?? row), placing: row.placing, state: 'pending' }
 }
 
 /**

@@ -41,7 +41,7 @@ const MAX_SIGNED = 4_096
 export interface FolderVersionServerPorts {
   self: PeerKey
   shares: Pick<SharedFolders, 'folderFor' | 'findFolder'>
-  seal: HeadSigner
+  signer: HeadSigner
   /** Stores the last sequence number, which all folders share. `save` is durable. */
   seqStore: { load(): Promise<number>; save(seq: number): Promise<void> }
   history: Pick<ShareHistoryLog, 'record' | 'get' | 'rewrite'>
@@ -187,7 +187,7 @@ export class FolderVersionServer {
     // older p2pnode release.
     const history = await this.#ports.history.record(folder.share, content, seq)
     await seqStore.save(seq)
-    const envelope = await this.#seal({ ...folder, root, unreadable, seq, issuedAt, history })
+    const envelope = await this.#sign({ ...folder, root, unreadable, seq, issuedAt, history })
     setMostRecent(this.#signed, key, { seq, root, envelope, unreadable, state }, MAX_SIGNED)
     return { seq, root, envelope, unreadable }
   }
@@ -196,13 +196,13 @@ export class FolderVersionServer {
    * Signs a folder version. Drops the oldest history entries if p2pnode 0.2.0 would reject the envelope only because of their
    * size.
    */
-  async #seal(version: FolderVersion & { history: RunCheckpoint[] }): Promise<Uint8Array> {
+  async #sign(version: FolderVersion & { history: RunCheckpoint[] }): Promise<Uint8Array> {
     const { history, unreadable } = version
-    const envelope = await this.#ports.seal.sign(encodeVersion(version))
+    const envelope = await this.#ports.signer.sign(encodeVersion(version))
     const fits = envelope.length <= MAX_ENVELOPE_BYTES || unreadable.length > DEFAULT_MAX_UNREADABLE_PATHS
     return fits || history.length === 1
       ? envelope
-      : await this.#seal({ ...version, history: history.slice(0, -1) })
+      : await this.#sign({ ...version, history: history.slice(0, -1) })
   }
 
   /**
@@ -210,7 +210,7 @@ export class FolderVersionServer {
    * the sequence numbers.
    */
   async #ownSeqIn(envelope: Uint8Array | undefined): Promise<number> {
-    const opened = envelope && (await this.#ports.seal.open(envelope))
+    const opened = envelope && (await this.#ports.signer.open(envelope))
     return opened?.signer === this.#ports.self ? decodeVersion(opened.payload).seq : 0
   }
 }

@@ -15,7 +15,7 @@ import { findCopyAt } from './claim-copy.ts'
 export interface FollowDestinationPorts
   extends Pick<
     DownloadsOptions,
-    'files' | 'placed' | 'placements' | 'destinations' | 'mimeOf' | 'clock' | 'onError'
+    'files' | 'downloadedFiles' | 'placements' | 'destinations' | 'mimeOf' | 'clock' | 'onError'
   > {
   downloadsFolder: string
 }

@@ -37,7 +37,7 @@ const CHECK_INTERVAL_FACTOR = 100
 
 export interface CopyPorts extends ClaimPorts, BackupPorts {
   monitors: CopyMonitors
-  holdings: RetainedVersionsPorts['holdings']
+  localContent: RetainedVersionsPorts['localContent']
   destinations: Destinations
   downloads: Pick<Downloads, 'recordsByDestination' | 'cancelUnfinished' | 'clearDownloads'>
   /** Saves the follow, and resolves once it is durable. */
@@ -84,14 +84,16 @@ export class FollowedCopy implements CopyObserver {
     const copy = this.#copy()
     if (copy?.cid !== root || !copy.hasFinished || this.#needsRun) return false
     const isSame = copy.follow?.cid === root && String(copy.follow.marks) === String(unreadable)
-    return isSame && this.#ports.placed.rowsWithState(copy.id, ['pending', 'waiting'], 1).length === 0
+    return (
+      isSame && this.#ports.downloadedFiles.rowsWithState(copy.id, ['pending', 'waiting'], 1).length === 0
+    )
   }
 
   /** Ends the reshare of a folder that was public. */
   onRestricted({ signer }: SignedVersion): void {
     const copy = this.#copy()
     if (copy?.origin !== 'public') return
-    this.#ports.placed.write(copy.id, { copy: { origin: `from ${signer}` }, isDurable: true })
+    this.#ports.downloadedFiles.write(copy.id, { copy: { origin: `from ${signer}` }, isDurable: true })
     this.#monitor?.onFilesChanged()
   }
 
@@ -101,7 +103,7 @@ export class FollowedCopy implements CopyObserver {
    * @throws NodeError `conflict` if the follow cannot continue there
    */
   async #relocate(signal: AbortSignal): Promise<void> {
-    const { files, placed, destinations, downloads, reshares, save } = this.#ports
+    const { files, downloadedFiles, destinations, downloads, reshares, save } = this.#ports
     const [saved, copy] = [this.#saved, this.#copy()]
     await files.checkMounted(saved.path)
     if (copy === undefined || (await files.lstat(saved.path)) !== undefined) return
@@ -121,7 +123,10 @@ export class FollowedCopy implements CopyObserver {
     destinations.follows.add(path)
     saved.path = path
     const share = copy.share && !reshares.isPublic(copy) ? { id: UNKNOWN_SHARE, real: path } : undefined
-    placed.write(copy.id, { copy: { target: path, root: path, share, hasFinished: false }, isDurable: true })
+    downloadedFiles.write(copy.id, {
+      copy: { target: path, root: path, share, hasFinished: false },
+      isDurable: true
+    })
     await save()
   }
 
@@ -131,7 +136,7 @@ export class FollowedCopy implements CopyObserver {
    * @returns the id of the local copy
    */
   async prepareForUpdate(version: SignedVersion, isDeclined: boolean, signal: AbortSignal): Promise<string> {
-    const { placed } = this.#ports
+    const { downloadedFiles } = this.#ports
     await this.#relocate(signal)
     let copy = this.#copy()
     if (copy === undefined) {
@@ -157,10 +162,10 @@ export class FollowedCopy implements CopyObserver {
     // After the index was lost, existing files are adopted only for the folder version that was last applied.
     const isAdopting =
       copy.follow?.isAdopting === true && (this.#saved.applied ?? version.root) === version.root
-    placed.write(copy.id, { copy: { follow: { id: this.#saved.id, ...settings, isAdopting } } })
+    downloadedFiles.write(copy.id, { copy: { follow: { id: this.#saved.id, ...settings, isAdopting } } })
     this.#needsRun = false
     this.#markAbandonedCopies(copy)
-    this.#conflictCopies = placed
+    this.#conflictCopies = downloadedFiles
       .rowsWithState(copy.id, ['conflict', 'pending', 'waiting'], MAX_LISTED_FOLLOW_DIFFERENCES)
       .flatMap(({ savedAs }) => savedAs ?? [])
     await this.#joinMonitor()
@@ -169,7 +174,7 @@ export class FollowedCopy implements CopyObserver {
 
   /** Checks the locally changed files, and periodically all files. Must not be called during an update. */
   async checkLocalChanges(signal: AbortSignal): Promise<void> {
-    const { files, placed } = this.#ports
+    const { files, downloadedFiles } = this.#ports
     const copy = this.#copy()
     if (copy === undefined) return
     await files.checkMounted(copy.root)
@@ -185,7 +190,7 @@ export class FollowedCopy implements CopyObserver {
     if (paths.length === 0) return
     const isAffected = (path: string): boolean =>
       paths.some(at => at === '' || path === at || path.startsWith(`${at}/`))
-    const skipped = placed.rowsWithState(copy.id, ['skipped'], MAX_LISTED_FOLLOW_DIFFERENCES)
+    const skipped = downloadedFiles.rowsWithState(copy.id, ['skipped'], MAX_LISTED_FOLLOW_DIFFERENCES)
     if (!exists || ((!isFull || !this.isChecked) && skipped.some(({ path }) => isAffected(path))))
       this.#needsRun = true
     for (const path of this.#extra) if (isAffected(path)) this.#extra.delete(path)
@@ -206,16 +211,18 @@ export class FollowedCopy implements CopyObserver {
 
   /** Reads from the downloaded-file index how the local files differ from the author's. */
   refreshDifferences(): void {
-    const { placed } = this.#ports
+    const { downloadedFiles } = this.#ports
     const copy = this.#copy()
     if (copy === undefined) return
     const rows = (...states: RowState[]): DownloadedFileRow[] =>
-      placed.rowsWithState(copy.id, states, MAX_LISTED_FOLLOW_DIFFERENCES).filter(row => !isFolderRow(row))
+      downloadedFiles
+        .rowsWithState(copy.id, states, MAX_LISTED_FOLLOW_DIFFERENCES)
+        .filter(row => !isFolderRow(row))
     const pathOf = ({ path }: Pick<DownloadedFileRow, 'path'>): string => join(copy.root, path)
     const conflicts = rows('conflict', 'orphan')
     for (const path of this.#extra)
       if (
-        placed.rowsAt(copy.id, path).some(row => savedPathOf(row) === path) ||
+        downloadedFiles.rowsAt(copy.id, path).some(row => savedPathOf(row) === path) ||
         conflicts.some(row => row.path === path)
       )
         this.#extra.delete(path)
@@ -225,18 +232,18 @@ export class FollowedCopy implements CopyObserver {
         savedAs: row.savedAs && join(copy.root, row.savedAs)
       })),
       skipped: rows('skipped').map(pathOf),
-      renamed: renamedFilesIn(copy, placed, MAX_LISTED_FOLLOW_DIFFERENCES).map(({ name, path }) => ({
+      renamed: renamedFilesIn(copy, downloadedFiles, MAX_LISTED_FOLLOW_DIFFERENCES).map(({ name, path }) => ({
         name,
         path
       }))
     })
     // Retained files that the author deleted are not listed in a group folder, where `extra` is shown as the user's own files.
     const kept = this.#saved.groupFolder === undefined ? rows('kept').filter(row => !isLostByAuthor(row)) : []
-    const rescued = (this.#saved.forgotten ? placed.rowsWithState(copy.id, ['kept']) : rows('kept')).filter(
-      isLostByAuthor
-    )
+    const rescued = (
+      this.#saved.forgotten ? downloadedFiles.rowsWithState(copy.id, ['kept']) : rows('kept')
+    ).filter(isLostByAuthor)
     this.moreKept = Math.max(0, rescued.length - MAX_LISTED_FOLLOW_DIFFERENCES)
-    const waiting = placed
+    const waiting = downloadedFiles
       .rowsWithState(copy.id, ['waiting'])
       .filter(row => row.note !== AWAITING_CONFIRMATION && !isFolderRow(row))
     this.differences = {
@@ -258,14 +265,14 @@ export class FollowedCopy implements CopyObserver {
    *   author has lost in a restore
    */
   async resolveConflict(named: string, keep: 'mine' | 'theirs'): Promise<void> {
-    const { files, placed } = this.#ports
+    const { files, downloadedFiles } = this.#ports
     const copy = this.#copy()
     const inside = (isAbsolute(named) ? relative(this.#saved.path, named) : named)
       .replaceAll(sep, '/')
       .normalize()
     if (copy !== undefined && inside === '' && this.differences.kept.length > 0)
       return await this.#resolveKept(copy, keep)
-    const row = placed
+    const row = downloadedFiles
       .rowsWithState(copy?.id ?? '', ['conflict', 'orphan', 'edited'])
       .find(({ path, savedAs }) => [path.normalize(), savedAs?.normalize()].includes(inside))
     if (copy === undefined || row === undefined)
@@ -286,7 +293,7 @@ export class FollowedCopy implements CopyObserver {
         message: `${discarded} was just modified, so it was kept; check it, then retry`
       })
     const next: DownloadedFileRow = { ...row, savedAs: null, state: keep === 'mine' ? 'edited' : 'pending' }
-    placed.write(copy.id, {
+    downloadedFiles.write(copy.id, {
       ...(row.wanted === null ? { dropped: [row.source] } : { rows: [next] }),
       isDurable: true
     })
@@ -295,16 +302,16 @@ export class FollowedCopy implements CopyObserver {
   }
 
   async #resolveKept(copy: LocalCopy, keep: 'mine' | 'theirs'): Promise<void> {
-    const { files, placed } = this.#ports
+    const { files, downloadedFiles } = this.#ports
     if (keep === 'mine')
       throw badInputError('keep', 'these files are already kept; to discard them, use --keep theirs')
-    for (const row of placed.rowsWithState(copy.id, ['kept']).filter(isLostByAuthor)) {
+    for (const row of downloadedFiles.rowsWithState(copy.id, ['kept']).filter(isLostByAuthor)) {
       const path = join(copy.root, savedPathOf(row))
       const old = await this.#prepareTrash(copy, path)
       // An update may have written the author's file to this path in the meantime.
-      if (placed.row(copy.id, row.source)?.state !== 'kept') continue
+      if (downloadedFiles.row(copy.id, row.source)?.state !== 'kept') continue
       if (old === undefined || (await files.trash.add(copy.root, path, old)))
-        placed.write(copy.id, { dropped: [row.source] })
+        downloadedFiles.write(copy.id, { dropped: [row.source] })
     }
     this.refreshDifferences()
     this.onBackgroundCheck()
@@ -324,7 +331,7 @@ export class FollowedCopy implements CopyObserver {
   async backUp(): Promise<void> {
     const copy = this.#copy()
     const isSettled =
-      copy?.hasFinished && this.#ports.placed.rowsWithState(copy.id, ['pending'], 1).length === 0
+      copy?.hasFinished && this.#ports.downloadedFiles.rowsWithState(copy.id, ['pending'], 1).length === 0
     if (isSettled) await this.backup.save(copy)
   }
 
@@ -364,14 +371,15 @@ export class FollowedCopy implements CopyObserver {
   }
 
   #copy(): LocalCopy | undefined {
-    return this.#ports.placed
+    return this.#ports.downloadedFiles
       .copies({ target: this.#saved.path })
       .find(({ follow }) => follow?.id === this.#saved.id)
   }
 
   #markAbandonedCopies({ id }: LocalCopy): void {
     for (const path of this.#conflictCopies.splice(0))
-      if (!this.#ports.placed.rowsAt(id, path).some(row => savedPathOf(row) === path)) this.#changed.add(path)
+      if (!this.#ports.downloadedFiles.rowsAt(id, path).some(row => savedPathOf(row) === path))
+        this.#changed.add(path)
   }
 
   async #joinMonitor(): Promise<CopyMonitor> {

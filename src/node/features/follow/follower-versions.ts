@@ -24,7 +24,7 @@ export interface FollowerVersionPorts {
   clock: Clock
   self: PeerKey
   links: VersionClient
-  seal: Pick<HeadSigner, 'open'>
+  signer: Pick<HeadSigner, 'open'>
   versions: { isMissingFromHistory(version: FolderVersion): Promise<boolean> }
 }
 
@@ -35,7 +35,7 @@ export interface FollowerVersionPorts {
 export async function fetchFollowerVersions(
   peer: PeerKey,
   folder: FolderId,
-  { self, links, seal, versions, clock }: FollowerVersionPorts,
+  { self, links, signer, versions, clock }: FollowerVersionPorts,
   signal: AbortSignal
 ): Promise<FollowerVersion[]> {
   using limit = timeLimit(clock, TIMEOUT_MS, signal)
@@ -55,7 +55,7 @@ export async function fetchFollowerVersions(
   for (let count = 0; count <= MAX_RETAINED_VERSIONS; count++) {
     const response = await links.request(peer, request, limit.signal)
     if (response.type !== 'newer') break
-    const opened = await seal.open(response.envelope)
+    const opened = await signer.open(response.envelope)
     const version = opened?.signer === self ? decodeVersion(opened.payload) : undefined
     if (version === undefined || !isSameFolder(version, folder) || version.seq <= request.after)
       throw new Error(`${peer} sent a version that was not requested`)

@@ -421,7 +421,7 @@ export class Follower {
       }
 
       if (saved.adoption !== undefined && saved.applied === undefined)
-        saved.adoption = adoptionOf(this.#ports.placed.rows(copy))
+        saved.adoption = adoptionOf(this.#ports.downloadedFiles.rows(copy))
       return true
     } catch (error) {
       if (!outdated.signal.aborted) throw error

@@ -34,7 +34,7 @@ export interface FollowsPorts
   self: PeerKey
   store: FollowStore
   targets: Pick<Targets, 'resolve' | 'entriesOf'>
-  holdings: Pick<LocalContentRegistry, 'isPublic' | 'register'>
+  localContent: Pick<LocalContentRegistry, 'isPublic' | 'register'>
   downloadsFolder: string
   /** The id of this node's group. Follows of another network are retained, but send no requests until they are added again. */
   network: string | undefined
@@ -132,7 +132,7 @@ export class Follows implements FollowsApi {
    * must not have withdrawn it.
    */
   forwardableVersion({ author, folder }: VersionRequest): SignedVersion | undefined {
-    const { self, holdings } = this.#ports
+    const { self, localContent } = this.#ports
     for (const { watch } of this.#followers.values()) {
       const { latest, obstacle } = watch
       if (
@@ -146,7 +146,7 @@ export class Follows implements FollowsApi {
       const isRequested =
         [latest.signer, self].includes(author) &&
         ('share' in folder ? isSameFolder(folder, latest) : folder.cid === latest.root)
-      if (isRequested && holdings.isPublic(latest.root)) return latest
+      if (isRequested && localContent.isPublic(latest.root)) return latest
     }
     return undefined
   }

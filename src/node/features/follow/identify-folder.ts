@@ -19,7 +19,7 @@ const REQUEST_TIMEOUT_MS = 3_000
 /** The timeout before an update, which removes nothing without a response. */
 const UPDATE_TIMEOUT_MS = 10_000
 
-type Ports = Pick<WatchPorts, 'links' | 'seal' | 'clock' | 'onError'>
+type Ports = Pick<WatchPorts, 'links' | 'signer' | 'clock' | 'onError'>
 
 /**
  * Returns the folder's id, or undefined if the peer cannot identify it now or is itself a follower.
@@ -63,7 +63,7 @@ export async function currentVersionOf(
 /** Returns `silent` if the author does not respond in time, and `unknown` if it signs no such folder. @throws the reason of `signal` */
 async function requestVersion(
   request: Pick<VersionRequest, 'author' | 'folder' | 'wait'>,
-  { links, seal, clock, onError }: Ports,
+  { links, signer, clock, onError }: Ports,
   signal: AbortSignal,
   timeoutMs: number = REQUEST_TIMEOUT_MS
 ): Promise<FolderVersion | 'ambiguous' | 'unavailable' | 'unknown' | 'silent'> {
@@ -81,7 +81,7 @@ async function requestVersion(
     )
       return response.reason
 
-    const opened = response.type === 'newer' ? await seal.open(response.envelope) : undefined
+    const opened = response.type === 'newer' ? await signer.open(response.envelope) : undefined
     return opened?.signer === author ? decodeVersion(opened.payload) : 'unknown'
   } catch (error) {
     signal.throwIfAborted()

@@ -16,7 +16,7 @@ const NUMBER = / \(\d+\)/g
 
 export interface LoopGuardPorts {
   loops: Pick<LoopDetector, 'trace' | 'servedRootsContaining'>
-  placed: DownloadedFileIndex
+  downloadedFiles: DownloadedFileIndex
   clock: Clock
   /** Saves the followed folder's state, and resolves once it is durable. */
   save(): Promise<void>
@@ -84,14 +84,15 @@ export class LoopGuard {
    * conflicts.
    */
   *#findEchoes(roots: readonly string[]): Iterable<string> {
-    const { placed } = this.#ports
+    const { downloadedFiles } = this.#ports
     const { id, path } = this.#saved
-    const copy = placed.copies({ target: path }).find(({ follow }) => follow?.id === id)
+    const copy = downloadedFiles.copies({ target: path }).find(({ follow }) => follow?.id === id)
     if (copy === undefined) return
     for (const root of roots)
-      for (const row of placed.rowsWithCid(copy.id, root)) if (isFolderRow(row)) yield `${root} ${row.source}`
-    for (const { source, wanted } of placed.rowsWithState(copy.id, ['conflict'], SAMPLED_CONFLICTS))
-      for (const row of wanted === null ? [] : placed.rowsWithCid(copy.id, wanted.cid))
+      for (const row of downloadedFiles.rowsWithCid(copy.id, root))
+        if (isFolderRow(row)) yield `${root} ${row.source}`
+    for (const { source, wanted } of downloadedFiles.rowsWithState(copy.id, ['conflict'], SAMPLED_CONFLICTS))
+      for (const row of wanted === null ? [] : downloadedFiles.rowsWithCid(copy.id, wanted.cid))
         if (row.source !== source && row.source.replace(NUMBER, '') === source.replace(NUMBER, ''))
           yield row.source
   }

@@ -31,9 +31,9 @@ export const MAX_RETAINED_VERSIONS = 8
 const CONCURRENT_FILES = 32
 
 export interface RetainedVersionsPorts extends DiskPorts {
-  placed: DownloadedFileIndex
+  downloadedFiles: DownloadedFileIndex
   folders: FolderStore
-  holdings: Pick<LocalContentRegistry, 'register'>
+  localContent: Pick<LocalContentRegistry, 'register'>
   onError?: ((error: unknown) => void) | undefined
 }
 
@@ -62,23 +62,23 @@ export class RetainedVersions {
    * `disk`
    */
   async retainCurrentVersion(): Promise<void> {
-    const { folders, placed } = this.#ports
+    const { folders, downloadedFiles } = this.#ports
     const [copy, listed, { forgotten = [] }] = [this.#copy(), this.#indexedVersion(), this.#saved]
     if (copy === undefined || listed === undefined || forgotten.some(({ seq }) => seq === listed.seq)) return
-    await folders.save(this.#keyOf(listed), placed.allNodes(copy.id))
+    await folders.save(this.#keyOf(listed), downloadedFiles.allNodes(copy.id))
     this.#saved.forgotten = [...forgotten, listed]
     await this.#drop(this.#saved.forgotten.splice(0, forgotten.length + 1 - MAX_RETAINED_VERSIONS))
   }
 
   /** Returns the retained files whose content the author does not have under another name. */
   lostFiles(): DownloadedFileRow[] {
-    const { placed } = this.#ports
+    const { downloadedFiles } = this.#ports
     const copy = this.#saved.forgotten && this.#copy()
     if (copy === undefined) return []
     const isLost = ({ written }: DownloadedFileRow): boolean =>
       written !== null &&
-      !placed.rowsWithCid(copy.id, written.cid).some(({ wanted }) => wanted?.cid === written.cid)
-    return placed.rowsWithState(copy.id, ['kept']).filter(row => isLostByAuthor(row) && isLost(row))
+      !downloadedFiles.rowsWithCid(copy.id, written.cid).some(({ wanted }) => wanted?.cid === written.cid)
+    return downloadedFiles.rowsWithState(copy.id, ['kept']).filter(row => isLostByAuthor(row) && isLost(row))
   }
 
   /**
@@ -114,14 +114,14 @@ export class RetainedVersions {
 
   /** Starts serving a folder version to the author. @returns the cids of the version's folders, and of its intact files */
   async #serve(copy: LocalCopy, version: SavedVersion, signal: AbortSignal): Promise<string[]> {
-    const { placed, folders, holdings, onError } = this.#ports
+    const { downloadedFiles, folders, localContent, onError } = this.#ports
     const isIndexed = version.seq === this.#indexedVersion()?.seq
-    const nodes = isIndexed ? placed.allNodes(copy.id) : await folders.load(this.#keyOf(version))
+    const nodes = isIndexed ? downloadedFiles.allNodes(copy.id) : await folders.load(this.#keyOf(version))
     const tree = await verifyFolder(version.root, nodes ?? new Map())
     const signed = new Set(tree.files.map(({ cid }) => cid))
     const files: LocalFile[] = []
     await forEachLimit(
-      isIndexed ? [...placed.rows(copy.id)] : this.lostFiles(),
+      isIndexed ? [...downloadedFiles.rows(copy.id)] : this.lostFiles(),
       CONCURRENT_FILES,
       async row => {
         signal.throwIfAborted()
@@ -133,7 +133,7 @@ export class RetainedVersions {
         if (file) files.push({ cid: file.written.cid, file })
       }
     )
-    const held = holdings.register(
+    const held = localContent.register(
       { files, folders: tree.folders },
       { audience: peer => peer === this.#saved.author }
     )

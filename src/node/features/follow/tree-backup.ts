@@ -16,7 +16,7 @@ import type { SavedFollow } from './ports.ts'
 
 const CONCURRENT_FILES = 32
 
-export interface BackupPorts extends Pick<DownloadsOptions, 'files' | 'placed' | 'onError'> {
+export interface BackupPorts extends Pick<DownloadsOptions, 'files' | 'downloadedFiles' | 'onError'> {
   folders: FolderStore
 }
 
@@ -35,10 +35,10 @@ export class TreeBackup {
 
   /** Saves the directory nodes. The cost grows with the size of the folder, so do not call this method for every version. */
   async save({ id, cid }: LocalCopy): Promise<void> {
-    const { folders, placed, onError } = this.#ports
+    const { folders, downloadedFiles, onError } = this.#ports
     if (cid === this.#cid) return
     try {
-      await folders.save(this.#key, placed.allNodes(id))
+      await folders.save(this.#key, downloadedFiles.allNodes(id))
       this.#cid = cid
     } catch (error) {
       onError?.(error)

@@ -34,7 +34,7 @@ const OBSTACLES = {
 
 export interface WatchPorts {
   links: VersionClient
-  seal: Pick<HeadSigner, 'open'>
+  signer: Pick<HeadSigner, 'open'>
   neighbours(): PeerKey[]
   /**
    * Returns the reason, if any, why folder versions signed by this peer must not be applied, even if another peer forwards them.
@@ -175,7 +175,7 @@ export class VersionWatch {
   }
 
   async #openEnvelope(envelope: Uint8Array): Promise<SignedVersion | undefined> {
-    const opened = await this.#ports.seal.open(envelope)
+    const opened = await this.#ports.signer.open(envelope)
     try {
       return opened && { ...decodeVersion(opened.payload), signer: opened.signer, envelope }
     } catch (error) {

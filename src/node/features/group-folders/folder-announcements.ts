@@ -16,12 +16,12 @@ export interface KnownFolder extends AnnouncedGroupFolder {
 }
 
 export class FolderAnnouncements {
-  readonly #seals: Pick<GroupSigner, 'open'>
+  readonly #signers: Pick<GroupSigner, 'open'>
   readonly #onError: (error: unknown) => void
   #opened = new Map<string, Promise<AnnouncedGroupFolder | undefined>>()
 
-  constructor(seals: Pick<GroupSigner, 'open'>, onError: (error: unknown) => void) {
-    this.#seals = seals
+  constructor(signers: Pick<GroupSigner, 'open'>, onError: (error: unknown) => void) {
+    this.#signers = signers
     this.#onError = onError
   }
 
@@ -31,7 +31,7 @@ export class FolderAnnouncements {
    * @throws if the announcement is forged or malformed
    */
   async open(envelope: Uint8Array): Promise<AnnouncedGroupFolder> {
-    const opened = await this.#seals.open('folder', envelope)
+    const opened = await this.#signers.open('folder', envelope)
     if (opened === undefined) throw new Error('a group folder has no valid signature')
     const { name, isInbox } = decodeFolderAnnouncement(opened.payload)
     const id = hash('sha256', Buffer.concat([Buffer.from(opened.signer), opened.payload])).slice(0, ID_CHARS)

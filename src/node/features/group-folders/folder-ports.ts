@@ -48,7 +48,7 @@ export interface GroupFolderPorts {
   /** This node's membership. Undefined in the open network. */
   membership: Pick<Membership, 'view' | 'isMember' | 'isRemoved' | 'state' | 'invitation'> | undefined
   roster(): Pick<Roster, 'entries' | 'recordOf'>
-  seals: Pick<GroupSigner, 'open'>
+  signers: Pick<GroupSigner, 'open'>
   /** Signs a `folder` statement with this node's key. */
   sign(payload: Uint8Array): Promise<Uint8Array>
   /** The storage of the group folders. `save` is durable. */
@@ -63,7 +63,7 @@ export interface GroupFolderPorts {
   createDirectory(path: string): Promise<void>
   destinations: Destinations
   follows: Pick<Follows, 'addMemberFollow' | 'removeMemberFollow' | 'memberFollows' | 'list'>
-  placed: Pick<DownloadedFileIndex, 'copies' | 'rows'>
+  downloadedFiles: Pick<DownloadedFileIndex, 'copies' | 'rows'>
   /** Returns the recent arrivals, newest first. */
   arrivals(): Arrival[]
   files: Pick<

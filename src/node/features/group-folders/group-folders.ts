@@ -50,7 +50,7 @@ export class GroupFolders implements GroupFoldersApi {
 
   constructor(ports: GroupFolderPorts) {
     this.#ports = ports
-    this.#announcements = new FolderAnnouncements(ports.seals, ports.onError)
+    this.#announcements = new FolderAnnouncements(ports.signers, ports.onError)
     this.#directories = new GroupFolderDirectories(ports)
     this.#received = new ReceivedFileLists(ports)
     this.#syncing = new DelayedTask(

@@ -15,7 +15,7 @@ import { isWithdrawn } from '../../files/saving/withdrawn-files.ts'
 import type { GroupFolderPorts } from './folder-ports.ts'
 
 type Received = NonNullable<GroupFolder['members'][number]['received']>
-type Ports = Pick<GroupFolderPorts, 'placed' | 'files' | 'clock' | 'onError'>
+type Ports = Pick<GroupFolderPorts, 'downloadedFiles' | 'files' | 'clock' | 'onError'>
 
 export class ReceivedFileLists {
   readonly #ports: Ports
@@ -32,9 +32,9 @@ export class ReceivedFileLists {
    * @param root - the member's subfolder
    */
   async list(root: string, signal: AbortSignal): Promise<Omit<Received, 'lastAt'>> {
-    const { placed, files, onError } = this.#ports
-    const copy = placed.copies({ target: root }).findLast(({ follow }) => follow !== undefined)
-    const rows = [...(copy ? placed.rows(copy.id) : [])].filter(
+    const { downloadedFiles, files, onError } = this.#ports
+    const copy = downloadedFiles.copies({ target: root }).findLast(({ follow }) => follow !== undefined)
+    const rows = [...(copy ? downloadedFiles.rows(copy.id) : [])].filter(
       row => !isFolderRow(row) && row.written !== null && row.state !== 'orphan'
     )
     const stats = (await files.lstatAll(rows.map(row => join(root, savedPathOf(row)))).catch(onError)) ?? []

@@ -28,7 +28,7 @@ export interface SubmissionShare {
 export interface ReceiptPorts {
   clock: Clock
   follows: Pick<Follows, 'memberFollows'>
-  placed: Pick<DownloadedFileIndex, 'copies' | 'rows'>
+  downloadedFiles: Pick<DownloadedFileIndex, 'copies' | 'rows'>
   links: VersionClient
   /** Returns the members' shares in the inboxes that this device lost by restoring an older backup, until it rejoins them. */
   sharesOfLostInboxes(): Promise<SubmissionShare[]>
@@ -77,11 +77,11 @@ export class InboxReceipts {
   }
 
   async #send(id: string): Promise<void> {
-    const { follows, placed } = this.#ports
+    const { follows, downloadedFiles } = this.#ports
     const follow = follows.memberFollows().find(each => each.id === id)
     if (!follow?.restricted) return void this.#tasks.delete(id)
-    const copy = placed.copies({ target: follow.path }).find(each => each.follow?.id === id)
-    const hashes = Iterator.from(copy ? placed.rows(copy.id) : [])
+    const copy = downloadedFiles.copies({ target: follow.path }).find(each => each.follow?.id === id)
+    const hashes = Iterator.from(copy ? downloadedFiles.rows(copy.id) : [])
       .filter(row => !isFolderRow(row) && row.state !== 'pending' && row.state !== 'waiting')
       // Withdrawn files must not use up the receipt.
       .filter(row => !isWithdrawn(row))

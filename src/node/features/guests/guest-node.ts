@@ -270,7 +270,7 @@ export class GuestNode implements GuestApi {
   uploads(): Upload[] {
     return this.#node
       .uploads()
-      .filter(({ cid }) => this.#ports.holdings.isShared(cid))
+      .filter(({ cid }) => this.#ports.localContent.isShared(cid))
       .map(upload => (upload.restricted ? { ...upload, folder: undefined } : upload))
       .map(upload => this.#policy.withPublicName(upload))
   }

@@ -36,11 +36,11 @@ export class GuestPolicy {
 
   /** Whether the content is already known to be inaccessible to this account. */
   async isHidden(cid: string): Promise<boolean> {
-    const { holdings, self } = this.#ports
-    if (holdings.isShared(cid)) return false
+    const { localContent, self } = this.#ports
+    if (localContent.isShared(cid)) return false
     const restricted = this.#downloadsOf(cid).filter(download => download.restricted)
     if (restricted.some(download => download.state === 'done' && this.maySee(download))) return false
-    return restricted.length > 0 || (await holdings.find(cid, self)) !== undefined
+    return restricted.length > 0 || (await localContent.find(cid, self)) !== undefined
   }
 
   /**
@@ -48,10 +48,10 @@ export class GuestPolicy {
    * folder download.
    */
   async mayRead(cid: string): Promise<boolean> {
-    const { holdings, downloads, self } = this.#ports
+    const { localContent, downloads, self } = this.#ports
     if (await this.isHidden(cid)) return false
     return (
-      holdings.isShared(cid) ||
+      localContent.isShared(cid) ||
       this.#downloadsOf(cid).some(({ size }) => size !== null) ||
       (await downloads.find(cid, self)) !== undefined
     )
@@ -81,7 +81,7 @@ export class GuestPolicy {
           ? { ...event, download: this.withReadOnlyFlag(event.download) }
           : undefined
       case 'upload:began':
-        return this.#ports.holdings.isShared(event.cid) ? this.withPublicName(event) : undefined
+        return this.#ports.localContent.isShared(event.cid) ? this.withPublicName(event) : undefined
       case 'want:matched':
         return this.ownsSavedSearch(event.id) && !event.match.restricted ? event : undefined
       default:
@@ -91,7 +91,7 @@ export class GuestPolicy {
 
   /** Replaces the name of a restricted file with its cid. */
   withPublicName<File extends { cid: string; name: string }>(file: File): File {
-    return this.#ports.holdings.isPublic(file.cid) ? file : { ...file, name: file.cid }
+    return this.#ports.localContent.isPublic(file.cid) ? file : { ...file, name: file.cid }
   }
 
   #downloadsOf(cid: string): Download[] {

@@ -13,7 +13,7 @@ export interface GuestPorts {
   downloadsFolder: string
   targets: Targets
   uploadLog: Pick<UploadLog, 'listPublic'>
-  holdings: LocalContentRegistry
+  localContent: LocalContentRegistry
   shares: Shares
   downloads: Downloads
   files: PartFiles

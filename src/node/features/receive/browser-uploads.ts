@@ -42,7 +42,7 @@ export interface BrowserUploadPorts {
   /** A hidden folder on the disk of `downloads`. It exists only while a drag-and-drop upload is open. */
   staging: string
   shares: Pick<Shares, 'list' | 'shareContaining' | 'share' | 'recheck' | 'locateAfterScan' | 'locate'>
-  holdings: Pick<LocalContentRegistry, 'isPublic'>
+  localContent: Pick<LocalContentRegistry, 'isPublic'>
   guestItems: {
     addUploads(account: string, paths: readonly string[]): Promise<void>
     uploadsOf(account: string): string[]
@@ -178,7 +178,7 @@ export class BrowserUploads implements DropsApi {
     moved: ReadonlyMap<string, string>,
     signal: AbortSignal
   ): Promise<string[]> {
-    const { shares, holdings, onError } = this.#ports
+    const { shares, localContent, onError } = this.#ports
     using limit = timeLimit(this.#ports.clock, HASH_WAIT_MS, signal)
     const found: string[] = []
     try {
@@ -188,7 +188,7 @@ export class BrowserUploads implements DropsApi {
         for (const file of inItem) {
           limit.signal.throwIfAborted()
           const { cid } = await shares.locate(join(path, file.slice(item.length)))
-          if (holdings.isPublic(cid)) found.push(file)
+          if (localContent.isPublic(cid)) found.push(file)
         }
       }
     } catch (error) {

@@ -56,7 +56,7 @@ const MAX_LIMITED_PEERS = 1_024
 export interface ReplicaServicePorts extends ErrorReporter {
   self: PeerKey
   links: ReplicaLinks
-  seals: { order: ReplicaOrderSigner; revocation: ReplicaOrderSigner }
+  signers: { order: ReplicaOrderSigner; revocation: ReplicaOrderSigner }
   store: ReplicatedFileStore
   tombstoneStore: ListStore<Tombstone>
   disk: ReplicaFiles
@@ -328,7 +328,7 @@ export class ReplicaService implements ReplicaServer {
 }
 
 function contextOf(ports: ReplicaServicePorts, signal: AbortSignal): ReplicaContext {
-  const { self, links, proofs, seals, clock, onDebug } = ports
+  const { self, links, proofs, signers, clock, onDebug } = ports
   return {
     self,
     links,
@@ -340,9 +340,9 @@ function contextOf(ports: ReplicaServicePorts, signal: AbortSignal): ReplicaCont
     files: new ReplicatedFiles(ports),
     client: new ReplicaClient({ links, clock, signal, onDebug }),
     signers: {
-      order: createSigner(seals.order, { encode: encodeOrder, decode: decodeOrder }, onDebug),
+      order: createSigner(signers.order, { encode: encodeOrder, decode: decodeOrder }, onDebug),
       revocation: createSigner(
-        seals.revocation,
+        signers.revocation,
         { encode: encodeRevocation, decode: decodeRevocation },
         onDebug
       )

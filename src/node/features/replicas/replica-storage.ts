@@ -40,7 +40,7 @@ export interface ReplicaStoragePorts extends StoredReplicaPorts {
   /** See `ReplicaOptions`. */
   reserveMs: number
   downloads: Pick<Downloads, 'add' | 'watch' | 'resultOf' | 'cancelReplicas'>
-  holdings: Pick<LocalContentRegistry, 'register'>
+  localContent: Pick<LocalContentRegistry, 'register'>
   entries: ReplicaEntries
 }
 
@@ -181,14 +181,14 @@ export class ReplicaStorage {
 
   /** Serves and announces the intact files of a replica. @returns whether the replica is complete */
   async #load(order: ReplicaOrder, options: ReplicaReadOptions): Promise<boolean> {
-    const { holdings, entries } = this.#ports
+    const { localContent, entries } = this.#ports
     options.signal.throwIfAborted()
     const replica = await readReplica(order, this.#ports, options)
     this.#replicas.get(replicaId(order))?.held[Symbol.dispose]()
     this.#replicas.set(replicaId(order), {
       ...replica,
       order,
-      held: holdings.register(replica, { audience: 'all' })
+      held: localContent.register(replica, { audience: 'all' })
     })
     await entries.set(order, replica)
     return replica.isComplete

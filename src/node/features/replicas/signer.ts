@@ -11,14 +11,14 @@ export interface Signer<Statement> {
 }
 
 export function createSigner<Statement extends ReplicaOrderKey>(
-  seal: ReplicaOrderSigner,
+  signer: ReplicaOrderSigner,
   codec: { encode(statement: Statement): Uint8Array; decode(payload: Uint8Array): Statement },
   onDebug: ErrorReporter['onDebug']
 ): Signer<Statement> {
   return {
-    sign: statement => seal.sign(codec.encode(statement)),
+    sign: statement => signer.sign(codec.encode(statement)),
     async verify(envelope) {
-      const opened = await seal.open(envelope)
+      const opened = await signer.open(envelope)
       try {
         const statement = opened && codec.decode(opened.payload)
         return statement?.author === opened?.signer ? statement : undefined

@@ -44,7 +44,7 @@ export interface SentFilesPorts {
   scanner: SendScanner
   hasher: FileHasher & { readonly isPaused: boolean }
   cache: Pick<HashCache, 'digests' | 'put'>
-  holdings: Pick<LocalContentRegistry, 'register' | 'find'>
+  localContent: Pick<LocalContentRegistry, 'register' | 'find'>
   /** Logs an error that does not end the send. */
   onError(error: unknown): void
 }
@@ -65,7 +65,7 @@ export class SentFiles {
   readonly #listeners = new Set<() => void>()
   readonly #meter: HashMeter
   readonly #check: ChangeCheck<SelectedFile>
-  #traits = new Map<string, FileAttributes>()
+  #attributes = new Map<string, FileAttributes>()
   #register: (tree: LocalTree) => void = () => undefined
   #hashedBytes = 0
   #rehashing: Promise<void> | undefined
@@ -121,12 +121,12 @@ export class SentFiles {
     const cidOf = (item: InventoryItem): string =>
       (item.kind === 'file' ? this.#hashed.get(item)?.root : tree.cidAt(item.path)) as string
     const cid = root === '' ? (tree.cid as string) : cidOf(items[0] as InventoryItem)
-    const traits = traitsByCid(items, cidOf)
-    const folders = [...new Set([cid, ...traits.keys()])]
+    const attributes = attributesByCid(items, cidOf)
+    const folders = [...new Set([cid, ...attributes.keys()])]
       .flatMap(each => tree.find(each) ?? [])
-      .map(folder => ({ ...folder, private: traits.get(folder.root)?.private }))
+      .map(folder => ({ ...folder, private: attributes.get(folder.root)?.private }))
 
-    this.#traits = traits
+    this.#attributes = attributes
     this.#register = this.#registrarFor(audience)
     this.#register({ files: [...this.#hashed.values()].map(each => this.#localFileOf(each)), folders })
     for (const selected of lost) this.#onChanged(selected)
@@ -175,8 +175,8 @@ export class SentFiles {
     selected: SelectedFile,
     { start = 0, end = selected.file.size }: { start?: number; end?: number } = {}
   ): AsyncGenerator<Uint8Array> {
-    const { holdings, self, onError } = this.#ports
-    const ports = { own: holdings, self, mimeOf: () => '' }
+    const { localContent, self, onError } = this.#ports
+    const ports = { own: localContent, self, mimeOf: () => '' }
 
     for (let at = start, version = this.#unchanged(selected); version !== undefined; ) {
       try {
@@ -198,7 +198,7 @@ export class SentFiles {
   }
 
   #registrarFor(audience: (requester: PeerKey) => boolean): (tree: LocalTree) => void {
-    const { holdings, onError } = this.#ports
+    const { localContent, onError } = this.#ports
     const { signal } = this.#ended
     const held = new DisposableStack()
     signal.addEventListener('abort', () => held.dispose())
@@ -210,12 +210,12 @@ export class SentFiles {
     }
 
     return tree => {
-      if (!signal.aborted) held.use(holdings.register(tree, { audience, onStale, isSend: true }))
+      if (!signal.aborted) held.use(localContent.register(tree, { audience, onStale, isSend: true }))
     }
   }
 
   #localFileOf({ root, ...hashed }: HashedFile): NonNullable<LocalTree['files']>[number] {
-    return { ...hashed, cid: root, traits: this.#traits.get(root) }
+    return { ...hashed, cid: root, attributes: this.#attributes.get(root) }
   }
 
   #unchanged(selected: SelectedFile): HashedFile | undefined {
@@ -321,22 +321,22 @@ function isPrivate({ mode }: InventoryItem): boolean {
 }
 
 /**
- * Returns the file traits for each cid. Content is requested by cid, so identical items share their traits: one private item
+ * Returns the file attributes for each cid. Content is requested by cid, so identical items share their attributes: one private item
  * makes all of them private.
  */
-function traitsByCid(
+function attributesByCid(
   items: readonly InventoryItem[],
   cidOf: (item: InventoryItem) => string
 ): Map<string, FileAttributes> {
-  const traits = new Map<string, FileAttributes>()
+  const attributes = new Map<string, FileAttributes>()
   for (const item of items) {
     const cid = cidOf(item)
-    traits.set(cid, {
+    attributes.set(cid, {
       ...(item.modified >= 0 && { modified: item.modified }),
       ...((item.mode & 0o111) !== 0 && { executable: true }),
       ...(isPrivate(item) && { private: true }),
-      ...traits.get(cid)
+      ...attributes.get(cid)
     })
   }
-  return traits
+  return attributes
 }

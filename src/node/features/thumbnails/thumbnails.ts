@@ -36,7 +36,7 @@ export interface ThumbnailPorts {
   self: PeerKey
   maker: ThumbnailMaker
   library: Pick<Library, 'list'>
-  holdings: Pick<LocalContentRegistry, 'find' | 'findPublic' | 'isShared'>
+  localContent: Pick<LocalContentRegistry, 'find' | 'findPublic' | 'isShared'>
   downloaded: Pick<DownloadedFiles, 'open'>
   listings: Pick<Listings, 'list' | 'resolveSource'>
   peerFolders: Pick<PeerFolders, 'pages' | 'offlineOwner' | 'thumbnail'>
@@ -143,7 +143,7 @@ export class Thumbnails {
 
   /** Returns a view of this node's shares, a download or a stored member catalog. Only files that exist locally can be opened. */
   #localView(location: string, { signal, publicOnly }: AskOptions): RequesterView {
-    const { self, listings, peerFolders, downloaded, holdings } = this.#ports
+    const { self, listings, peerFolders, downloaded, localContent } = this.#ports
     return {
       requester: self,
       childrenOf: async path => {
@@ -171,16 +171,18 @@ export class Thumbnails {
           return held ?? toPictureFile(content)
         }
         // A user account may read every share of this node, but nothing that the node sends or has received privately.
-        return publicOnly && !holdings.isShared(id) ? undefined : await this.#openLocalContent(id, self)
+        return publicOnly && !localContent.isShared(id) ? undefined : await this.#openLocalContent(id, self)
       }
     }
   }
 
   /** @param requester - undefined to open public content only */
   async #openLocalContent(cid: string, requester: PeerKey | undefined): Promise<PictureFile | undefined> {
-    const { holdings, isBlocked, mimeOf } = this.#ports
+    const { localContent, isBlocked, mimeOf } = this.#ports
     if (isBlocked(cid)) return undefined
-    const file = await (requester === undefined ? holdings.findPublic(cid) : holdings.find(cid, requester))
+    const file = await (requester === undefined
+      ? localContent.findPublic(cid)
+      : localContent.find(cid, requester))
     // A folder has no blocks.
     if (!file?.blocks) return undefined
     return {

@@ -45,7 +45,7 @@ export interface AggregatesOptions {
   neighbours: AggregateNeighbours
   /** Undefined if this node does not take part in aggregate queries. */
   links: AggregateLinks | undefined
-  seal: StatementSigner
+  signer: StatementSigner
   /** Returns the summary of this node's values under `name`, which may be a built-in name. */
   summaryOf(name: string): ValueSummary
   clock: Clock
@@ -77,13 +77,13 @@ export class Aggregates {
 
   constructor(options: AggregatesOptions) {
     this.#options = options
-    const { self, seal, random, clock } = options
+    const { self, signer, random, clock } = options
     const engineOptions = {
       self,
       keyOf: (peer: PeerKey) => peer,
       rttMs: (peer: PeerKey) => this.#rttMs(peer),
       summaries: (names: readonly string[]) => names.map(name => options.summaryOf(name)),
-      sign: (bytes: Uint8Array) => seal.sign(bytes),
+      sign: (bytes: Uint8Array) => signer.sign(bytes),
       random
     }
     this.#engine = new AggregationEngine(engineOptions, clock.now())
@@ -245,9 +245,9 @@ export class Aggregates {
     from,
     contributions
   }: Extract<AggregationAction<PeerKey>, { kind: 'check' }>): Promise<void> {
-    const { seal } = this.#options
+    const { signer } = this.#options
     const isValid = ({ peer, statement, signature }: SignedContribution): Promise<boolean> =>
-      seal.verify(peer, bytesToSign(id, statement), signature)
+      signer.verify(peer, bytesToSign(id, statement), signature)
     const verdicts = await Promise.all(contributions.map(isValid))
     if (this.#ended.signal.aborted) return
     this.#perform(this.#engine.onSignaturesChecked(id, from, verdicts.every(Boolean)))

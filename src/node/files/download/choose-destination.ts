@@ -122,7 +122,7 @@ async function siblingCopy(
   request: DownloadRequest,
   named: Destination,
   facts: DirectoryFacts,
-  { placements, placed }: Ports
+  { placements, downloadedFiles }: Ports
 ): Promise<Placement | undefined> {
   const { origin } = sourceOfRequest(request)
   const plain = resolve(named.target)
@@ -142,7 +142,9 @@ async function siblingCopy(
     // Another origin's directory counts only if the user has merged this folder into it, and not just because they were equal.
     const isFirst = compareLocations(occupants[0]?.origin ?? {}, origin) === 'same'
     const hasOwnFile = (): boolean =>
-      Iterator.from(placed.rows(each.copy)).some(row => !isFolderRow(row) && row.written && !row.isUsers)
+      Iterator.from(downloadedFiles.rows(each.copy)).some(
+        row => !isFolderRow(row) && row.written && !row.isUsers
+      )
     if (isFirst || (request.output !== undefined && hasOwnFile())) return each
   }
   return undefined

@@ -22,7 +22,7 @@ export async function createLocalJobPorts(
   options: DownloadsOptions & Pick<JobPorts, 'progress'>,
   signal: AbortSignal
 ): Promise<Pick<JobPorts, 'earlier' | 'findLocal' | 'plan' | 'findPublicBlock'>> {
-  const { placed, holdings } = options
+  const { downloadedFiles, localContent } = options
   if (record.update !== undefined) await prepareCopy(record, options, signal)
 
   const earlier = new PreviouslyDownloadedFiles(record, options, signal)
@@ -45,23 +45,23 @@ export async function createLocalJobPorts(
         entry.path = spell(entry.path)
     }
 
-    const placement = new LocalCopyUpdater(record, opened, ports, signal)
-    await placement.begin(versionChangesOf(record, opened, listing, placed), isNew)
+    const updater = new LocalCopyUpdater(record, opened, ports, signal)
+    await updater.begin(versionChangesOf(record, opened, listing, downloadedFiles), isNew)
 
     if (isReceivedPrivately(record))
       await options.ledger.beginDownload(
         record,
-        placement.missingFiles().flatMap(({ row: { wanted } }) => (wanted?.size ? wanted.cid : []))
+        updater.missingFiles().flatMap(({ row: { wanted } }) => (wanted?.size ? wanted.cid : []))
       )
 
-    return placement
+    return updater
   }
 
   return {
     earlier,
     findLocal: async cid => (await local.find(cid)) ?? (await earlier.file(cid)),
     plan: of => ('listing' in of ? planFolder(of) : planSingleFile(record, open(), of.size, ports, signal)),
-    findPublicBlock: async digest => await holdings.publicBlock(digest)
+    findPublicBlock: async digest => await localContent.publicBlock(digest)
   }
 }
 
@@ -71,10 +71,10 @@ async function prepareCopy(
   options: DownloadsOptions & Pick<JobPorts, 'progress'>,
   signal: AbortSignal
 ): Promise<void> {
-  const { placed, placements, progress } = options
+  const { downloadedFiles, placements, progress } = options
   const id = localCopyIdOf(record)
   const placement = placements.get(id)
-  let copy = placed.localCopy(id)
+  let copy = downloadedFiles.localCopy(id)
   if (copy?.follow !== undefined) return
 
   const target: SavedTarget = {

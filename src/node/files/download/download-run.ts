@@ -26,7 +26,7 @@ const REFUSED_STALL_MS = 500
 
 export interface FinishedRun {
   result: DownloadResult
-  placement: LocalCopyUpdater
+  updater: LocalCopyUpdater
   /** The content was already at the destination, so nothing had to be saved. */
   wasThere: boolean
 }
@@ -166,7 +166,7 @@ export class DownloadRun {
 
       const result = await job.run(this.haltSignal)
       const wasThere = isFirstRun && record.update === undefined && isAllFound(result)
-      return { result, placement: job.copyUpdater as LocalCopyUpdater, wasThere }
+      return { result, updater: job.copyUpdater as LocalCopyUpdater, wasThere }
     } finally {
       await pool.close()
       options.onJobEnded()

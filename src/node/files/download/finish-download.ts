@@ -19,23 +19,23 @@ export async function finishDownload(
   halted: AbortSignal
 ): Promise<void> {
   const { files, clock, destinations } = ports
-  const [{ record }, { result, placement }] = [item, finished]
+  const [{ record }, { result, updater }] = [item, finished]
 
   if (!('files' in result) && result.outcome === 'written') await files.syncFolder(dirname(result.path))
   // The files are recorded as private before they enter the downloaded-file index, because a retry's result omits indexed files.
   if (isReceivedPrivately(record))
     await ports.ledger.finishDownload(record, await savedFilesOf(record, result, files, halted))
-  await placement.saveToIndex()
+  await updater.saveToIndex()
 
   // A file that already existed at the destination may be private.
   const isFetched = 'files' in result || result.outcome === 'written'
-  const saved = ports.placements.get(placement.copy.id)
+  const saved = ports.placements.get(updater.copy.id)
   const isNamedByNode =
     (saved !== undefined && hasChosenName(saved)) ||
     destinations.groupFolderName(dirname(record.target)) !== undefined
   if (item.isInUserList && record.finish === 'hold' && isFetched)
     await ports.reshares
-      .add(resharedDownloadOf(record, result, placement, isNamedByNode), halted)
+      .add(resharedDownloadOf(record, result, updater, isNamedByNode), halted)
       .catch(error => {
         if (error === halted.reason) return
         const { message, reason } = problemOf(error)

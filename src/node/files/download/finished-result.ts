@@ -70,12 +70,12 @@ export async function savedFilesOf(
 /** Returns the files that an unfinished download may have finalized. */
 export function filesSavedSoFar(
   { id, copy: copyId = id }: DownloadRecord,
-  placed: DownloadedFileIndex
+  downloadedFiles: DownloadedFileIndex
 ): SavedFiles {
-  const copy = placed.localCopy(copyId)
+  const copy = downloadedFiles.localCopy(copyId)
   if (copy === undefined) return []
 
-  return placed
+  return downloadedFiles
     .rowsWithState(copyId, ['pending'])
     .flatMap(row =>
       row.placing === null ? [] : { path: join(copy.root, savedPathOf(row)), cid: row.placing }
@@ -85,10 +85,10 @@ export function filesSavedSoFar(
 /** Returns the entries that were given a portable name. The contents of a renamed folder are not listed separately. */
 export function renamedFilesIn(
   { id, root }: LocalCopy,
-  placed: DownloadedFileIndex,
+  downloadedFiles: DownloadedFileIndex,
   limit?: number
 ): RenamedFile[] {
-  return placed
+  return downloadedFiles
     .renamedRows(id, limit)
     .filter(({ wanted }) => wanted !== null)
     .map(row => ({
@@ -102,19 +102,19 @@ export function renamedFilesIn(
 export function resharedDownloadOf(
   record: DownloadRecord,
   { path }: DownloadResult,
-  placement: LocalCopyUpdater,
+  updater: LocalCopyUpdater,
   isNamedByNode: boolean
 ): ResharedDownload {
-  const keepsLocalName = record.sourceName === undefined && (isNamedByNode || !placement.copy.isFolder)
+  const keepsLocalName = record.sourceName === undefined && (isNamedByNode || !updater.copy.isFolder)
 
   return {
     path,
     name: keepsLocalName ? basename(record.target) : record.name,
     tree: record.tree,
     ancestor: record.ancestor,
-    copy: placement.copy,
-    files: placement.files(),
-    withdrawn: placement.withdrawnPaths(),
+    copy: updater.copy,
+    files: updater.files(),
+    withdrawn: updater.withdrawnPaths(),
     isUpdate: record.update !== undefined
   }
 }

@@ -24,7 +24,7 @@ type ListedFile = [
   digests?: string
 ]
 
-type Ports = Pick<DownloadsOptions, 'files' | 'store' | 'placed' | 'onError'>
+type Ports = Pick<DownloadsOptions, 'files' | 'store' | 'downloadedFiles' | 'onError'>
 
 /** Migrates a legacy record, and returns it with the id of its local copy. Safe to repeat after a crash. @throws NodeError `disk` */
 export async function migrateRecord(record: DownloadRecord, ports: Ports): Promise<DownloadRecord> {
@@ -49,7 +49,7 @@ export async function migrateRecord(record: DownloadRecord, ports: Ports): Promi
         rows.set(inside, { ...row, placing: fetched.cid, state: 'pending' })
     }
 
-    ports.placed.drop(id)
+    ports.downloadedFiles.drop(id)
     const copy = {
       id,
       target,
@@ -59,8 +59,8 @@ export async function migrateRecord(record: DownloadRecord, ports: Ports): Promi
       hasFinished: listed.length > 0,
       only: only && { typed: only, inside: only }
     }
-    ports.placed.create(copy)
-    ports.placed.write(id, { rows: rows.values(), isDurable: true })
+    ports.downloadedFiles.create(copy)
+    ports.downloadedFiles.write(id, { rows: rows.values(), isDurable: true })
   }
 
   const migrated = { ...record, copy: id }

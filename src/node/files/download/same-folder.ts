@@ -35,7 +35,7 @@ export async function declareSameFolder(
   ports: TakeOverPorts & DirectoryPorts & { random: Random },
   signal: AbortSignal
 ): Promise<void> {
-  const { placed, placements, random } = ports
+  const { downloadedFiles, placements, random } = ports
   const source = sourceOfTarget(target)
   const directory = await new DirectoryFacts(placements, ports).directory(path)
   const others = directory.occupants.filter(
@@ -69,7 +69,7 @@ export async function declareSameFolder(
   const id = `same-${Buffer.from(random.bytes(6)).toString('hex')}`
   const copy = { id, target: path, root: path, isFolder: true, identity: folderIdentityOf(target) }
   const name = ports.files.safeName(target.name ?? basename(path))
-  placed.create(copy)
+  downloadedFiles.create(copy)
   placements.save({ copy: id, path, name, ...source, kind: 'folder', chosenBy: 'user' })
   await takeOverFiles({ copy, target: saved, parts, isNewOrigin: former !== undefined }, ports, signal)
 

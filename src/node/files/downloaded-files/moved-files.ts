@@ -9,7 +9,7 @@ const SAMPLED_FILES = 100
 
 export interface MovePorts {
   files: { lstat(path: string): Promise<{ stamp?: string | null | undefined } | undefined> }
-  placed: Pick<DownloadedFileIndex, 'rowsBelow'>
+  downloadedFiles: Pick<DownloadedFileIndex, 'rowsBelow'>
   onError?(error: unknown): void
 }
 
@@ -24,10 +24,10 @@ export interface Move {
 export async function hasMoved(
   { copy, from, to }: Move,
   share: 'some' | 'most',
-  { files, placed, onError }: MovePorts
+  { files, downloadedFiles, onError }: MovePorts
 ): Promise<boolean> {
   const statsOf = (path: string) => files.lstat(path).catch(error => void onError?.(error))
-  const rows = Iterator.from(placed.rowsBelow(copy.id, pathInside(copy.root, from)))
+  const rows = Iterator.from(downloadedFiles.rowsBelow(copy.id, pathInside(copy.root, from)))
 
   let balance = 0
   for (const row of [...rows.filter(({ written }) => written?.stamp).take(SAMPLED_FILES)]) {

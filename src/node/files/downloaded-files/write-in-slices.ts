@@ -12,18 +12,18 @@ export const SLICE_ROWS = 2_000
  * @throws NodeError `disk`, or the reason of `signal`
  */
 export async function writeInSlices(
-  placed: DownloadedFileIndex,
+  downloadedFiles: DownloadedFileIndex,
   id: string,
   { rows, ...change }: IndexChange & { rows: Iterable<DownloadedFileRow> },
   signal: AbortSignal
 ): Promise<void> {
-  const hasFinished = placed.localCopy(id)?.hasFinished
+  const hasFinished = downloadedFiles.localCopy(id)?.hasFinished
   const slice: DownloadedFileRow[] = []
   for (const row of rows) {
     if (slice.push(row) < SLICE_ROWS) continue
-    placed.write(id, { copy: { hasFinished: false }, rows: slice.splice(0) })
+    downloadedFiles.write(id, { copy: { hasFinished: false }, rows: slice.splice(0) })
     await yieldTurn()
     signal.throwIfAborted()
   }
-  placed.write(id, { ...change, copy: { hasFinished, ...change.copy }, rows: slice })
+  downloadedFiles.write(id, { ...change, copy: { hasFinished, ...change.copy }, rows: slice })
 }

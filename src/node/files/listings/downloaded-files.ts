@@ -27,7 +27,7 @@ const CONCURRENT_STATS = 16
 export interface DownloadedFilesPorts {
   downloads: Pick<Downloads, 'finishedDownload' | 'list' | 'internalCopyIds'>
   reshares: Pick<Reshares, 'listsAllFiles'>
-  placed: DownloadedFileIndex
+  downloadedFiles: DownloadedFileIndex
   files: Pick<PartFiles, 'lstat' | 'manifestOf' | 'readBlock'>
   clock: Clock
   stopped: AbortSignal
@@ -70,7 +70,7 @@ export class DownloadedFiles {
    */
   async entries(id: string, uneditedOnly: boolean): Promise<ListedEntry[]> {
     const entries: ListedEntry[] = []
-    const files = this.#filesOf(id, uneditedOnly, copy => this.#ports.placed.rows(copy))
+    const files = this.#filesOf(id, uneditedOnly, copy => this.#ports.downloadedFiles.rows(copy))
     await forEachLimit(files, CONCURRENT_STATS, async file => {
       const current = await this.#inspectFile(file, uneditedOnly)
       const [path, name] = [savedPathOf(file.row), basename(file.path)]
@@ -83,7 +83,7 @@ export class DownloadedFiles {
   /** @throws NodeError `not-found` */
   async open({ id, path }: LocalTarget, uneditedOnly: boolean): Promise<Content> {
     const { files, mimeOf } = this.#ports
-    const found = this.#filesOf(id, uneditedOnly, copy => this.#ports.placed.rowsAt(copy, path))
+    const found = this.#filesOf(id, uneditedOnly, copy => this.#ports.downloadedFiles.rowsAt(copy, path))
     const file = found.find(({ row }) => savedPathOf(row) === path)
     const changedError = new NodeError({
       code: 'not-found',

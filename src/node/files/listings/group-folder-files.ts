@@ -32,7 +32,7 @@ export interface GroupFolderFilePorts {
   self: NonNullable<ListingItem['author']>
   folders(): Promise<GroupFolder[]>
   scanner: Pick<ShareScanner, 'scan' | 'metadata'>
-  placed: DownloadedFileIndex
+  downloadedFiles: DownloadedFileIndex
   shared: Pick<SharedContent, 'filesAt'>
   /** Reads part of a file. Returns fewer than `length` bytes at the end of the file. */
   read(path: string, position: number, length: number): Promise<Uint8Array>
@@ -154,14 +154,16 @@ export class GroupFolderFiles {
 
   /** Returns the files in a subfolder. Scans it only if it is in no index, e.g. for a former member whose downloads were cleared. */
   async #filesIn(root: string): Promise<MemberFile[]> {
-    const { placed, shared, scanner } = this.#ports
-    const copies = placed.copies().filter(copy => copy.isFolder && copy.root === root)
+    const { downloadedFiles, shared, scanner } = this.#ports
+    const copies = downloadedFiles.copies().filter(copy => copy.isFolder && copy.root === root)
     const own = shared.filesAt(root)?.map(({ path, file, cid }) => ({ path, file, content: cid }))
     if (own !== undefined || !copies.some(({ follow }) => follow)) return own ?? (await this.#scan(root))
     const current = copies.findLast(({ follow }) => follow)
     const files = new Map<string, Partial<MemberFile>>()
     for (const copy of copies) {
-      const rows = [...placed.rows(copy.id)].filter(row => !isFolderRow(row) && !/(^|\/)\./.test(row.path))
+      const rows = [...downloadedFiles.rows(copy.id)].filter(
+        row => !isFolderRow(row) && !/(^|\/)\./.test(row.path)
+      )
       await forEachLimit(rows, CONCURRENT_READS, async row => {
         const { state, written, placing } = row
         const isWithdrawn = row.wanted === null && (state === 'waiting' || state === 'pending')

@@ -92,9 +92,9 @@ export class LocalCopySearch {
     intact: Map<string, IntactItem>,
     signal: AbortSignal
   ): Promise<void> {
-    const { placed, reshares } = this.#ports
+    const { downloadedFiles, reshares } = this.#ports
     const ids = this.#userCopies().flatMap(copy => (reshares.listsAllFiles(copy) ? [] : copy.id))
-    const { files = [], folders = [] } = Object.groupBy(placed.findCids(ids, cids), ({ row }) =>
+    const { files = [], folders = [] } = Object.groupBy(downloadedFiles.findCids(ids, cids), ({ row }) =>
       isFolderRow(row) ? 'folders' : 'files'
     )
 
@@ -108,7 +108,9 @@ export class LocalCopySearch {
       const cid = row.written?.cid
       if (cid === undefined || intact.has(cid)) continue
 
-      const wanted = Iterator.from(placed.rows(copy.id, row.source)).filter(each => each.wanted !== null)
+      const wanted = Iterator.from(downloadedFiles.rows(copy.id, row.source)).filter(
+        each => each.wanted !== null
+      )
       const rows = wanted.take(budget + 1).toArray()
       if (rows.length > budget) return
 
@@ -152,31 +154,33 @@ export class LocalCopySearch {
 
   #userCopies(): LocalCopy[] {
     const internal = this.#ports.downloads.internalCopyIds()
-    return this.#ports.placed.copies().filter(({ id }) => !internal.has(id))
+    return this.#ports.downloadedFiles.copies().filter(({ id }) => !internal.has(id))
   }
 
   /** Returns the local copies of follows and of unfinished downloads. */
   #changingCopies(): LocalCopy[] {
-    const { placed, downloads } = this.#ports
+    const { downloadedFiles, downloads } = this.#ports
     const listed = new Set(
       downloads.list().flatMap(({ id, path, state }) => (state === 'done' ? [] : [id, path]))
     )
-    return placed.copies().filter(copy => copy.follow || listed.has(copy.id) || listed.has(copy.target))
+    return downloadedFiles
+      .copies()
+      .filter(copy => copy.follow || listed.has(copy.id) || listed.has(copy.target))
   }
 
   *#findCandidates(copy: LocalCopy, query: ParsedQuery): Generator<Candidate[]> {
-    const { placed, reshares } = this.#ports
+    const { downloadedFiles, reshares } = this.#ports
     const { id, root } = copy
     const pending = reshares.listsAllFiles(copy)
-      ? placed.rowsWithState(id, ['pending'], ENTRIES_PER_FILTER)
+      ? downloadedFiles.rowsWithState(id, ['pending'], ENTRIES_PER_FILTER)
       : undefined
     if (pending !== undefined && pending.length < ENTRIES_PER_FILTER)
       return yield this.#buildCandidates(copy, pending)
     const mayMatch = wordFilterPredicate(query)
-    for (const block of placed.rowRanges(id)) {
+    for (const block of downloadedFiles.rowRanges(id)) {
       const known = this.#filters.get(block)
       if (known?.root === root && !mayMatch(known.filter)) continue
-      const all = this.#buildCandidates(copy, placed.rowsIn(id, block))
+      const all = this.#buildCandidates(copy, downloadedFiles.rowsIn(id, block))
       const filter = known?.root === root ? known.filter : wordFilterOf(all.map(({ entry }) => entry))
       this.#filters.set(block, { root, filter })
       yield mayMatch(filter) ? all.filter(({ row }) => pending === undefined || row.state === 'pending') : []

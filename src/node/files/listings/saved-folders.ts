@@ -29,7 +29,7 @@ export interface PeerFolder {
 
 export interface SavedFoldersPorts {
   placements: Pick<Placements, 'of'>
-  placed: Pick<DownloadedFileIndex, 'localCopy' | 'row'>
+  downloadedFiles: Pick<DownloadedFileIndex, 'localCopy' | 'row'>
   files: Pick<PartFiles, 'stat'>
   follows(): Array<Pick<Follow, 'id' | 'name' | 'path' | 'only' | 'place'>>
   downloadsFolder: string
@@ -85,14 +85,16 @@ export class SavedFolders {
 
   /** Yields a placement for each saved version, ending with the origin's own. */
   *#savedVersionsOf(folder: PeerFolder): Iterable<{ placement: Placement; cid: string | undefined }> {
-    const { placements, placed } = this.#ports
+    const { placements, downloadedFiles } = this.#ports
     const origin = originOfFolder(folder)
     const kind = folder.isFile ? 'file' : 'folder'
 
     for (const outer of originsAbove(origin).flatMap(each => placements.of(each))) {
       const source = remotePathBetween(outer.origin, origin)
-      const copy = placed.localCopy(outer.copy)
-      const row = copy?.hasFinished ? placed.row(copy.id, folder.isFile ? source : `${source}/`) : undefined
+      const copy = downloadedFiles.localCopy(outer.copy)
+      const row = copy?.hasFinished
+        ? downloadedFiles.row(copy.id, folder.isFile ? source : `${source}/`)
+        : undefined
       if (!row?.written || (!folder.isFile && outer.kind !== 'folder')) continue
 
       const [path, name] = [join(outer.path, row.path), baseNameOf(source)]
@@ -104,7 +106,7 @@ export class SavedFolders {
 
     for (const placement of placements.of(origin).filter(each => each.kind === kind)) {
       // A placement has the cid that was last requested, even if that update was declined.
-      const copy = placed.localCopy(placement.copy)
+      const copy = downloadedFiles.localCopy(placement.copy)
       if (copy?.hasFinished) yield { placement, cid: copy.cid }
     }
   }

@@ -28,7 +28,7 @@ export interface DirectoryPorts {
     stat(path: string): Promise<{ isFolder: boolean } | undefined>
     checkMounted(path: string): Promise<unknown>
   }
-  placed: Pick<DownloadedFileIndex, 'totals' | 'rowsBelow' | 'renamedRows'>
+  downloadedFiles: Pick<DownloadedFileIndex, 'totals' | 'rowsBelow' | 'renamedRows'>
   destinations: Pick<Destinations, 'isFollowedPath' | 'overlapsShare'>
   remotePaths?: {
     filesAt(place: RemoteFolder, signal: AbortSignal): AsyncIterable<{ path: string; cid: string }>
@@ -151,7 +151,7 @@ export class DirectoryFacts implements ChooserFacts {
     const { copy, kind, place } = placement
     if (inside !== '' && kind === 'selection') return undefined
 
-    const totals = this.#ports.placed.totals(copy)
+    const totals = this.#ports.downloadedFiles.totals(copy)
     const hasRows = totals.files + totals.written > 0
     // Only the origin knows the files that are still to come, or that were not requested.
     const remote = (hasRows ? kind !== 'folder' : this.#placements.isPending(placement)) ? place : undefined
@@ -180,7 +180,7 @@ export class DirectoryFacts implements ChooserFacts {
   /** Returns the author's names for a local subfolder, from the saved files. */
   #savedSource(copy: string, inside: string): string[] | undefined {
     if (inside === '') return []
-    const [row] = this.#ports.placed.rowsBelow(copy, inside)
+    const [row] = this.#ports.downloadedFiles.rowsBelow(copy, inside)
     return row?.source.split('/').slice(0, inside.split('/').length)
   }
 
@@ -215,7 +215,7 @@ export class DirectoryFacts implements ChooserFacts {
 
   #savedFiles({ copy, name }: Placement, inside: string, source: readonly string[]): FolderFiles {
     const files: FolderFile[] = []
-    for (const row of this.#ports.placed.rowsBelow(copy, inside)) {
+    for (const row of this.#ports.downloadedFiles.rowsBelow(copy, inside)) {
       const cid = (row.wanted ?? row.written)?.cid
       const path = row.source.split('/').slice(source.length).join('/')
       if (cid !== undefined && !isFolderRow(row)) files.push({ path, cid, mime: this.#ports.mimeOf(path) })
@@ -229,7 +229,7 @@ export class DirectoryFacts implements ChooserFacts {
     if (known !== undefined) return known
 
     const labelled = Object.keys(placement.renamed ?? {}).map(each => localPathOf(each, placement.renamed))
-    const saved = this.#ports.placed.renamedRows(placement.copy).filter(isFolderRow)
+    const saved = this.#ports.downloadedFiles.renamedRows(placement.copy).filter(isFolderRow)
     const paths = [...labelled, ...saved.map(({ path }) => path)].map(path => join(placement.path, path))
     this.#renamed.set(placement, paths)
     return paths

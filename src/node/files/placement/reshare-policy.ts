@@ -25,7 +25,7 @@ import {
 const MAX_SCANNED_FILES = 1_000
 
 export interface ResharePolicyPorts {
-  placed: DownloadedFileIndex
+  downloadedFiles: DownloadedFileIndex
   destinations: {
     shares: Iterable<{ real: string }>
     unfinishedDownloads(): Array<StoredOrigin & { id: string; copy?: string | undefined; target: string }>
@@ -81,7 +81,7 @@ export class ResharePolicy {
    * @returns undefined if everything may be served
    */
   withheld(id: string, server: { to: Audience; path?: string }, real?: string): Withheld | undefined {
-    const copy = this.#ports.placed.localCopy(id)
+    const copy = this.#ports.downloadedFiles.localCopy(id)
     if (copy === undefined || this.rules.size === 0) return undefined
 
     const { subject, whole, below, parts } = this.#matchingRules(copy, real)
@@ -158,15 +158,15 @@ export class ResharePolicy {
 
   /** Must be called when a download has changed the rows of a local copy. */
   onCopyChanged(id: string): void {
-    const copy = this.#ports.placed.localCopy(id)
+    const copy = this.#ports.downloadedFiles.localCopy(id)
     if (copy !== undefined) this.#matches.delete(copy)
   }
 
   /** Returns what a decision on a real path applies to: the downloads and rules at or below it, and that part of any download above it. */
   async subjectsAt(real: string): Promise<DownloadSubject[]> {
-    const { placed, destinations } = this.#ports
+    const { downloadedFiles, destinations } = this.#ports
     const downloads: DownloadSubject[] = []
-    for (const copy of placed.copies()) {
+    for (const copy of downloadedFiles.copies()) {
       if (copy.share !== undefined) downloads.push(this.subjectOf(copy))
       else if (copy.follow !== undefined && !copy.hasFinished)
         downloads.push({
@@ -176,7 +176,7 @@ export class ResharePolicy {
     }
 
     for (const record of destinations.unfinishedDownloads()) {
-      const copy = placed.localCopy(record.copy ?? record.id)
+      const copy = downloadedFiles.localCopy(record.copy ?? record.id)
       if (copy?.share !== undefined) continue
       const path = await destinations.realPath(copy?.isFolder ? copy.root : record.target)
       downloads.push({ path, origin: originFrom(record), copy, isUnfinished: true })
@@ -200,7 +200,7 @@ export class ResharePolicy {
 
   /** Returns the file or subfolder that a downloaded folder has at a real path, if any. */
   partOf(download: DownloadSubject, real: string): DownloadSubject | undefined {
-    const { placed } = this.#ports
+    const { downloadedFiles } = this.#ports
     const { copy, path, origin = {} } = download
     if (!copy?.isFolder || path === real || !containsRealPath(path, real)) return undefined
 
@@ -208,8 +208,8 @@ export class ResharePolicy {
     const inside = pathInside(path, real)
     const isWithin = (row: DownloadedFileRow): boolean =>
       `${savedPathOf(row)}/`.normalize().startsWith(`${inside}/`.normalize())
-    const exact = placed.rowsAt(copy.id, inside).find(isWithin)
-    const row = exact ?? Iterator.from(placed.rowsBelow(copy.id, inside)).find(isWithin)
+    const exact = downloadedFiles.rowsAt(copy.id, inside).find(isWithin)
+    const row = exact ?? Iterator.from(downloadedFiles.rowsBelow(copy.id, inside)).find(isWithin)
     if (row === undefined) return undefined
 
     const source = row.source.split('/').slice(0, inside.split('/').length).join('/')
@@ -222,15 +222,15 @@ export class ResharePolicy {
     const isLegacy = cid === undefined && id === `${share?.id} ${root}`
     if (isFolder && !isLegacy) return folder
 
-    const [row, another] = this.#ports.placed.rows(id)
+    const [row, another] = this.#ports.downloadedFiles.rows(id)
     if (isFolder && another !== undefined) return folder
     return join(folder, row === undefined ? basename(target) : savedPathOf(row))
   }
 
   #matchingRules(copy: LocalCopy, real: string | undefined): MatchingRules {
-    const { placed, destinations } = this.#ports
+    const { downloadedFiles, destinations } = this.#ports
     const isChanging = !copy.hasFinished || destinations.isWriting(copy.id)
-    const version = `${copy.cid} ${real ?? copy.share?.real} ${isChanging && placed.totals(copy.id).bytes}`
+    const version = `${copy.cid} ${real ?? copy.share?.real} ${isChanging && downloadedFiles.totals(copy.id).bytes}`
     const known = this.#matches.get(copy)
     if (known?.version === version) return known
 
@@ -260,14 +260,15 @@ export class ResharePolicy {
 
   /** Returns the rows that may have the cid of a rule, by reading the rows or the rules, whichever are fewer. */
   #rowsToMatch({ id, isFolder }: LocalCopy): Iterable<DownloadedFileRow> {
-    const { placed } = this.#ports
+    const { downloadedFiles } = this.#ports
     if (!isFolder) return []
-    if (placed.totals(id).files <= Math.max(MAX_SCANNED_FILES, this.rules.size)) return placed.rows(id)
+    if (downloadedFiles.totals(id).files <= Math.max(MAX_SCANNED_FILES, this.rules.size))
+      return downloadedFiles.rows(id)
 
     const files = this.rules
       .all()
-      .flatMap(({ origin }) => (origin?.cid ? placed.rowsWithCid(id, origin.cid) : []))
-    return [...placed.folders(id), ...files]
+      .flatMap(({ origin }) => (origin?.cid ? downloadedFiles.rowsWithCid(id, origin.cid) : []))
+    return [...downloadedFiles.folders(id), ...files]
   }
 }
 

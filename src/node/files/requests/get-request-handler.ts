@@ -29,7 +29,7 @@ export interface GetRequestHandlerPorts extends BatchPorts {
   guard: DataFolderGuard
   targets: Targets
   updates: UpdateResolver
-  holdings: LocalContentRegistry
+  localContent: LocalContentRegistry
   downloads: Downloads
   previews: Previews
   downloaded: Pick<DownloadedFiles, 'open'> & Pick<LocalCopySearch, 'findIntact'>
@@ -141,7 +141,7 @@ export class GetRequestHandler {
   }
 
   async openContent(request: ReadRequest, { signal, terminal, publicOnly }: AskOptions): Promise<Content> {
-    const { holdings: own, self, mimeOf, downloads, previews } = this.#ports
+    const { localContent: own, self, mimeOf, downloads, previews } = this.#ports
     const typed = parseTargetOrThrow(request.target)
     const read = { ...request, target: typed.text }
     if (typed.kind === 'code' && this.codes) return await this.codes.open(read, signal)

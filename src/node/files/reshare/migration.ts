@@ -7,14 +7,15 @@ import { hasChosenName, type PlacementStore } from '../placement/placements.ts'
 import type { PartFiles } from '../saving/ports.ts'
 import type { SavedShare, SharePorts } from '../share/share-ports.ts'
 
-export interface MigrationPorts extends Pick<SharePorts, 'scanner' | 'index' | 'placed' | 'onCacheError'> {
+export interface MigrationPorts
+  extends Pick<SharePorts, 'scanner' | 'index' | 'downloadedFiles' | 'onCacheError'> {
   files: Pick<PartFiles, 'lstat' | 'list' | 'checkMounted'>
   placementStore: Pick<PlacementStore, 'placements'>
 }
 
 /** @throws NodeError `disk` */
 export function migrateReshare(share: SavedShare, ports: MigrationPorts): void {
-  const { placed, index: cache } = ports
+  const { downloadedFiles, index: cache } = ports
   const { only, cids } = share
   if (cids?.length === 0) return
   const root = only ? share.path : dirname(share.path)
@@ -25,16 +26,16 @@ export function migrateReshare(share: SavedShare, ports: MigrationPorts): void {
     const written = { cid, size: 0, stamp: null, digests: null }
     return { ...newRow(path, path), wanted: written, written, origin: cid === 'changed' ? cid : 'public' }
   })
-  if (placed.localCopy(id) === undefined)
-    placed.create({ id, target: '', root, isFolder: true, share: { id: share.id, real: root } })
-  placed.write(id, { rows, isDurable: true })
+  if (downloadedFiles.localCopy(id) === undefined)
+    downloadedFiles.create({ id, target: '', root, isFolder: true, share: { id: share.id, real: root } })
+  downloadedFiles.write(id, { rows, isDurable: true })
   Object.assign(share, { cids: [], only: only && [] })
 }
 
 /** Gives folder reshares their owners' names. Up to p2pnode 0.8.0, they had the name that the user gave the directory. */
 export function useOwnersNames(
   shares: readonly SavedShare[],
-  { placed, placementStore }: MigrationPorts
+  { downloadedFiles, placementStore }: MigrationPorts
 ): void {
   const unnamed = new Map(shares.filter(({ called }) => called === undefined).map(each => [each.id, each]))
   if (unnamed.size === 0) return
@@ -42,7 +43,9 @@ export function useOwnersNames(
   for (const placement of placementStore.placements()) {
     const { copy, path, name, kind, isGone } = placement
     const link =
-      kind === 'file' || isGone || hasChosenName(placement) ? undefined : placed.localCopy(copy)?.share
+      kind === 'file' || isGone || hasChosenName(placement)
+        ? undefined
+        : downloadedFiles.localCopy(copy)?.share
     const share = link && unnamed.get(link.id)
     if (share !== undefined && [path, link?.real].includes(share.path)) share.called = name.normalize()
   }
@@ -54,8 +57,8 @@ export async function backfillRows(
   ports: MigrationPorts,
   signal: AbortSignal
 ): Promise<void> {
-  const { placed, index: cache, scanner, files } = ports
-  for (const row of copy.cid === undefined ? placed.rows(copy.id) : []) {
+  const { downloadedFiles, index: cache, scanner, files } = ports
+  for (const row of copy.cid === undefined ? downloadedFiles.rows(copy.id) : []) {
     if (row.written?.stamp !== null || row.written.size > 0 || signal.aborted) continue
     const path = join(copy.root, row.path)
     const [stats, file] = [await files.lstat(path).catch(ports.onCacheError), await scanner.metadata(path)]
@@ -63,7 +66,7 @@ export async function backfillRows(
     const { cid } = row.written
     const digests = cached(() => (cache.cidOf(file) === cid ? cache.digests(file) : undefined), ports) ?? null
     const stamp = digests !== null || cid === '' ? stats.stamp : null
-    placed.write(copy.id, { rows: [{ ...row, written: { cid, size: file.size, stamp, digests } }] })
+    downloadedFiles.write(copy.id, { rows: [{ ...row, written: { cid, size: file.size, stamp, digests } }] })
   }
 }
 

@@ -11,17 +11,17 @@ import { compareOrigins } from '../placement/origin.ts'
 import type { DownloadSubject } from '../placement/reshare-policy.ts'
 import type { SavedShare, SharePorts } from '../share/share-ports.ts'
 
-type Ports = Pick<SharePorts, 'resharePolicy' | 'placed' | 'destinations' | 'onError'>
+type Ports = Pick<SharePorts, 'resharePolicy' | 'downloadedFiles' | 'destinations' | 'onError'>
 
 /** The rules apply even if a full disk prevents saving them. */
 export async function recoverRules(shares: readonly SavedShare[], ports: Ports): Promise<void> {
-  const { resharePolicy: policy, placed, onError } = ports
+  const { resharePolicy: policy, downloadedFiles, onError } = ports
   const { rules } = policy
   const byId = new Map(shares.map(share => [share.id, share]))
   const ownShares = shares.filter(({ kind }) => kind === 'share')
   const resharedPaths = new Set(shares.filter(({ kind }) => kind === 'download').map(({ path }) => path))
   // Leaving a group makes its downloads `local`. Their rules cover no origin, so that a new copy elsewhere may be reshared.
-  const linked = placed
+  const linked = downloadedFiles
     .copies()
     .filter(({ share, origin }) => share !== undefined && (rules.isNew || origin !== 'local'))
   const downloads = linked.map(copy => ({
@@ -67,7 +67,7 @@ export async function recoverRules(shares: readonly SavedShare[], ports: Ports):
   try {
     await rules.save()
     for (const { copy, share } of downloads)
-      if (share === undefined && isPlaceholder(copy)) placed.drop(copy.id)
+      if (share === undefined && isPlaceholder(copy)) downloadedFiles.drop(copy.id)
   } catch (error) {
     onError?.(error)
   }
@@ -76,14 +76,14 @@ export async function recoverRules(shares: readonly SavedShare[], ports: Ports):
 /** Returns the real paths of the downloads that were saved before the node left a group, and have not been updated since. */
 async function pathsFromLeftGroups({
   resharePolicy: policy,
-  placed,
+  downloadedFiles,
   destinations
 }: Ports): Promise<string[]> {
-  const local = placed.copies().filter(({ origin }) => origin === 'local')
+  const local = downloadedFiles.copies().filter(({ origin }) => origin === 'local')
   if (local.length === 0) return []
 
   // A decrypted file is `local` too, but has no known owner. Previews and replicas have no placement.
-  const updatable = placed
+  const updatable = downloadedFiles
     .placements()
     .filter(({ kind, origin }) => kind !== 'file' || origin.peer !== undefined)
   const ids = new Set(updatable.map(({ copy }) => copy))

@@ -146,10 +146,10 @@ export class Reshare implements ActiveShare, CopyObserver {
 
   /** Clears a file's recorded stamp (size, times and inode), so that the next check rehashes it. */
   onDigestMismatch(inside: string): void {
-    const { placed } = this.#ports
+    const { downloadedFiles } = this.#ports
     for (const { id, root } of this.copies()) {
-      const rows = placed.rowsAt(id, pathInside(root, join(this.real, inside)))
-      placed.write(id, {
+      const rows = downloadedFiles.rowsAt(id, pathInside(root, join(this.real, inside)))
+      downloadedFiles.write(id, {
         rows: rows.map(row => ({ ...row, written: row.written && { ...row.written, stamp: null } }))
       })
     }
@@ -185,7 +185,7 @@ export class Reshare implements ActiveShare, CopyObserver {
     for (const { id, root } of changed) {
       const withheld = this.#withheld(id)
       this.#restricted.set(id, JSON.stringify(withheld))
-      for (const row of Iterator.from(this.#ports.placed.rows(id)).filter(
+      for (const row of Iterator.from(this.#ports.downloadedFiles.rows(id)).filter(
         withheldFileMatcher(withheld, root)
       )) {
         const served = this.entries.row(pathInside(this.real, join(root, savedPathOf(row))).normalize())
@@ -226,7 +226,7 @@ export class Reshare implements ActiveShare, CopyObserver {
   }
 
   copies(): LocalCopy[] {
-    return this.#ports.placed
+    return this.#ports.downloadedFiles
       .copies({ share: this.saved.id })
       .map(copy => ({ ...copy, root: copy.share?.real ?? copy.root }))
   }
@@ -309,7 +309,7 @@ export class Reshare implements ActiveShare, CopyObserver {
   }
 
   #branchesBelow(paths: ReadonlySet<string>): Array<{ id: string; root: string; branch: string }> {
-    return this.#ports.placed
+    return this.#ports.downloadedFiles
       .copies({ share: this.saved.id })
       .flatMap(({ id, share }) =>
         share?.branch && isUnderAny(share.branch, paths) ? { id, root: share.real, branch: share.branch } : []
@@ -318,15 +318,15 @@ export class Reshare implements ActiveShare, CopyObserver {
 
   /** Removes deleted or moved downloads from a reshare of several downloads, so that they are not checked again. */
   async #releaseDeleted(checked: ReadonlySet<string>): Promise<void> {
-    const { files, placed, destinations, onError } = this.#ports
+    const { files, downloadedFiles, destinations, onError } = this.#ports
     for (const { id, branch } of this.#branchesBelow(checked)) {
       const [inside, path] = [branch.normalize(), join(this.real, branch)]
       if (this.entries.row(inside) !== undefined || this.entries.hasFolder(inside)) continue
       try {
         await files.checkMounted(path)
         const isDeleted = (await files.lstat(path)) === undefined && !destinations.isWriting(id)
-        if (isDeleted && placed.localCopy(id)?.share?.id === this.saved.id)
-          placed.write(id, { copy: { share: undefined } })
+        if (isDeleted && downloadedFiles.localCopy(id)?.share?.id === this.saved.id)
+          downloadedFiles.write(id, { copy: { share: undefined } })
       } catch (error) {
         onError(error)
       }
@@ -397,7 +397,7 @@ export class Reshare implements ActiveShare, CopyObserver {
   }
 
   async #serveFolder(arrivals: readonly FinishedDownload[]): Promise<void> {
-    const { holdings, placed, holdOptions } = this.#ports
+    const { localContent, downloadedFiles, holdOptions } = this.#ports
     await this.entries.folder.build(async () => {
       const builtAt = (path = ''): string | undefined => this.entries.folderAt(path.normalize())?.cid
       await this.#storeNodes(arrivals, builtAt)
@@ -406,11 +406,14 @@ export class Reshare implements ActiveShare, CopyObserver {
       const folders = this.#completeCopies()
         .filter(
           ({ id, follow, cid, share }) =>
-            cid !== builtAt(share?.branch) && (follow || placed.rowsWithState(id, ['edited'], 1)[0])
+            cid !== builtAt(share?.branch) && (follow || downloadedFiles.rowsWithState(id, ['edited'], 1)[0])
         )
-        .flatMap(({ id }) => storedFolders(id, placed))
+        .flatMap(({ id }) => storedFolders(id, downloadedFiles))
       using _before = this.#storedFolders
-      this.#storedFolders = holdings.register({ folders: this.#files.size > 0 ? folders : [] }, holdOptions)
+      this.#storedFolders = localContent.register(
+        { folders: this.#files.size > 0 ? folders : [] },
+        holdOptions
+      )
     })
     await this.entries.waitUntilAnnounced()
   }
@@ -427,17 +430,17 @@ export class Reshare implements ActiveShare, CopyObserver {
    * gets the file elsewhere or reports it as missing.
    */
   #originalFolders(fetched: readonly FolderEntry[]): OriginalFolders {
-    const { placed } = this.#ports
+    const { downloadedFiles } = this.#ports
     if (this.isTree)
       return {
         others: downloadedFolders(this.#completeCopies(), fetched, {
-          placed,
+          downloadedFiles,
           folderAt: this.entries.folderAt
         })
       }
     const exact = fetched.findLast(({ path, files }) => path === '' && files === this.#files.size)
     const copy = this.#completeCopies().at(-1)
-    const [root, ...inner] = exact ? [exact] : copy ? editedFolders(copy.id, placed) : []
+    const [root, ...inner] = exact ? [exact] : copy ? editedFolders(copy.id, downloadedFiles) : []
     return { root, others: [...inner, ...fetched] }
   }
 

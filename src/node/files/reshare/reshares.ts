@@ -92,7 +92,7 @@ export class Reshares {
     { path, copy, name, files, withdrawn, isUpdate, tree, ancestor }: ResharedDownload,
     signal: AbortSignal
   ): Promise<void> {
-    const { scanner, placed, destinations, resharePolicy: policy } = this.#ports
+    const { scanner, downloadedFiles, destinations, resharePolicy: policy } = this.#ports
     policy.onCopyChanged(copy.id)
 
     const root = await scanner.inspect(path)
@@ -104,7 +104,9 @@ export class Reshares {
 
     // A follower's files reproduce the author's cid, unless a file had to be renamed or saved next to an edited one.
     const hasOtherNames = (): boolean =>
-      placed.renamedRows(copy.id, 1).length + placed.rowsWithState(copy.id, ['conflict'], 1).length > 0
+      downloadedFiles.renamedRows(copy.id, 1).length +
+        downloadedFiles.rowsWithState(copy.id, ['conflict'], 1).length >
+      0
     const needsNodes = copy.isFolder && !copy.isSelection && (copy.follow === undefined || hasOtherNames())
     const arrival: FinishedDownload = {
       real,
@@ -112,7 +114,7 @@ export class Reshares {
       isFollowed: copy.follow !== undefined,
       placed: fetched.map(file => file.placed),
       withdrawn: withdrawn.map(resolved),
-      nodes: needsNodes ? placed.allNodes(copy.id) : undefined
+      nodes: needsNodes ? downloadedFiles.allNodes(copy.id) : undefined
     }
 
     const overlapsShare = destinations.realPathOverlapsShare(real)
@@ -133,8 +135,8 @@ export class Reshares {
       }
       if (isDeepStrictEqual(copy.share, next)) return false
 
-      placed.write(copy.id, { copy: { share: next } })
-      await placed.sync()
+      downloadedFiles.write(copy.id, { copy: { share: next } })
+      await downloadedFiles.sync()
       return true
     }
 
@@ -179,7 +181,7 @@ export class Reshares {
     },
     listed: Reshare | undefined
   ): Promise<Reshare | undefined> {
-    const { placed, resharePolicy: policy } = this.#ports
+    const { downloadedFiles, resharePolicy: policy } = this.#ports
     const isUnknown = copy.share?.id === UNKNOWN_SHARE
     if (!this.#isEnabled || (this.#hasLostShare(copy.id) && !isUnknown)) return undefined
     if (listed !== undefined) return listed
@@ -195,7 +197,7 @@ export class Reshares {
     if (to === 'nobody') return undefined
 
     const isWithheld = withheldFileMatcher(policy.withheld(copy.id, { to }, root.real), root.real)
-    if (!Iterator.from(placed.rows(copy.id)).some(row => isPublicFile(row) && !isWithheld(row)))
+    if (!Iterator.from(downloadedFiles.rows(copy.id)).some(row => isPublicFile(row) && !isWithheld(row)))
       return undefined
 
     if (treeAudience && admits(to, treeAudience)) return await this.#treeAt(top, to)
@@ -208,13 +210,15 @@ export class Reshares {
    * @param found - the files that were at that path before the download
    */
   async #inheritFromMovedCopies({ root }: LocalCopy, found: ResharedDownload['files']): Promise<void> {
-    const { placed, files, resharePolicy: policy } = this.#ports
+    const { downloadedFiles, files, resharePolicy: policy } = this.#ports
     const hasWrittenOne = ({ id }: LocalCopy): boolean =>
       found.some(({ placed: path, manifest }) =>
-        placed.rowsAt(id, pathInside(root, path)).some(({ written }) => written?.cid === manifest.root)
+        downloadedFiles
+          .rowsAt(id, pathInside(root, path))
+          .some(({ written }) => written?.cid === manifest.root)
       )
 
-    for (const copy of placed.copies()) {
+    for (const copy of downloadedFiles.copies()) {
       if (!copy.isFolder || copy.root === root || policy.audienceOf(policy.subjectOf(copy)) === 'all')
         continue
 
@@ -228,7 +232,7 @@ export class Reshares {
 
   /** Returns the widest audience of a download that was placed inside this local copy. */
   #audienceInside(ancestor: string | undefined): RuleAudience {
-    const copy = ancestor === undefined ? undefined : this.#ports.placed.localCopy(ancestor)
+    const copy = ancestor === undefined ? undefined : this.#ports.downloadedFiles.localCopy(ancestor)
     if (copy === undefined) return 'all'
     if (isPrivateCopy(copy)) return 'nobody'
 
@@ -293,7 +297,7 @@ export class Reshares {
 
   /** Whether a local copy refers to a share that was removed or lost, or that belongs to another network. */
   #hasLostShare(copy: string): boolean {
-    const share = this.#ports.placed.localCopy(copy)?.share
+    const share = this.#ports.downloadedFiles.localCopy(copy)?.share
     return share !== undefined && this.#list.get(share.id) === undefined
   }
 
@@ -308,7 +312,7 @@ export class Reshares {
 
   /** Returns the reshare of the saved folder whose part has been updated, so that the part does not become a share of its own. */
   #reshareOfAncestor(ancestor: string | undefined, real: string): Reshare | undefined {
-    const id = ancestor && this.#ports.placed.localCopy(ancestor)?.share?.id
+    const id = ancestor && this.#ports.downloadedFiles.localCopy(ancestor)?.share?.id
     return this.#resharesContaining(real).find(({ saved }) => saved.id === id)
   }
 
@@ -331,7 +335,7 @@ export class Reshares {
 
   #hasFile(reshare: Reshare, real: string): boolean {
     const isIn = ({ id, root }: LocalCopy): boolean =>
-      this.#ports.placed.rowsAt(id, pathInside(root, real)).some(isPublicFile)
+      this.#ports.downloadedFiles.rowsAt(id, pathInside(root, real)).some(isPublicFile)
     return containsRealPath(reshare.real, real) && reshare.copies().some(isIn)
   }
 
@@ -347,7 +351,7 @@ export class Reshares {
   /** Removes the reshares inside a folder whose own reshare covers all their files. */
   async #absorbInto(folder: Reshare): Promise<void> {
     const isCovered = ({ id, root }: LocalCopy): boolean =>
-      Iterator.from(this.#ports.placed.rows(id)).every(
+      Iterator.from(this.#ports.downloadedFiles.rows(id)).every(
         row => !isPublicFile(row) || this.#hasFile(folder, join(root, savedPathOf(row)))
       )
     for (const other of this.#allReshares()) {

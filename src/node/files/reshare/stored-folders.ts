@@ -11,12 +11,13 @@ import type { DownloadedFileIndex, LocalCopy } from '../downloaded-files/downloa
 import type { FolderEntry } from '../share/entries/fetched-folders.ts'
 import type { AnnouncedFolder } from '../share/entries/share-entries.ts'
 
-export function storedFolders(copy: string, placed: DownloadedFileIndex): ServedFile[] {
-  return placed.folders(copy).flatMap(({ source, wanted }) => {
+export function storedFolders(copy: string, downloadedFiles: DownloadedFileIndex): ServedFile[] {
+  return downloadedFiles.folders(copy).flatMap(({ source, wanted }) => {
     if (wanted === null) return []
     const name = posix.basename(source) || wanted.cid
     const innerNodes = async (): Promise<Uint8Array[]> => {
-      if (placed.row(copy, source)?.wanted?.cid === wanted.cid) return placed.nodes(copy, source)
+      if (downloadedFiles.row(copy, source)?.wanted?.cid === wanted.cid)
+        return downloadedFiles.nodes(copy, source)
       throw new ContentError({ code: 'changed', name })
     }
     return { ...servedFolder(wanted.cid, name, []), innerNodes }
@@ -24,14 +25,18 @@ export function storedFolders(copy: string, placed: DownloadedFileIndex): Served
 }
 
 /** Returns the ancestor folders of edited files, root first. A subfolder's size is the total size of its blocks. */
-export function editedFolders(copy: string, placed: DownloadedFileIndex): AnnouncedFolder[] {
-  const sources = placed
+export function editedFolders(copy: string, downloadedFiles: DownloadedFileIndex): AnnouncedFolder[] {
+  const sources = downloadedFiles
     .rowsWithState(copy, ['edited'])
     .flatMap(({ source }) => source.split(/(?<=\/)/).map((_, i, parts) => parts.slice(0, i).join('')))
   return [...new Set(sources)].flatMap(source => {
-    const { wanted, path = '' } = placed.row(copy, source) ?? {}
+    const { wanted, path = '' } = downloadedFiles.row(copy, source) ?? {}
     if (!wanted) return []
-    return { cid: wanted.cid, path: path.normalize(), size: source ? wanted.size : placed.totals(copy).bytes }
+    return {
+      cid: wanted.cid,
+      path: path.normalize(),
+      size: source ? wanted.size : downloadedFiles.totals(copy).bytes
+    }
   })
 }
 
@@ -42,7 +47,7 @@ export function editedFolders(copy: string, placed: DownloadedFileIndex): Announ
 export function downloadedFolders(
   copies: readonly LocalCopy[],
   fetched: readonly FolderEntry[],
-  { placed, folderAt }: { placed: DownloadedFileIndex } & Pick<ListedContent, 'folderAt'>
+  { downloadedFiles, folderAt }: { downloadedFiles: DownloadedFileIndex } & Pick<ListedContent, 'folderAt'>
 ): AnnouncedFolder[] {
   const latest = new Map(copies.map(copy => [copy.share?.branch?.normalize() ?? '', copy]))
   return [...latest].flatMap(([path, { id, cid }]) => {
@@ -51,9 +56,10 @@ export function downloadedFolders(
     if (found.cid === cid) return { cid, path, size: found.size }
     const exact = fetched.findLast(each => each.path === path && each.files === found.files)
     if (exact !== undefined) return exact
-    const hasOthers = found.files + placed.rowsWithState(id, ['edited']).length > placed.totals(id).files
+    const hasOthers =
+      found.files + downloadedFiles.rowsWithState(id, ['edited']).length > downloadedFiles.totals(id).files
     return hasOthers
       ? []
-      : editedFolders(id, placed).map(each => ({ ...each, path: posix.join(path, each.path) }))
+      : editedFolders(id, downloadedFiles).map(each => ({ ...each, path: posix.join(path, each.path) }))
   })
 }

@@ -29,13 +29,15 @@ export async function markAdoptedFiles(
   const { isAdopting, adoption } = copy.follow ?? {}
   if (!isAdopting || adoption === undefined) return
 
-  const { placed } = ports
-  const others = placed.copies().filter(({ id, root }) => id !== copy.id && realPathsOverlap(root, copy.root))
+  const { downloadedFiles } = ports
+  const others = downloadedFiles
+    .copies()
+    .filter(({ id, root }) => id !== copy.id && realPathsOverlap(root, copy.root))
   const wasDownloaded = ({ row, found }: PlannedPath): boolean => {
     const path = join(copy.root, savedPathOf(row))
     return others
       .filter(({ root }) => containsRealPath(root, path))
-      .flatMap(({ id, root }) => placed.rowsAt(id, pathInside(root, path)))
+      .flatMap(({ id, root }) => downloadedFiles.rowsAt(id, pathInside(root, path)))
       .some(other => other.written?.cid === cidOf(found) && !other.isUsers && other.adoption === undefined)
   }
   const own = steps.filter(
@@ -80,7 +82,7 @@ export async function keepAdoptedFiles(
 
   for (const step of removals) {
     step.action = 'kept'
-    const twin = ports.placed.rowsWithCid(copy.id, cidOf(step.found) ?? '').find(isSettled)
+    const twin = ports.downloadedFiles.rowsWithCid(copy.id, cidOf(step.found) ?? '').find(isSettled)
     if (twin === undefined) continue
 
     const found = await inspectPath(join(copy.root, twin.path), twin, ports, signal).catch(
@@ -88,7 +90,7 @@ export async function keepAdoptedFiles(
     )
     if (!isIntact(found, twin.written)) continue
 
-    ports.placed.write(copy.id, { rows: [{ ...twin, adoption: adoptionOf([twin, step.row]) }] })
+    ports.downloadedFiles.write(copy.id, { rows: [{ ...twin, adoption: adoptionOf([twin, step.row]) }] })
     step.action = 'remove'
   }
 }

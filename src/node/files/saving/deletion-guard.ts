@@ -53,15 +53,15 @@ export function unconfirmedVersionError({ root }: LocalCopy, files: number): Nod
  */
 export async function holdUnconfirmedSteps(
   update: PlannedUpdate,
-  { files, placed }: Pick<SavingPorts, 'files' | 'placed'>
+  { files, downloadedFiles }: Pick<SavingPorts, 'files' | 'downloadedFiles'>
 ): Promise<NeedsConfirmationError | undefined> {
   const { copy, wanted, removals: gone, donors, now } = update
   const removals = (): PlanStep[] => gone.filter(step => step.action === 'remove' && !donors.has(step))
-  const lost = lostFiles(update, placed)
+  const lost = lostFiles(update, downloadedFiles)
   const large = largeDeletion(
     update,
-    countsOf(update, lost.length, removals().length - lost.length, placed),
-    placed
+    countsOf(update, lost.length, removals().length - lost.length, downloadedFiles),
+    downloadedFiles
   )
   if (large !== undefined) hold(lost)
   const reasons = large === undefined ? [] : [large]
@@ -82,7 +82,7 @@ export async function holdUnconfirmedSteps(
   if (reasons.length === 0) return undefined
   // If a rename is deferred, the file remains at its old path, where it may block another file.
   do hold(blockedBy(update))
-  while (hold(lostFiles(update, placed)))
+  while (hold(lostFiles(update, downloadedFiles)))
   return new NeedsConfirmationError(reasons.join(', and '), copy)
 }
 
@@ -96,7 +96,10 @@ function sizeOf({ found }: PlanStep): number {
 }
 
 /** Returns the removals whose content does not remain under another name. */
-function lostFiles({ copy, wanted, removals }: PlannedUpdate, placed: DownloadedFileIndex): PlanStep[] {
+function lostFiles(
+  { copy, wanted, removals }: PlannedUpdate,
+  downloadedFiles: DownloadedFileIndex
+): PlanStep[] {
   const removed = Map.groupBy(
     removals.filter(({ action, row }) => action === 'remove' && !isSpareVersion(row)),
     ({ found }) => cidOf(found) as string
@@ -106,7 +109,7 @@ function lostFiles({ copy, wanted, removals }: PlannedUpdate, placed: Downloaded
   for (const { row, action } of wanted)
     if (action !== 'held' && action !== 'edited') removed.delete(row.wanted?.cid ?? '')
   const remains = (cid: string): boolean =>
-    placed.rowsWithCid(copy.id, cid).some(row => row.state === null && !changing.has(row.source))
+    downloadedFiles.rowsWithCid(copy.id, cid).some(row => row.state === null && !changing.has(row.source))
   return [...removed].flatMap(([cid, steps]) => (remains(cid) ? [] : steps))
 }
 
@@ -129,14 +132,14 @@ function countsOf(
   { copy, wanted, removals, donors, isPart }: PlannedUpdate,
   removed: number,
   duplicates: number,
-  placed: DownloadedFileIndex
+  downloadedFiles: DownloadedFileIndex
 ): Counts {
   const known = isPart
     ? [...removals, ...wanted.filter(({ row }) => row.written)]
     : [...removals, ...wanted].filter(({ row }) => row.written || row.placing !== null)
   const all = isPart
     ? known.length
-    : placed.totals(copy.id).written + known.filter(({ row }) => !row.written).length
+    : downloadedFiles.totals(copy.id).written + known.filter(({ row }) => !row.written).length
   const recorded = all - duplicates
   const present = recorded - known.filter(({ found }) => found === undefined).length
   const added = Math.max(0, wanted.filter(({ action }) => action === 'add').length - donors.size)
@@ -146,14 +149,14 @@ function countsOf(
 function largeDeletion(
   { copy, now }: PlannedUpdate,
   counts: Counts,
-  placed: DownloadedFileIndex
+  downloadedFiles: DownloadedFileIndex
 ): string | undefined {
   const { id, root, follow, shrinking: stored } = copy
   const { removed, present, duplicates } = counts
   const earlier = stored?.until && duplicates > 0 ? { ...stored, from: stored.from - duplicates } : stored
   const shrinking =
     follow && accumulateDeletions(earlier, { ...counts, keepsDeleted: follow.keepsDeleted }, now)
-  if (shrinking !== stored) placed.write(id, { copy: { shrinking } })
+  if (shrinking !== stored) downloadedFiles.write(id, { copy: { shrinking } })
   if (!removesMostFiles(counts) && shrinking?.until !== null) return undefined
   const before = shrinking?.lost ? `, which had ${shrinking.from} files before recent deletions` : ''
   return `would remove ${removed} of ${present} files from ${root}${before}`

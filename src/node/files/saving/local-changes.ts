@@ -27,7 +27,7 @@ const CONCURRENT_FILES = 64
 /** Matches the part files of downloads, and the metadata files that file managers create. */
 const IGNORED_NAMES = /\.[\da-f]{8,12}_\w{4}\.part$|^(\.DS_Store|Thumbs\.db|desktop\.ini)$/i
 
-export type FileCheckPorts = Pick<SavingPorts, 'files' | 'placed' | 'clock' | 'onError'>
+export type FileCheckPorts = Pick<SavingPorts, 'files' | 'downloadedFiles' | 'clock' | 'onError'>
 
 export interface CheckedFile {
   /** The index row as it was before the check. */
@@ -99,12 +99,12 @@ export async function checkFiles(
           !isSameRow(row, next) && !isLeftToRun(row) && (expectsRun || next?.state !== 'pending')
       )
       // Skip index rows that have changed, because a download run may have started during the check.
-      .filter(({ row }) => isDeepStrictEqual(row, ports.placed.row(copy.id, row.source)))
+      .filter(({ row }) => isDeepStrictEqual(row, ports.downloadedFiles.row(copy.id, row.source)))
     const dropped = changed.flatMap(({ row, next }) => (next === undefined ? row.source : []))
 
     try {
       if (changed.length > 0)
-        ports.placed.write(copy.id, { dropped, rows: changed.flatMap(({ next }) => next ?? []) })
+        ports.downloadedFiles.write(copy.id, { dropped, rows: changed.flatMap(({ next }) => next ?? []) })
     } catch (error) {
       const hasOnlyStamps = changed.every(({ row, next }) => next?.state === row.state)
       if (expectsRun && !(monitoring && hasOnlyStamps)) throw error
@@ -153,7 +153,7 @@ export async function isUnchanged(
   signal: AbortSignal
 ): Promise<boolean> {
   let isSame = copy.hasFinished === true
-  await forEachLimit([...ports.placed.rows(copy.id)], CONCURRENT_FILES, async row => {
+  await forEachLimit([...ports.downloadedFiles.rows(copy.id)], CONCURRENT_FILES, async row => {
     const path = join(copy.root, savedPathOf(row))
     if (!isSame) return
     if (isFolderRow(row))
@@ -172,7 +172,7 @@ export async function* unindexedFiles(
   for await (const { path, isFolder } of entriesIn(copy.root, inside, ports))
     if (
       !isFolder &&
-      !ports.placed.rowsAt(copy.id, path).some(row => savedPathOf(row) === path && !isFolderRow(row))
+      !ports.downloadedFiles.rowsAt(copy.id, path).some(row => savedPathOf(row) === path && !isFolderRow(row))
     )
       yield path
 }
@@ -217,15 +217,15 @@ export async function createPathNormalizer(
 function* rowsIn(
   { id }: LocalCopy,
   paths: readonly string[],
-  { placed }: FileCheckPorts
+  { downloadedFiles }: FileCheckPorts
 ): Iterable<DownloadedFileRow> {
-  if (paths.includes('')) return yield* placed.rows(id)
+  if (paths.includes('')) return yield* downloadedFiles.rows(id)
   const keys = new Set(paths.map(pathKey))
   for (const path of paths) {
-    yield* placed.rowsAt(id, path)
-    yield* placed.rowsBelow(id, path)
+    yield* downloadedFiles.rowsAt(id, path)
+    yield* downloadedFiles.rowsBelow(id, path)
   }
-  yield* placed.rowsWithState(id, ['conflict']).filter(({ path }) => keys.has(pathKey(path)))
+  yield* downloadedFiles.rowsWithState(id, ['conflict']).filter(({ path }) => keys.has(pathKey(path)))
 }
 
 /** Returns the index row updated with the result of the check, or undefined if the row is obsolete. */

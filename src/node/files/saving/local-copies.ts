@@ -17,22 +17,23 @@ import type { DownloadToSave, SavingPorts } from './ports.ts'
  */
 export function openCopy(
   record: DownloadToSave,
-  { placed }: Pick<SavingPorts, 'placed'>,
+  { downloadedFiles }: Pick<SavingPorts, 'downloadedFiles'>,
   folder?: string
 ): LocalCopy {
   const isFolder = folder !== undefined
   const root = resolve(folder ?? dirname(record.target))
   const matches = (copy: LocalCopy | undefined): copy is LocalCopy =>
     copy?.isFolder === isFolder && copy.root === root
-  const known = [record.copy ?? record.id, record.id].map(id => placed.localCopy(id)).find(matches)
+  const known = [record.copy ?? record.id, record.id].map(id => downloadedFiles.localCopy(id)).find(matches)
   if (known !== undefined) return known
 
-  const isLost = record.copy !== undefined && record.copy !== record.id && !placed.localCopy(record.copy)
+  const isLost =
+    record.copy !== undefined && record.copy !== record.id && !downloadedFiles.localCopy(record.copy)
   const share = isLost ? { id: UNKNOWN_SHARE, real: root } : undefined
   const { id, target, identity, cid, place } = record
   const copy = { id, target, root, isFolder, identity, share, requested: { cid, place } }
-  placed.drop(copy.id)
-  placed.create(copy)
+  downloadedFiles.drop(copy.id)
+  downloadedFiles.create(copy)
   return copy
 }
 
@@ -45,10 +46,11 @@ export async function planSingleFile(
   signal: AbortSignal
 ): Promise<LocalCopyUpdater> {
   const row =
-    ports.placed.row(copy.id, SINGLE_FILE_SOURCE) ?? newRow(SINGLE_FILE_SOURCE, basename(record.target))
-  const placement = new LocalCopyUpdater(record, copy, ports, signal)
-  await placement.begin({ rows: [{ ...row, wanted: { cid: record.cid, size: size ?? 0 } }] })
-  return placement
+    ports.downloadedFiles.row(copy.id, SINGLE_FILE_SOURCE) ??
+    newRow(SINGLE_FILE_SOURCE, basename(record.target))
+  const updater = new LocalCopyUpdater(record, copy, ports, signal)
+  await updater.begin({ rows: [{ ...row, wanted: { cid: record.cid, size: size ?? 0 } }] })
+  return updater
 }
 
 /** Drops from the index each of `copies` that no download, follow, share or placement refers to. */
@@ -56,11 +58,11 @@ export function dropUnusedCopies(
   copies: readonly LocalCopy[],
   records: Iterable<DownloadToSave>,
   {
-    placed,
+    downloadedFiles,
     placements,
     destinations,
     reshares
-  }: Pick<SavingPorts, 'placed' | 'placements' | 'destinations' | 'reshares'>
+  }: Pick<SavingPorts, 'downloadedFiles' | 'placements' | 'destinations' | 'reshares'>
 ): void {
   const used = new Set([...records].map(({ copy, id }) => copy ?? id))
   for (const copy of copies) {
@@ -70,6 +72,6 @@ export function dropUnusedCopies(
     const placement = placements.get(id)
     const isPublicFolder = copy.isFolder && copy.hasFinished && copy.origin === 'public'
     const mayBeUpdated = placement && (isPublicFolder || placement.origin.path !== undefined)
-    if (!mayBeUpdated && !reshares.usesCopy(copy)) placed.drop(id)
+    if (!mayBeUpdated && !reshares.usesCopy(copy)) downloadedFiles.drop(id)
   }
 }

@@ -67,7 +67,14 @@ const CHANGING_ACTIONS = new Set<PlanStep['action']>(['add', 'replace', 'remove'
 export interface LocalCopyUpdaterPorts
   extends Pick<
     SavingPorts,
-    'destinations' | 'files' | 'placed' | 'placements' | 'clock' | 'holdings' | 'isPrivate' | 'onError'
+    | 'destinations'
+    | 'files'
+    | 'downloadedFiles'
+    | 'placements'
+    | 'clock'
+    | 'localContent'
+    | 'isPrivate'
+    | 'onError'
   > {
   earlier: PreviouslyDownloadedFiles
   reshares?: Pick<SavingPorts['reshares'], 'beforeRenames'>
@@ -185,7 +192,7 @@ export class LocalCopyUpdater {
       Object.assign(row, { state: 'pending', note: row.note === 'empty' ? row.note : null })
     const follow = this.copy.follow && { ...this.copy.follow, isAdopting: false }
     const copy = { ...change.copy, cid: this.#record.cid, origin: originOf(this.#record), follow }
-    await writeInSlices(this.#ports.placed, this.copy.id, { ...change, copy, rows }, this.#signal)
+    await writeInSlices(this.#ports.downloadedFiles, this.copy.id, { ...change, copy, rows }, this.#signal)
 
     if (this.#record.update !== undefined) {
       const changing = steps.filter(({ action }) => CHANGING_ACTIONS.has(action))
@@ -236,7 +243,7 @@ export class LocalCopyUpdater {
   markFinalizing(targets: readonly string[]): void {
     const rows = targets.flatMap(target => this.#wanted.get(target)?.row ?? [])
     for (const row of rows) row.placing = row.wanted?.cid ?? null
-    this.#ports.placed.write(this.copy.id, { placing: rows })
+    this.#ports.downloadedFiles.write(this.copy.id, { placing: rows })
   }
 
   /**
@@ -246,15 +253,16 @@ export class LocalCopyUpdater {
    */
   async prepareToFinalize(
     target: string,
-    traits: FileAttributes | undefined
-  ): Promise<{ onExists: OverwritePolicy; traits: FileAttributes | undefined }> {
+    attributes: FileAttributes | undefined
+  ): Promise<{ onExists: OverwritePolicy; attributes: FileAttributes | undefined }> {
     const step = this.#wanted.get(target)
     const { update, onExists } = this.#record
-    if (step?.action !== 'replace') return { onExists: update ? { replaces: undefined } : onExists, traits }
+    if (step?.action !== 'replace')
+      return { onExists: update ? { replaces: undefined } : onExists, attributes }
     const replaces = await this.#prepareTrash(step)
     // The replacement of a file that only its owner could read is owner-only too.
-    const isPrivate = (step.found as InspectedFile).stats.traits?.private === true
-    return { onExists: { replaces }, traits: isPrivate ? { ...traits, private: true } : traits }
+    const isPrivate = (step.found as InspectedFile).stats.attributes?.private === true
+    return { onExists: { replaces }, attributes: isPrivate ? { ...attributes, private: true } : attributes }
   }
 
   onFinalized(target: string, { path, manifest, outcome, stamp }: DownloadedFile): FolderFile | undefined {
@@ -352,8 +360,8 @@ export class LocalCopyUpdater {
       ),
       rows: [...steps, ...kept].values().map(each => ('action' in each ? this.#finalRow(each) : each))
     }
-    await writeInSlices(this.#ports.placed, this.copy.id, outcome, this.#signal)
-    await this.#ports.placed.sync()
+    await writeInSlices(this.#ports.downloadedFiles, this.copy.id, outcome, this.#signal)
+    await this.#ports.downloadedFiles.sync()
   }
 
   /** Returns the absolute paths that no longer hold a file of the author's version. */
@@ -385,7 +393,7 @@ export class LocalCopyUpdater {
     const { addedPaths, removed } = this.#report
     const { marks, isSameFolder } = this.#record.update
     const unavailable = this.#deleted.filter(({ action }) => action === 'unavailable').map(pathOf)
-    const kept = isSameFolder ? this.#ports.placed.rowsWithState(id, ['kept']) : []
+    const kept = isSameFolder ? this.#ports.downloadedFiles.rowsWithState(id, ['kept']) : []
     return {
       added: addedPaths.length,
       ...(addedPaths.length > 0 &&
@@ -415,7 +423,7 @@ export class LocalCopyUpdater {
   #onSavedBeside(row: DownloadedFileRow, path: string): void {
     row.savedAs = this.#relative(path)
     try {
-      if (this.#record.update) this.#ports.placed.write(this.copy.id, { rows: [row] })
+      if (this.#record.update) this.#ports.downloadedFiles.write(this.copy.id, { rows: [row] })
     } catch (error) {
       this.#ports.onError(error)
     }
@@ -441,7 +449,7 @@ export class LocalCopyUpdater {
     const { copy } = this
     const { update, only } = this.#record
     if (copy.shrinking && update?.isConfirmed)
-      this.#ports.placed.write(copy.id, { copy: { shrinking: undefined } })
+      this.#ports.downloadedFiles.write(copy.id, { copy: { shrinking: undefined } })
     if (update?.isConfirmed !== false) return
 
     const replaced = wanted.filter(({ action }) => action === 'replace').length
@@ -501,7 +509,7 @@ export class LocalCopyUpdater {
 
   /** Registers a file that is already at its destination. */
   async #registerExisting(step: StepOutcome): Promise<void> {
-    const { earlier, holdings, isPrivate } = this.#ports
+    const { earlier, localContent, isPrivate } = this.#ports
     const { row, action, found } = step
     if (action !== 'keep' && action !== 'adopt' && action !== 'found') return
     const { stats, content } = found as InspectedFile
@@ -513,7 +521,7 @@ export class LocalCopyUpdater {
       row.placing === content.cid || row.origin === 'changed' || mayReuseContent(before, this.#record)
     if (isOld) step.origin = row.origin
     else if (!isTrusted || (await isPrivate(placed, content.cid))) step.origin = 'local'
-    if (step.origin === 'local' && this.#record.finish === 'hold' && holdings.isPublic(content.cid))
+    if (step.origin === 'local' && this.#record.finish === 'hold' && localContent.isPublic(content.cid))
       step.origin = 'public'
     if (!isOld) row.isUsers = action === 'found'
     step.file = {

@@ -53,7 +53,7 @@ export interface PlanStep {
 }
 
 export interface PlanPorts
-  extends Pick<SavingPorts, 'destinations' | 'files' | 'placed' | 'clock' | 'onError'> {
+  extends Pick<SavingPorts, 'destinations' | 'files' | 'downloadedFiles' | 'clock' | 'onError'> {
   earlier: PreviouslyDownloadedFiles
   /** Allocates a path in the trash for a file of the local copy. */
   prepareTrash(path: string, found: InspectedFile): Promise<ReplacedFile>
@@ -161,15 +161,16 @@ export class UpdatePlanner {
 
   /** Renumbers a conflict copy when the author adds a file or folder with its name. */
   async renumberConflictCopies(rows: readonly DownloadedFileRow[]): Promise<void> {
-    const { placed, onError } = this.#ports
-    const copies = this.#record.update === undefined ? [] : placed.rowsWithState(this.#copy.id, ['conflict'])
+    const { downloadedFiles, onError } = this.#ports
+    const copies =
+      this.#record.update === undefined ? [] : downloadedFiles.rowsWithState(this.#copy.id, ['conflict'])
     if (copies.length === 0) return
     for (const { path, wanted } of rows) if (wanted) this.#reserved.add(pathKey(path))
     for (const stored of copies.filter(row => this.#reserved.has(pathKey(savedPathOf(row))))) {
       // If the conflict copy cannot be renamed, it conflicts with the author's new file of the same name.
       const savedAs = await this.#renumber(stored).catch(error => void onError(error))
       if (savedAs === undefined) continue
-      placed.write(this.#copy.id, { rows: [{ ...stored, savedAs }] })
+      downloadedFiles.write(this.#copy.id, { rows: [{ ...stored, savedAs }] })
       Object.assign(rows.find(({ source }) => source === stored.source) ?? {}, { savedAs })
     }
   }
@@ -179,7 +180,7 @@ export class UpdatePlanner {
    * the user, unless the author may have lost it in a restore, or has withdrawn it from an inbox.
    */
   async renumberRetainedFiles(rows: readonly DownloadedFileRow[]): Promise<void> {
-    const { files, placed, onError } = this.#ports
+    const { files, downloadedFiles, onError } = this.#ports
     const { id, follow } = this.#copy
     if (this.#record.update === undefined) return
     const isKept = (row: DownloadedFileRow): boolean =>
@@ -187,7 +188,7 @@ export class UpdatePlanner {
       row.adoption !== undefined ||
       (this.#keepsDeleted && !isFolderRow(row) && row.written !== null && !row.isUsers)
     for (const folder of rows.filter(row => isFolderRow(row) && row.wanted !== null)) {
-      const row = placed
+      const row = downloadedFiles
         .rowsAt(id, folder.path)
         .find(each => each.source === folder.source.slice(0, -1) && isKept(each))
       if (row === undefined || (await files.lstat(this.#absolute(row.path)))?.kind !== 'file') continue
@@ -196,7 +197,7 @@ export class UpdatePlanner {
       for (const { path } of this.#reserved.size === 0 ? rows : []) this.#reserved.add(pathKey(path))
       const path = await this.#renumber(row).catch(onError)
       if (!path) continue
-      placed.write(id, { dropped: [row.source], rows: this.#rowsAfterRenumbering(row, path) })
+      downloadedFiles.write(id, { dropped: [row.source], rows: this.#rowsAfterRenumbering(row, path) })
     }
   }
 
@@ -212,7 +213,7 @@ export class UpdatePlanner {
    * content by restoring a backup.
    */
   async preserveReplacedFiles(steps: readonly PlanStep[]): Promise<void> {
-    const { files, placed } = this.#ports
+    const { files, downloadedFiles } = this.#ports
     const { id, follow } = this.#copy
     const wanted = new Set(follow?.isDiverged ? steps.map(({ row }) => row.wanted?.cid) : [])
     for (const step of steps) {
@@ -231,11 +232,11 @@ export class UpdatePlanner {
       const kept: DownloadedFileRow = isOwn ? { ...rescued, adoption: row.adoption, note: null } : rescued
 
       // Write the index row before moving the file. If the move never happens, a later check drops the row.
-      placed.write(id, { rows: [kept] })
+      downloadedFiles.write(id, { rows: [kept] })
       await files.move(this.#absolute(savedPathOf(row)), this.#absolute(path)).then(
         () => Object.assign(step, { action: 'add', found: undefined }),
         error => {
-          placed.write(id, { dropped: [path] })
+          downloadedFiles.write(id, { dropped: [path] })
           // The whole update fails. Failing only this file would overwrite the RESTORED note in its index row, so a retry would
           // replace a file that is being preserved because the author lost it.
           if (isLostByAuthor(row)) throw error
@@ -255,12 +256,12 @@ export class UpdatePlanner {
   }
 
   async findFreeName(taken: string): Promise<string> {
-    const { files, placed } = this.#ports
+    const { files, downloadedFiles } = this.#ports
     for (let number = 2; ; number++) {
       const path = posix.join(posix.dirname(taken), files.numberedName(posix.basename(taken), number))
       const isTaken =
         this.#reserved.has(pathKey(path)) ||
-        placed.rowsAt(this.#copy.id, path).some(row => row.path !== taken)
+        downloadedFiles.rowsAt(this.#copy.id, path).some(row => row.path !== taken)
       if (!isTaken && (await files.lstat(this.#absolute(path))) === undefined) return path
     }
   }
@@ -410,10 +411,12 @@ export class UpdatePlanner {
    * after a move and a crash.
    */
   #recordWritten({ source }: DownloadedFileRow, { content }: InspectedFile): void {
-    const { placed } = this.#ports
-    const stored = placed.row(this.#copy.id, source)
+    const { downloadedFiles } = this.#ports
+    const stored = downloadedFiles.row(this.#copy.id, source)
     if (stored)
-      placed.write(this.#copy.id, { rows: [{ ...stored, written: content ?? null, origin: 'local' }] })
+      downloadedFiles.write(this.#copy.id, {
+        rows: [{ ...stored, written: content ?? null, origin: 'local' }]
+      })
   }
 
   async #inspect(row: DownloadedFileRow, inside: string): Promise<InspectedPath> {

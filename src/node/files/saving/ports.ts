@@ -15,10 +15,10 @@ import type { Placements } from '../placement/placements.ts'
 
 export interface SavingPorts {
   files: PartFiles
-  placed: DownloadedFileIndex
+  downloadedFiles: DownloadedFileIndex
   placements: Placements
   destinations: Destinations
-  holdings: Pick<LocalContentRegistry, 'isPublic'>
+  localContent: Pick<LocalContentRegistry, 'isPublic'>
   /** Whether a file is a private download, or a copy of one. */
   isPrivate(path: string, cid: string): Promise<boolean>
   reshares: {
@@ -108,7 +108,7 @@ export interface PartFile {
    *
    * @throws NodeError `conflict` with policy `fail`, when the name is taken
    */
-  finish(size: number, onExists: OverwritePolicy, traits?: FileAttributes): Promise<FinalizeResult>
+  finish(size: number, onExists: OverwritePolicy, attributes?: FileAttributes): Promise<FinalizeResult>
   /** Safe to call twice. */
   close(): Promise<void>
 }
@@ -120,7 +120,7 @@ export interface SmallFile {
   target: string
   onExists: OverwritePolicy
   bytes: Uint8Array
-  traits?: FileAttributes | undefined
+  attributes?: FileAttributes | undefined
 }
 
 export interface StrayPartsOptions {
@@ -137,7 +137,7 @@ export interface TargetStats {
   mtimeMs: number
   isFolder: boolean
   kind: 'file' | 'folder' | 'other'
-  traits?: FileAttributes
+  attributes?: FileAttributes
   /**
    * Combines the inode, size, mtime and ctime, so any write changes it. An inode number or ctime that is not stable across mounts
    * is recorded as 0.

@@ -24,7 +24,7 @@ const MAX_COPIES = 8
 
 export type PreviouslyDownloadedFilesPorts = Pick<
   SavingPorts,
-  'files' | 'placed' | 'placements' | 'clock' | 'onError'
+  'files' | 'downloadedFiles' | 'placements' | 'clock' | 'onError'
 >
 
 export class PreviouslyDownloadedFiles {
@@ -42,9 +42,13 @@ export class PreviouslyDownloadedFiles {
     this.#ports = ports
     this.#signal = signal
     this.#isIsolated = record.owner === 'replica' || record.finish === 'decrypt'
-    const all = this.#isIsolated ? [] : ports.placed.copies({ target: record.target })
-    const nonEmpty = all.filter(({ id }) => id === record.copy || ports.placed.totals(id).written > 0)
-    const own = nonEmpty.filter(({ id }) => id === record.copy && ports.placed.totals(id).written > 0)
+    const all = this.#isIsolated ? [] : ports.downloadedFiles.copies({ target: record.target })
+    const nonEmpty = all.filter(
+      ({ id }) => id === record.copy || ports.downloadedFiles.totals(id).written > 0
+    )
+    const own = nonEmpty.filter(
+      ({ id }) => id === record.copy && ports.downloadedFiles.totals(id).written > 0
+    )
     this.#copies = [...own, ...nonEmpty.filter(({ id }) => id !== record.copy).reverse()].slice(0, MAX_COPIES)
   }
 
@@ -68,10 +72,10 @@ export class PreviouslyDownloadedFiles {
     cid: string | undefined,
     accepts: (copy: LocalCopy) => boolean
   ): DownloadedFileRow | undefined {
-    const { placed, placements } = this.#ports
+    const { downloadedFiles, placements } = this.#ports
     // No reshare serves the files that an unfinished download has left, at whatever depth it was requested.
     const unfinished = (this.#isIsolated ? [] : placements.enclosing(path))
-      .flatMap(({ copy }) => placed.localCopy(copy) ?? [])
+      .flatMap(({ copy }) => downloadedFiles.localCopy(copy) ?? [])
       .filter(({ hasFinished }) => !hasFinished)
 
     return [...this.#copies, ...unfinished]
@@ -87,10 +91,10 @@ export class PreviouslyDownloadedFiles {
 
   /** Finds a reusable file or folder with this content, under any name. Never rejects. */
   async file(cid: string): Promise<ServedFile | undefined> {
-    const { placed, onError } = this.#ports
+    const { downloadedFiles, onError } = this.#ports
     try {
       for (const copy of this.#copies)
-        for (const row of placed.rowsWithCid(copy.id, cid)) {
+        for (const row of downloadedFiles.rowsWithCid(copy.id, cid)) {
           const found = isFolderRow(row)
             ? this.#openReusableFolder(copy, row)
             : (await this.#open(copy, row))?.file
@@ -106,7 +110,9 @@ export class PreviouslyDownloadedFiles {
   async blockReaderFor(target: string): Promise<(digest: Uint8Array) => Promise<Uint8Array> | undefined> {
     const blocks = new Map<string, () => Promise<Uint8Array>>()
     for (const copy of this.#copies)
-      for (const row of copy.isFolder ? this.#rowsAt(copy, target) : this.#ports.placed.rows(copy.id)) {
+      for (const row of copy.isFolder
+        ? this.#rowsAt(copy, target)
+        : this.#ports.downloadedFiles.rows(copy.id)) {
         const { file, manifest } = (await this.#open(copy, row)) ?? {}
         for (let block = 0; file && manifest && block < manifest.blocks; block++)
           blocks.set(keyOf(manifest.digest(block)), () => file.read(block))
@@ -116,13 +122,15 @@ export class PreviouslyDownloadedFiles {
 
   #rowsAt(copy: LocalCopy, path: string): DownloadedFileRow[] {
     const inside = relative(copy.root, path).replaceAll(sep, '/')
-    return this.#ports.placed
+    return this.#ports.downloadedFiles
       .rowsAt(copy.id, inside)
       .filter(row => savedPathOf(row) === inside && !isFolderRow(row))
   }
 
   #openReusableFolder(copy: LocalCopy, { source, wanted }: DownloadedFileRow): ServedFile | undefined {
-    const nodes = mayReuseContent(copy.origin, this.#record) ? this.#ports.placed.nodes(copy.id, source) : []
+    const nodes = mayReuseContent(copy.origin, this.#record)
+      ? this.#ports.downloadedFiles.nodes(copy.id, source)
+      : []
     return wanted && nodes.length > 0 ? servedFolder(wanted.cid, source, nodes) : undefined
   }
 
@@ -155,7 +163,7 @@ export class PreviouslyDownloadedFiles {
           this.#read(path, at => files.readBlock(at, block, into))
       }
       return {
-        file: { ...serveFinalizedFile(path, { placed: path, manifest }, reader), ...found.stats.traits },
+        file: { ...serveFinalizedFile(path, { placed: path, manifest }, reader), ...found.stats.attributes },
         manifest
       }
     }

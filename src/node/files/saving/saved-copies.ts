@@ -173,12 +173,12 @@ export class SavedCopies {
     paths: readonly string[],
     isWanted: (folder: SavedFolder) => boolean = () => true
   ): Promise<SavedFolder[]> {
-    const { placed, placements, files, onError } = this.#ports
+    const { downloadedFiles, placements, files, onError } = this.#ports
     const isInPlace = async ({ id, root }: LocalCopy): Promise<boolean> =>
       placements.get(id)?.isGone === undefined && (await files.lstat(root).catch(onError)) !== undefined
 
     const moved: SavedFolder[] = []
-    for (const copy of placed.copies().filter(({ isFolder }) => isFolder)) {
+    for (const copy of downloadedFiles.copies().filter(({ isFolder }) => isFolder)) {
       if (await isInPlace(copy)) continue
       const origin = originFrom({ ...copy.requested, identity: copy.identity })
       const folder = placements.get(copy.id) ?? { copy: copy.id, name: basename(copy.root), origin }
@@ -197,9 +197,9 @@ export class SavedCopies {
     const inside = pathInside(pathKey(folder.path), pathKey(path)) && pathInside(folder.path, path)
     if (inside === '') return folder
 
-    const { placed } = this.#ports
-    const [below] = placed.rowsBelow(folder.copy, inside)
-    const row = placed.rowsAt(folder.copy, inside).find(each => !isFolderRow(each)) ?? below
+    const { downloadedFiles } = this.#ports
+    const [below] = downloadedFiles.rowsBelow(folder.copy, inside)
+    const row = downloadedFiles.rowsAt(folder.copy, inside).find(each => !isFolderRow(each)) ?? below
     if (row === undefined) return undefined
 
     const names = unescapeSourcePath(row.source).split('/').slice(0, inside.split('/').length)

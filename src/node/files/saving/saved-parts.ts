@@ -20,7 +20,10 @@ import {
 } from '../placement/origin.ts'
 import type { SavingPorts } from './ports.ts'
 
-export type SavedPartPorts = Pick<SavingPorts, 'files' | 'placed' | 'placements' | 'destinations' | 'onError'>
+export type SavedPartPorts = Pick<
+  SavingPorts,
+  'files' | 'downloadedFiles' | 'placements' | 'destinations' | 'onError'
+>
 
 /** A remote file or folder, and the absolute path at which it is wanted. */
 export interface SavedTarget {
@@ -49,9 +52,9 @@ export interface SavedPart extends Move {
 
 /** Returns the same, enclosing, nested and moved local copies, oldest first. Those of running follows are left out. */
 export async function findSavedParts(target: SavedTarget, ports: SavedPartPorts): Promise<SavedPart[]> {
-  const { placed, destinations } = ports
+  const { downloadedFiles, destinations } = ports
   const parts: SavedPart[] = []
-  for (const copy of placed.copies()) {
+  for (const copy of downloadedFiles.copies()) {
     const part = possiblePart(copy, target, ports)
     if (part === undefined || (copy.follow !== undefined && destinations.follows.has(copy.root))) continue
     if (await isPresent(part, target, ports)) parts.push(part)
@@ -64,7 +67,7 @@ export async function findSavedParts(target: SavedTarget, ports: SavedPartPorts)
 function possiblePart(
   copy: LocalCopy,
   target: SavedTarget,
-  { placed, placements }: SavedPartPorts
+  { downloadedFiles, placements }: SavedPartPorts
 ): SavedPart | undefined {
   const origin = placements.get(copy.id)?.origin ?? originFrom({ ...copy.requested, identity: copy.identity })
   const relation = target.isSame?.(copy) ? 'same' : compareLocations(origin, target.origin)
@@ -79,7 +82,7 @@ function possiblePart(
   if (relation === 'contains' && copy.isFolder) {
     const between = remotePathBetween(origin, target.origin)
     const source = target.isFolder ? between : posix.dirname(between)
-    const folder = placed.row(copy.id, `${source}/`)?.path ?? localPathOf(source)
+    const folder = downloadedFiles.row(copy.id, `${source}/`)?.path ?? localPathOf(source)
     return { ...part, relation, between, from: join(copy.root, folder) }
   }
   return undefined
@@ -102,10 +105,12 @@ async function isPresent(part: SavedPart, { moves }: SavedTarget, ports: SavedPa
 export function rowsOf(
   { copy, relation, between }: SavedPart,
   { isFolder }: SavedTarget,
-  { placed }: SavedPartPorts
+  { downloadedFiles }: SavedPartPorts
 ): Iterable<DownloadedFileRow> {
-  if (relation !== 'contains') return placed.rows(copy.id)
-  return isFolder ? placed.rows(copy.id, `${between}/`) : [placed.row(copy.id, between) ?? []].flat()
+  if (relation !== 'contains') return downloadedFiles.rows(copy.id)
+  return isFolder
+    ? downloadedFiles.rows(copy.id, `${between}/`)
+    : [downloadedFiles.row(copy.id, between) ?? []].flat()
 }
 
 /** Yields a part's files, as index rows of a local copy of the target. */

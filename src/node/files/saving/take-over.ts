@@ -47,7 +47,7 @@ export async function takeOverFiles(
   ports: TakeOverPorts,
   signal: AbortSignal
 ): Promise<void> {
-  const { placed, reshares } = ports
+  const { downloadedFiles, reshares } = ports
   const parts = all.filter(part => part.copy.id !== copy.id)
   const leaving = parts.filter(({ from, to }) => isNewOrigin || from !== to)
   for (const part of leaving) await reshares.copyRules(part)
@@ -68,17 +68,17 @@ export async function takeOverFiles(
     }
   )
   for (const folder of [...rows.values()].flatMap(folderRowsAbove))
-    if (!rows.has(folder.source) && placed.row(copy.id, folder.source) === undefined)
+    if (!rows.has(folder.source) && downloadedFiles.row(copy.id, folder.source) === undefined)
       rows.set(folder.source, folder)
 
   // Without `hasFinished`, the next run compares every file, instead of only those that the owner has changed.
   const change = { copy: { hasFinished: false }, rows: rows.values(), isDurable: leaving.length > 0 }
-  if (rows.size > 0) await writeInSlices(placed, copy.id, change, signal)
+  if (rows.size > 0) await writeInSlices(downloadedFiles, copy.id, change, signal)
 
   for (const part of leaving) {
     if (!isNewOrigin && !(await isGone(part.from, ports))) continue
     const dropped = Array.from(rowsOf(part, target, ports), ({ source }) => source)
-    placed.write(part.copy.id, { copy: { hasFinished: false }, dropped })
+    downloadedFiles.write(part.copy.id, { copy: { hasFinished: false }, dropped })
   }
 }
 
@@ -94,7 +94,7 @@ async function mergedRows(
   ports: TakeOverPorts,
   signal: AbortSignal
 ): Promise<DownloadedFileRow[]> {
-  const stored = ports.placed.row(copy.id, (offered[0] as OfferedRow).row.source)
+  const stored = ports.downloadedFiles.row(copy.id, (offered[0] as OfferedRow).row.source)
   const own = [stored ?? []]
     .flat()
     .map(row => withSavedContent(row, copy))
@@ -162,7 +162,7 @@ async function isGone(path: string, { files, onError }: SavedPartPorts): Promise
 export function releaseFiles(
   copy: LocalCopy,
   rows: readonly DownloadedFileRow[],
-  { placed, placements, destinations }: Omit<SavedPartPorts, 'files'>
+  { downloadedFiles, placements, destinations }: Omit<SavedPartPorts, 'files'>
 ): void {
   const isOther = (placement: { copy: string }): boolean => placement.copy !== copy.id
   if (!placements.enclosing(copy.root).some(isOther) && !placements.below(copy.root).some(isOther)) return
@@ -176,17 +176,17 @@ export function releaseFiles(
       : join(copy.root, row.path)
 
     for (const placement of placements.enclosing(requestedPath).filter(isOther)) {
-      const other = placed.localCopy(placement.copy)
+      const other = downloadedFiles.localCopy(placement.copy)
       if (other === undefined || destinations.isWriting(other.id)) continue
       if (other.follow !== undefined && destinations.follows.has(other.root)) continue
       if (compareLocations(placement.origin, origin) === 'different') continue
 
       const changed = released.get(other.id) ?? []
-      for (const each of placed.rowsAt(other.id, pathInside(other.root, path)))
+      for (const each of downloadedFiles.rowsAt(other.id, pathInside(other.root, path)))
         if (each.written !== null && join(other.root, savedPathOf(each)) === path)
           changed.push({ ...each, written: null, savedAs: null, isUsers: false, state: 'pending' })
       if (changed.length > 0) released.set(other.id, changed)
     }
   }
-  for (const [id, changed] of released) placed.write(id, { rows: changed })
+  for (const [id, changed] of released) downloadedFiles.write(id, { rows: changed })
 }

@@ -39,7 +39,7 @@ export async function findReturningFiles(
   )
 
   const returning: DownloadedFileRow[] = []
-  for (const row of ports.placed.rowsWithState(copy.id, ['kept'])) {
+  for (const row of ports.downloadedFiles.rowsWithState(copy.id, ['kept'])) {
     const isWanted = isWithdrawn(row) && !changing.has(row.source) && arriving.has(row.written?.cid)
     if (isWanted && (await isUnedited(copy, row, ports, signal))) returning.push(row)
   }
@@ -48,8 +48,8 @@ export async function findReturningFiles(
   const isDeleted = ({ source, path }: DownloadedFileRow): boolean =>
     !listed.has(path) &&
     !changing.has(source) &&
-    ports.placed.row(copy.id, source) === undefined &&
-    ports.placed.rowsAt(copy.id, path).length === 0
+    ports.downloadedFiles.row(copy.id, source) === undefined &&
+    ports.downloadedFiles.rowsAt(copy.id, path).length === 0
   const folders = [...new Set(returning.flatMap(({ path }) => foldersAbove(path)))]
 
   return [...returning, ...folders.map(path => newRow(`${path}/`, path)).filter(isDeleted)]
@@ -69,7 +69,7 @@ export async function removeRenamedFiles(
 
   for (const step of steps.filter(({ action }) => action === 'kept')) {
     const cid = cidOf(step.found) as string
-    const twin = ports.placed.rowsWithCid(copy.id, cid).find(isSettled)
+    const twin = ports.downloadedFiles.rowsWithCid(copy.id, cid).find(isSettled)
     const remains = staying.has(cid) || (twin !== undefined && (await isUnedited(copy, twin, ports, signal)))
     if (remains) step.action = 'remove'
   }

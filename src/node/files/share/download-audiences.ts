@@ -9,7 +9,7 @@ import type { ActiveShare } from './active-share.ts'
 import type { ShareList } from './share-list.ts'
 import type { SavedShare, SharePorts } from './share-ports.ts'
 
-type Ports = Pick<SharePorts, 'resharePolicy' | 'placed' | 'onError'>
+type Ports = Pick<SharePorts, 'resharePolicy' | 'downloadedFiles' | 'onError'>
 
 export interface UnsharedDownloads {
   /** Represents the downloads that were still shared, if there were any. */
@@ -162,14 +162,17 @@ export class DownloadAudiences {
   }
 
   #downloadsOf({ saved }: ActiveShare): DownloadSubject[] {
-    const { placed, resharePolicy } = this.#ports
-    return placed.copies({ share: saved.id }).map(copy => resharePolicy.subjectOf(copy))
+    const { downloadedFiles, resharePolicy } = this.#ports
+    return downloadedFiles.copies({ share: saved.id }).map(copy => resharePolicy.subjectOf(copy))
   }
 }
 
 /** Returns the audience that the rules leave to a reshare. It is unchanged if any of its downloads may still be served. */
-export function allowedAudience(reshare: SavedShare, { placed, resharePolicy: policy }: Ports): RuleAudience {
-  const copies = placed.copies({ share: reshare.id })
+export function allowedAudience(
+  reshare: SavedShare,
+  { downloadedFiles, resharePolicy: policy }: Ports
+): RuleAudience {
+  const copies = downloadedFiles.copies({ share: reshare.id })
   if (reshare.isTree || !copies.every(({ id }) => policy.withheld(id, reshare)?.isWhole)) return reshare.to
   return copies.map(copy => policy.audienceOf(policy.subjectOf(copy))).reduce(commonAudience, reshare.to)
 }

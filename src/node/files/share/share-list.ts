@@ -200,8 +200,9 @@ export class ShareList {
 
   /** Removes a reshare. Unlike after `unshare`, its downloads are reshared when they are next updated. @throws NodeError `disk` */
   async retire(saved: SavedShare): Promise<void> {
-    const { placed } = this.#ports
-    for (const { id } of placed.copies({ share: saved.id })) placed.write(id, { copy: { share: undefined } })
+    const { downloadedFiles } = this.#ports
+    for (const { id } of downloadedFiles.copies({ share: saved.id }))
+      downloadedFiles.write(id, { copy: { share: undefined } })
     await this.remove(saved)
   }
 
@@ -367,11 +368,12 @@ export class ShareList {
    * them.
    */
   async #pruneHashes(): Promise<void> {
-    const { index, holdings, clock } = this.#ports
+    const { index, localContent, clock } = this.#ports
     this.#prunedAt = clock.timers.uptime()
     const waiting = [...this.#saved.values()].filter(({ id }) => !this.get(id)?.isFullyIndexed)
     await index.prune(
-      absolute => holdings.hasPath(absolute) || waiting.some(({ path }) => containsRealPath(path, absolute))
+      absolute =>
+        localContent.hasPath(absolute) || waiting.some(({ path }) => containsRealPath(path, absolute))
     )
   }
 

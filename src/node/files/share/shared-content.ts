@@ -8,11 +8,11 @@ import { ShareSync } from './share-sync.ts'
 
 export class SharedContent {
   readonly #list: ShareList
-  readonly #holdings: LocalContentRegistry
+  readonly #localContent: LocalContentRegistry
 
-  constructor(list: ShareList, holdings: LocalContentRegistry) {
+  constructor(list: ShareList, localContent: LocalContentRegistry) {
     this.#list = list
-    this.#holdings = holdings
+    this.#localContent = localContent
   }
 
   /** Returns the number and total size of the files that are shared with everyone. */
@@ -29,7 +29,7 @@ export class SharedContent {
 
   /** Whether a share has a file or a folder with this cid. */
   has(cid: string): boolean {
-    return this.#holdings.isInShare(cid) || this.#list.all().some(({ entries }) => entries.announces(cid))
+    return this.#localContent.isInShare(cid) || this.#list.all().some(({ entries }) => entries.announces(cid))
   }
 
   /** Returns the files of the user's share at a real path. */

@@ -138,8 +138,8 @@ export class GroupRequests implements GroupApi {
       const name = checked('name', groupCreateSchema.shape.name, input)
       this.#refuseOtherGroup(undefined)
       await this.#refuseLosingLastReplicas(options)
-      const secret = statements.seals.newSecret()
-      const id = await statements.seals.publicIdOf(secret)
+      const secret = statements.signers.newSecret()
+      const id = await statements.signers.publicIdOf(secret)
       // Members recognise the founder by an invitation that has the id of the group. No link is ever issued for this invitation.
       const own = await statements.invite(secret, secret)
       const founder = { secret, invitations: [{ id: own.id, label: FOUNDER_LABEL }] }

@@ -65,7 +65,10 @@ export class Membership {
     const { statements, self } = ports
     const invitation = await statements.invitationOf(state.ticket, state.id, self)
     if (invitation === undefined) throw new Error('its proof of membership is not valid for this node')
-    if (state.founder !== undefined && (await statements.seals.publicIdOf(state.founder.secret)) !== state.id)
+    if (
+      state.founder !== undefined &&
+      (await statements.signers.publicIdOf(state.founder.secret)) !== state.id
+    )
       throw new Error('its group key does not match the group')
     const membership = new Membership(state, invitation, ports)
     for (const envelope of state.removals) {

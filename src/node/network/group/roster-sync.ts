@@ -25,7 +25,7 @@ export interface RosterSyncPorts {
   self: PeerKey
   membership: Membership
   roster: Roster
-  seals: Pick<GroupSigner, 'open'>
+  signers: Pick<GroupSigner, 'open'>
   /** Signs a `device` statement with this node's key. */
   sign(payload: Uint8Array): Promise<Uint8Array>
   ownRecord(): Omit<DeviceRecord, 'seq' | 'ticket'>
@@ -143,8 +143,8 @@ export class RosterSync {
 
   /** @returns the record's signer, or undefined if the signature is invalid */
   async #onRecord(from: PeerKey, envelope: Uint8Array): Promise<PeerKey | undefined> {
-    const { self, roster, seals, onAddresses, onError } = this.#ports
-    const opened = await seals.open('device', envelope)
+    const { self, roster, signers, onAddresses, onError } = this.#ports
+    const opened = await signers.open('device', envelope)
     if (opened === undefined)
       return void onError(new Error(`${from} sent a device record without a valid signature`))
     const peer = opened.signer

@@ -26,18 +26,18 @@ const ID_PREFIX = Buffer.from('002408011220', 'hex')
 export type Credentials = Pick<InvitationLink, 'invitation' | 'secret'>
 
 export class GroupStatements {
-  readonly seals: GroupSigner
+  readonly signers: GroupSigner
 
-  constructor(seals: GroupSigner) {
-    this.seals = seals
+  constructor(signers: GroupSigner) {
+    this.signers = signers
   }
 
   async invite(
     groupSecret: Uint8Array,
-    secret: Uint8Array = this.seals.newSecret()
+    secret: Uint8Array = this.signers.newSecret()
   ): Promise<Credentials & { id: PeerKey }> {
-    const id = await this.seals.publicIdOf(secret)
-    return { id, secret, invitation: await this.seals.sign('invitation', groupSecret, concatIds([id])) }
+    const id = await this.signers.publicIdOf(secret)
+    return { id, secret, invitation: await this.signers.sign('invitation', groupSecret, concatIds([id])) }
   }
 
   /**
@@ -63,8 +63,11 @@ export class GroupStatements {
         { cause }
       )
     }
-    const opened = await this.seals.open('invitation', link.invitation)
-    if (opened === undefined || !concatIds([await this.seals.publicIdOf(link.secret)]).equals(opened.payload))
+    const opened = await this.signers.open('invitation', link.invitation)
+    if (
+      opened === undefined ||
+      !concatIds([await this.signers.publicIdOf(link.secret)]).equals(opened.payload)
+    )
       throw badInputError(
         'link',
         'this invitation was not signed by its group; ask the founder for a new one',
@@ -74,21 +77,21 @@ export class GroupStatements {
   }
 
   async issueTicket(group: PeerKey, { invitation, secret }: Credentials, peer: PeerKey): Promise<Ticket> {
-    return { invitation, membership: await this.seals.sign('membership', secret, concatIds([group, peer])) }
+    return { invitation, membership: await this.signers.sign('membership', secret, concatIds([group, peer])) }
   }
 
   /** Returns the id of the ticket's invitation. Undefined unless the ticket is valid for this group and this peer. */
   async invitationOf(ticket: Ticket, group: PeerKey, peer: PeerKey): Promise<PeerKey | undefined> {
-    const invitation = await this.seals.open('invitation', ticket.invitation)
+    const invitation = await this.signers.open('invitation', ticket.invitation)
     if (invitation?.signer !== group) return undefined
-    const membership = await this.seals.open('membership', ticket.membership)
+    const membership = await this.signers.open('membership', ticket.membership)
     if (membership === undefined || !concatIds([group, peer]).equals(membership.payload)) return undefined
     return concatIds([membership.signer]).equals(invitation.payload) ? membership.signer : undefined
   }
 
   /** Returns the peer for which a ticket is valid. */
   async ticketOwnerOf(ticket: Ticket, group: PeerKey): Promise<PeerKey | undefined> {
-    const opened = await this.seals.open('membership', ticket.membership)
+    const opened = await this.signers.open('membership', ticket.membership)
     if (opened?.payload.length !== 2 * ID_BYTES) return undefined
     const peer = peerFromBytes(opened.payload.subarray(ID_BYTES))
     return (await this.invitationOf(ticket, group, peer)) && peer
@@ -107,11 +110,11 @@ export class GroupStatements {
   }
 
   signRemovalList(groupSecret: Uint8Array, ids: Iterable<PeerKey>): Promise<Uint8Array> {
-    return this.seals.sign('removals', groupSecret, concatIds([...ids].sort()))
+    return this.signers.sign('removals', groupSecret, concatIds([...ids].sort()))
   }
 
   signInternetOption(groupSecret: Uint8Array, option: GroupInternetSetting): Promise<Uint8Array> {
-    return this.seals.sign('internet', groupSecret, encodeGroupInternetSetting(option))
+    return this.signers.sign('internet', groupSecret, encodeGroupInternetSetting(option))
   }
 
   /**
@@ -120,13 +123,13 @@ export class GroupStatements {
    * @throws WireError
    */
   async readInternetOption(statement: Uint8Array, group: PeerKey): Promise<GroupInternetSetting | undefined> {
-    const opened = await this.seals.open('internet', statement)
+    const opened = await this.signers.open('internet', statement)
     return opened?.signer === group ? decodeGroupInternetSetting(opened.payload) : undefined
   }
 
   /** Returns the invitations that a removal list revokes. Undefined unless the group has signed the list. */
   async readRemovalList(list: Uint8Array, group: PeerKey): Promise<PeerKey[] | undefined> {
-    const opened = await this.seals.open('removals', list)
+    const opened = await this.signers.open('removals', list)
     if (opened?.signer !== group || opened.payload.length % ID_BYTES !== 0) return undefined
     const ids = Array.from({ length: opened.payload.length / ID_BYTES }, (_, i) =>
       opened.payload.subarray(i * ID_BYTES, (i + 1) * ID_BYTES)

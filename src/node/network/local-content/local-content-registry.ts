@@ -137,8 +137,8 @@ export class LocalContentRegistry implements BlockSource {
     yield* this.#shared?.find(viewer, cid) ?? []
   }
 
-  async #openFirst(holdings: Iterable<LocalContentItem>): Promise<ServedFile | undefined> {
-    for (const { content, options } of holdings) {
+  async #openFirst(items: Iterable<LocalContentItem>): Promise<ServedFile | undefined> {
+    for (const { content, options } of items) {
       const served = 'file' in content ? await this.#reader.open(content, options.onStale) : content
       if (served !== undefined) return served
     }

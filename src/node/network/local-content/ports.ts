@@ -39,7 +39,7 @@ export interface LocalFile {
   /** sha2-256 of each block, packed. Default: from the hash cache. */
   digests?: Uint8Array | undefined
   /** Overrides for the date and mode on disk. */
-  traits?: FileAttributes | undefined
+  attributes?: FileAttributes | undefined
 }
 
 /** A block of a file that this node has hashed. */

@@ -15,24 +15,24 @@ describe('File attributes of downloads', () => {
   after(() => files.stop())
 
   const writers: Array<
-    [name: string, save: (target: string, bytes: Buffer, traits: FileAttributes) => Promise<unknown>]
+    [name: string, save: (target: string, bytes: Buffer, attributes: FileAttributes) => Promise<unknown>]
   > = [
     [
       'a small file',
-      (target, bytes, traits) =>
-        files.finalizeSmallFiles([{ id: ID, target, onExists: 'rename', bytes, traits }])
+      (target, bytes, attributes) =>
+        files.finalizeSmallFiles([{ id: ID, target, onExists: 'rename', bytes, attributes }])
     ],
     [
       'a file written in blocks',
-      async (target, bytes, traits) => {
+      async (target, bytes, attributes) => {
         const part = await files.open({ id: ID, target, size: bytes.length })
         await part.write(0, new Uint8Array(bytes), sha256(bytes))
-        await part.finish(bytes.length, 'rename', traits)
+        await part.finish(bytes.length, 'rename', attributes)
       }
     ]
   ]
   const cases: Array<
-    [what: string, content: string, traits: FileAttributes, isOld: boolean, isProgram: boolean]
+    [what: string, content: string, attributes: FileAttributes, isOld: boolean, isProgram: boolean]
   > = [
     [
       'keeps its modification time and executable bit',
@@ -65,10 +65,10 @@ describe('File attributes of downloads', () => {
     ['gets the current time if no modification time is given', '', {}, false, false]
   ]
   for (const [name, save] of writers)
-    for (const [what, content, traits, isOld, isProgram] of cases)
+    for (const [what, content, attributes, isOld, isProgram] of cases)
       it(`${name} ${what}`, async () => {
         await using folder = await temporaryFolder()
-        await save(folder.join('a'), Buffer.from(content), traits)
+        await save(folder.join('a'), Buffer.from(content), attributes)
         const { mtimeMs, mode } = await stat(folder.join('a'))
         assert.equal(mtimeMs === SUMMER, isOld)
         assert.ok(isOld || Math.abs(mtimeMs - Date.now()) < 60_000)

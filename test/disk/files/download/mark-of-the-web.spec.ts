@@ -42,9 +42,9 @@ describe('the Mark of the Web on a downloaded file', () => {
     await using folder = await temporaryFolder()
     const errors: unknown[] = []
     const files = diskPartFiles(undefined, error => errors.push(error))
-    const [target, traits] = [folder.join('a'), { modified: 1e12 }]
+    const [target, attributes] = [folder.join('a'), { modified: 1e12 }]
     await files.finalizeSmallFiles([
-      { id: '0123abcd', target, onExists: 'fail', bytes: Buffer.from('x'), traits }
+      { id: '0123abcd', target, onExists: 'fail', bytes: Buffer.from('x'), attributes }
     ])
     await files.stop()
     assert.deepEqual(await readdir(folder.path), ['a'])

@@ -4,7 +4,7 @@ import { AnnouncementReceiver } from '../../../../src/node/network/announce/anno
 import { completeClock } from '../../../../src/node/timing/system-clock.ts'
 import { decodeAnnouncement, encodeAnnouncement } from '../../../../src/wire/announcement.ts'
 import { MemoryEntryStore } from '../../../support/memory-entry-store.ts'
-import { entries, fakeSeal, ownCatalog, peer, publishAll } from '../../catalog/fixtures.ts'
+import { entries, fakeSigner, ownCatalog, peer, publishAll } from '../../catalog/fixtures.ts'
 
 const NOW = 1_750_000_000_000
 const [SELF, ANA, BOB] = [peer('self'), peer('ana'), peer('bob')]
@@ -17,7 +17,7 @@ function receiver() {
   const hints: string[] = []
   const heads = new AnnouncementReceiver({
     known,
-    opener: new HeadVerifier(fakeSeal(SELF)),
+    opener: new HeadVerifier(fakeSigner(SELF)),
     clock,
     onVerdict: verdict => verdicts.push(verdict.kind),
     onHints: (_provider, added) => hints.push(...added.map(({ path }) => path))

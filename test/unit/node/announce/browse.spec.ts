@@ -12,7 +12,7 @@ import type { CatalogMessage } from '../../../../src/wire/catalog-message.ts'
 import { encodePage, pageHash } from '../../../../src/wire/page.ts'
 import { MemoryEntryStore } from '../../../support/memory-entry-store.ts'
 import type { TestCatalog } from '../../catalog/fixtures.ts'
-import { entries, entry, fakeSeal, ownCatalog, peer, publishAll } from '../../catalog/fixtures.ts'
+import { entries, entry, fakeSigner, ownCatalog, peer, publishAll } from '../../catalog/fixtures.ts'
 
 const NOW = 1_750_000_000_000
 const [SELF, ANA] = [peer('self'), peer('ana')]
@@ -48,7 +48,7 @@ async function servedCatalog(count: number) {
 }
 
 function browsing(links: CatalogLinks): AsyncGenerator<{ path: string }> {
-  const opener = new HeadVerifier(fakeSeal(SELF))
+  const opener = new HeadVerifier(fakeSigner(SELF))
   return browse(ANA, { links, opener, clock: completeClock({ now: () => NOW }) }, AbortSignal.timeout(30_000))
 }
 
@@ -123,7 +123,7 @@ describe('readPages', () => {
     readPages(
       ANA,
       reader,
-      { links, opener: new HeadVerifier(fakeSeal(SELF)), clock: completeClock({ now: () => NOW }) },
+      { links, opener: new HeadVerifier(fakeSigner(SELF)), clock: completeClock({ now: () => NOW }) },
       AbortSignal.timeout(30_000)
     )
 

@@ -15,7 +15,7 @@ import { eventually } from '../../../../src/testnet/eventually.ts'
 import type { CatalogMessage } from '../../../../src/wire/catalog-message.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
 import { MemoryEntryStore } from '../../../support/memory-entry-store.ts'
-import { entries, fakeSeal, ownCatalog, peer, publishAll } from '../../catalog/fixtures.ts'
+import { entries, fakeSigner, ownCatalog, peer, publishAll } from '../../catalog/fixtures.ts'
 
 const NOW = 1_750_000_000_000
 const clock = completeClock({ now: () => NOW })
@@ -54,7 +54,7 @@ async function puller(
   const errors: unknown[] = []
   const pulls = new CatalogPuller({
     known,
-    opener: new HeadVerifier(fakeSeal(SELF)),
+    opener: new HeadVerifier(fakeSigner(SELF)),
     links,
     clock,
     onNewerHead: (later, sender) => known.onHead(later, 1, sender, NOW),
@@ -236,7 +236,7 @@ describe('CatalogPuller (fetches the catalog described by a head, a provider’s
         request,
         serve: () => {}
       }
-      const opener = new HeadVerifier(fakeSeal(SELF))
+      const opener = new HeadVerifier(fakeSigner(SELF))
       const pulls = new CatalogPuller({
         known,
         opener,
@@ -282,7 +282,7 @@ describe('CatalogPuller with many providers', () => {
     const clock = new ManualClock(NOW)
     const pulls = new CatalogPuller({
       known,
-      opener: new HeadVerifier(fakeSeal(SELF)),
+      opener: new HeadVerifier(fakeSigner(SELF)),
       links: {
         request: async function* silent(to, message, signal) {
           requested.push({ to, provider: 'provider' in message ? message.provider : '' })

@@ -12,7 +12,7 @@ import type { ListingState } from '../../../../src/wire/listing.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
 import { MemoryEntryStore } from '../../../support/memory-entry-store.ts'
 import { MemoryPages } from '../../../support/memory-pages.ts'
-import { entries, entry, fakeSeal, ownCatalog, peer, publishAll } from '../../catalog/fixtures.ts'
+import { entries, entry, fakeSigner, ownCatalog, peer, publishAll } from '../../catalog/fixtures.ts'
 
 const [SELF, ANA] = [peer('ann'), peer('ana')]
 const NEIGHBOURS = ['ana', 'bob', 'cleo']
@@ -33,7 +33,7 @@ async function isolatedNode(options: Partial<CatalogSyncInit> = {}) {
     own: pages,
     others: store,
     store: { count: provider => (provider === SELF ? pages.count() : store.count(provider)) },
-    seal: fakeSeal(SELF),
+    signer: fakeSigner(SELF),
     links: {
       neighbours: () => NEIGHBOURS.map(peer),
       servesLibraryProtocol: () => true,
@@ -62,7 +62,7 @@ async function isolatedNode(options: Partial<CatalogSyncInit> = {}) {
   const heads = () =>
     Promise.all(
       published.map(async bytes => {
-        const opened = await fakeSeal(SELF).open(decodeAnnouncement(bytes).head)
+        const opened = await fakeSigner(SELF).open(decodeAnnouncement(bytes).head)
         return decodeHead(opened?.payload as Uint8Array)
       })
     )

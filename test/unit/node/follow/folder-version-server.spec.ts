@@ -12,7 +12,7 @@ import {
 import { MAX_FOLLOWED_PATH_BYTES, MAX_UNREADABLE_PATHS } from '../../../../src/wire/limits.ts'
 import { CID } from '../../../support/api-samples.ts'
 
-const seal = new EnvelopeSigner(await generateKeyPair('Ed25519'), FOLDER_VERSION_ENVELOPE)
+const signer = new EnvelopeSigner(await generateKeyPair('Ed25519'), FOLDER_VERSION_ENVELOPE)
 const paths = (count: number, folder = ''): string[] =>
   Array.from({ length: count }, (_, i) => `${folder}${i}`)
 
@@ -27,7 +27,7 @@ describe('a restricted share whose folder versions are withheld during a recover
           ? { ...folder, root: CID, restricted: true, unreadable: [], isUnconfirmed: false }
           : undefined
     },
-    seal,
+    signer,
     seqStore: { load: async () => 0, save: async () => {} },
     history: {} as never,
     forwardableVersion: () => undefined,
@@ -51,7 +51,7 @@ describe('a restored share that awaits confirmation', () => {
     const versions = new FolderVersionServer({
       self: 'ana',
       shares: { findFolder: () => folder, folderFor: () => shared },
-      seal,
+      signer,
       seqStore: { load: async () => 0, save: async () => {} },
       history: { record: async () => [{ run: 'ab'.repeat(8), seq: 1 }] } as never,
       forwardableVersion: () => undefined,
@@ -79,7 +79,7 @@ describe('the list of unreadable paths in a version of a shared folder', () => {
       findFolder: () => folder,
       folderFor: () => ({ ...folder, root: CID, restricted: false, unreadable, isUnconfirmed: false })
     },
-    seal,
+    signer,
     seqStore: { load: async () => 0, save: async () => {} },
     history: { record: async () => Array(32).fill({ run: 'ab'.repeat(8), seq: 2 ** 45 }) } as never,
     forwardableVersion: () => undefined,
@@ -92,7 +92,7 @@ describe('the list of unreadable paths in a version of a shared folder', () => {
     const sent = await versions.respond(request, 'ben', new AbortController().signal)
     const response = decodeFollowMessage(encodeFollowMessage(sent))
     return response.type === 'newer'
-      ? decodeVersion((await seal.open(response.envelope))!.payload)
+      ? decodeVersion((await signer.open(response.envelope))!.payload)
       : undefined
   }
 

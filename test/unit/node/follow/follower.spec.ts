@@ -23,7 +23,7 @@ describe('A folder subscription whose local disk fails and whose author is offli
         clock,
         links: { request: failing(requests, 'offline') },
         files: { checkMounted: failing(updates, 'disk error') },
-        placed: { copies: () => [] },
+        downloadedFiles: { copies: () => [] },
         loops: { trace: async () => 'unreachable' },
         peerChanges: new ChangeSignal(),
         neighbours: () => [],

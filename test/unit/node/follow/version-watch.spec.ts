@@ -38,7 +38,7 @@ async function pollWith(envelope: Uint8Array, follow: Partial<SavedFollow> = {})
         return { type: 'newer', envelope }
       }
     },
-    seal: new EnvelopeSigner(mallory, FOLDER_VERSION_ENVELOPE),
+    signer: new EnvelopeSigner(mallory, FOLDER_VERSION_ENVELOPE),
     exclusionReasonOf: () => undefined,
     neighbours: () => ['neighbour'],
     peerChanges: new ChangeSignal(),

@@ -5,7 +5,7 @@ describe('the saved state of a folder', () => {
   const folder = { peerId: 'ana', path: 'Work/notes', share: '0000000a' }
   const saved = new SavedFolders({
     placements: { of: () => [] },
-    placed: { localCopy: () => undefined, row: () => undefined },
+    downloadedFiles: { localCopy: () => undefined, row: () => undefined },
     files: { stat: async () => undefined },
     follows: () => [
       {

@@ -66,7 +66,7 @@ export class ReplicaCluster implements AsyncDisposable {
       compact: async () => undefined
     }
     // A fake signature: the envelope is prefixed with the signer's peer id.
-    const seal: ReplicaOrderSigner = {
+    const signer: ReplicaOrderSigner = {
       sign: async payload => new Uint8Array([...Buffer.from(peer), ...payload]),
       open: async envelope => ({
         signer: Buffer.from(envelope.subarray(0, peer.length)).toString(),
@@ -76,7 +76,7 @@ export class ReplicaCluster implements AsyncDisposable {
     const replicas = new ReplicaService({
       self: peer,
       links: this.#links(peer),
-      seals: { order: seal, revocation: seal },
+      signers: { order: signer, revocation: signer },
       tombstoneStore: { load: async () => [], update: async () => undefined },
       store,
       disk: this.#disk(peer),

@@ -283,7 +283,7 @@ export class VirtualSearches implements AsyncDisposable {
       },
       links: this.#linksOf(number),
       library: this.#libraryOf(number),
-      seal: {
+      signer: {
         sign: payload => signatureOf(node.id, payload),
         verify: (provider, payload, signature) => signatureOf(provider, payload).equals(signature)
       },

@@ -60,7 +60,7 @@ class Row {
       self: peerId(i),
       neighbours: links,
       links,
-      seal: {
+      signer: {
         sign: bytes => signature(peerId(i), bytes),
         verify: async (peer, bytes, given) => Buffer.from(given).equals(signature(peer, bytes))
       },
@@ -325,7 +325,7 @@ describe('a network-wide aggregate query', () => {
       self: peerId(0),
       neighbours: new TestLinks(peerId(0), () => {}),
       links: undefined,
-      seal: { sign: () => new Uint8Array(64), verify: async () => true },
+      signer: { sign: () => new Uint8Array(64), verify: async () => true },
       summaryOf: () => summarize([]),
       clock: completeClock({ now: () => 0 }),
       random: seededRandom(1)

@@ -48,7 +48,7 @@ export interface JobOptions {
     log: PieceLog | undefined
     /** The file's download fails after this long without a source, in ms. */
     patienceMs: number
-    placement: LocalCopyUpdater
+    updater: LocalCopyUpdater
   }
 }
 
@@ -78,10 +78,10 @@ export class DownloadJob implements Job {
   #preparing: Promise<void> | undefined
   #log: PieceLog | undefined
   #opening: Promise<PartFile | undefined> | undefined
-  #placement: LocalCopyUpdater | undefined
+  #updater: LocalCopyUpdater | undefined
   /** The file's destination: a path beside the requested one if an update finds a conflict. */
   #target: string
-  #traits: FileAttributes = {}
+  #attributes: FileAttributes = {}
   #size: number | null
   #bytesDone: number
   #lastSourceAt: number
@@ -92,7 +92,7 @@ export class DownloadJob implements Job {
     this.#task = task
     this.#options = options
     this.#ports = ports
-    this.#placement = options.folder?.placement
+    this.#updater = options.folder?.updater
     this.#target = task.target
     this.#size = task.size
     this.#bytesDone = task.bytesDone
@@ -124,7 +124,7 @@ export class DownloadJob implements Job {
 
   /** The plan for finalizing the file; undefined until the run is planned. */
   get copyUpdater(): LocalCopyUpdater | undefined {
-    return this.#placement
+    return this.#updater
   }
 
   /** Whether the job's outcome is already decided. */
@@ -223,15 +223,15 @@ export class DownloadJob implements Job {
       size,
       blocks: manifest.blocks,
       has: block => blocks.flags.has(block),
-      ...this.#traits,
+      ...this.#attributes,
       innerNodes: async () => manifest.innerNodes,
       read: block => part.read(block)
     }
   }
 
   /** The date and flags that the sources have reported. */
-  get traits(): FileAttributes {
-    return this.#traits
+  get attributes(): FileAttributes {
+    return this.#attributes
   }
 
   /**
@@ -250,8 +250,8 @@ export class DownloadJob implements Job {
       const result = await this.#finish(complete)
       if (this.#options.folder !== undefined) return result
 
-      await this.#placement?.finish()
-      return { ...result, updated: this.#placement?.report() }
+      await this.#updater?.finish()
+      return { ...result, updated: this.#updater?.report() }
     } finally {
       cancelTimer()
       if (this.#options.folder === undefined) this.#log?.close()
@@ -291,7 +291,7 @@ export class DownloadJob implements Job {
   async #finish(complete: Complete): Promise<DownloadedFile> {
     const [{ id }, size] = [this.#task, this.#size]
     const { files } = this.#ports
-    const [target, placement] = [this.#target, this.#placement as LocalCopyUpdater]
+    const [target, updater] = [this.#target, this.#updater as LocalCopyUpdater]
 
     if ('outcome' in complete) {
       await files.remove({ id, target })
@@ -299,10 +299,10 @@ export class DownloadJob implements Job {
     }
 
     const { manifest, part } = complete
-    placement.markFinalizing([target])
-    const how = await placement.prepareToFinalize(target, this.#traits)
+    updater.markFinalizing([target])
+    const how = await updater.prepareToFinalize(target, this.#attributes)
 
-    const { path, placed, stamp } = await part.finish(size ?? 0, how.onExists, how.traits)
+    const { path, placed, stamp } = await part.finish(size ?? 0, how.onExists, how.attributes)
     if (!placed) await files.remove({ id, target })
 
     const result: DownloadedFile = {
@@ -311,7 +311,7 @@ export class DownloadJob implements Job {
       manifest: manifest.blocks === 1 ? buildManifest(manifest.digests, size ?? 0) : manifest,
       outcome: placed ? 'written' : 'skipped'
     }
-    if (this.#options.folder === undefined) placement.onFinalized(target, result)
+    if (this.#options.folder === undefined) updater.onFinalized(target, result)
     return result
   }
 
@@ -446,13 +446,9 @@ export class DownloadJob implements Job {
       throw new NodeError({ code: 'conflict', message })
     }
 
-    const placement = await this.#ports.plan({ size })
-    this.#placement = placement
-    const [[missing], [existing], [failure]] = [
-      placement.missingFiles(),
-      placement.files(),
-      placement.failures()
-    ]
+    const updater = await this.#ports.plan({ size })
+    this.#updater = updater
+    const [[missing], [existing], [failure]] = [updater.missingFiles(), updater.files(), updater.failures()]
     if (failure !== undefined) throw failure
 
     this.#target = missing?.target ?? target
@@ -501,16 +497,16 @@ export class DownloadJob implements Job {
   async #storeBlock(
     { manifest, part, blocks }: Omit<Fetch, 'swarm'>,
     block: number,
-    { bytes, traits: stated }: Extract<BlockResponse, { kind: 'block' }>
+    { bytes, attributes: stated }: Extract<BlockResponse, { kind: 'block' }>
   ): Promise<boolean> {
     const { length } = bytes
-    const traits = this.#task.key === undefined ? stated : { ...stated, private: true }
-    if (traits?.private && !this.#traits.private) await part.makePrivate()
+    const attributes = this.#task.key === undefined ? stated : { ...stated, private: true }
+    if (attributes?.private && !this.#attributes.private) await part.makePrivate()
 
     if (!(await part.write(block, bytes, manifest.digest(block)))) return false
     if (blocks.flags.has(block)) return true
 
-    this.#traits = mergeFileAttributes(this.#traits, traits)
+    this.#attributes = mergeFileAttributes(this.#attributes, attributes)
     if (manifest.blocks === 1) this.#setSize(length)
 
     const now = this.#ports.clock.steadyNow()

@@ -73,7 +73,7 @@ export class FileJobs {
 
   async fetch(
     wanted: FileToFetch,
-    { isNew, placement }: FolderPlan,
+    { isNew, updater }: FolderPlan,
     signal: AbortSignal
   ): Promise<DownloadedFile> {
     if (this.#ports.isLost(wanted.cid)) throw lostFileError(wanted)
@@ -95,7 +95,7 @@ export class FileJobs {
       folder: {
         log: wanted.isLarge ? this.pieceLogOf(wanted) : undefined,
         patienceMs: FILE_TIMEOUT_MS,
-        placement
+        updater
       }
     }
 

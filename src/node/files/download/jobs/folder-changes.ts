@@ -31,9 +31,9 @@ const UNSETTLED: readonly RowState[] = [...RETRIED, 'edited', 'conflict', 'orpha
 export function baseVersionOf(
   record: DownloadRecord,
   copy: LocalCopy | undefined,
-  placed: DownloadedFileIndex
+  downloadedFiles: DownloadedFileIndex
 ): LocalVersion | undefined {
-  const isIndexedFolder = copy?.isFolder && !Iterator.from(placed.rows(copy.id)).next().done
+  const isIndexedFolder = copy?.isFolder && !Iterator.from(downloadedFiles.rows(copy.id)).next().done
   if (!isIndexedFolder) return undefined
 
   const isDifference =
@@ -41,15 +41,15 @@ export function baseVersionOf(
     copy.hasFinished === true &&
     !copy.isSelection &&
     record.names === undefined &&
-    placed.row(copy.id, '')?.wanted != null &&
+    downloadedFiles.row(copy.id, '')?.wanted != null &&
     String(copy.only?.typed) === String(record.only) &&
     mayReuseContent(copy.origin, record)
 
   return {
-    rowBySourcePath: source => placed.row(copy.id, source),
-    rowsByLocalPath: path => placed.rowsAt(copy.id, path),
+    rowBySourcePath: source => downloadedFiles.row(copy.id, source),
+    rowsByLocalPath: path => downloadedFiles.rowsAt(copy.id, path),
     ...(isDifference && {
-      directoryNode: (folder, slots) => placed.node(copy.id, folder, slots),
+      directoryNode: (folder, slots) => downloadedFiles.node(copy.id, folder, slots),
       only: copy.only?.inside
     })
   }
@@ -60,18 +60,18 @@ export function versionChangesOf(
   record: DownloadRecord,
   copy: LocalCopy,
   listing: FetchListing,
-  placed: DownloadedFileIndex
+  downloadedFiles: DownloadedFileIndex
 ): VersionChanges {
   const rows = new Map<string, DownloadedFileRow>()
   const hasRows = listing.hasBase
-  let { files } = placed.totals(copy.id)
+  let { files } = downloadedFiles.totals(copy.id)
   const want = (row: DownloadedFileRow, wanted: DownloadedFileRow['wanted']): void => {
     if (!isFolderRow(row)) files += Number(wanted !== null) - Number(row.wanted !== null)
     rows.set(row.source, { ...row, wanted })
   }
 
   for (const { source, path, isRenamed, cid, size } of [...listing.allFolders, ...listing.files]) {
-    const old = hasRows ? placed.row(copy.id, source) : undefined
+    const old = hasRows ? downloadedFiles.row(copy.id, source) : undefined
     want({ ...(old ?? newRow(source, path)), isRenamed }, { cid, size })
   }
 
@@ -86,9 +86,9 @@ export function versionChangesOf(
   const isOpen = (row: DownloadedFileRow): boolean =>
     !rows.has(row.source) && row.state !== 'kept' && (isFolderRow(row) || isSelected(row))
 
-  for (const row of removedRows(copy, listing, placed)) if (isOpen(row)) want(row, null)
+  for (const row of removedRows(copy, listing, downloadedFiles)) if (isOpen(row)) want(row, null)
   if (listing.isDifference)
-    for (const row of placed.rowsWithState(copy.id, copy.follow ? RETRIED : UNSETTLED))
+    for (const row of downloadedFiles.rowsWithState(copy.id, copy.follow ? RETRIED : UNSETTLED))
       if (isOpen(row)) want(row, row.wanted)
   if (copy.follow !== undefined && files > MAX_FOLLOWED_FILES) throw tooManyFilesError(record.name)
 
@@ -124,16 +124,16 @@ export function tooManyFilesError(name: string): NodeError {
 function* removedRows(
   { id }: LocalCopy,
   listing: FetchListing,
-  placed: DownloadedFileIndex
+  downloadedFiles: DownloadedFileIndex
 ): Iterable<DownloadedFileRow> {
   if (!listing.isDifference) {
     // The contents of an unread subfolder are not known yet.
-    if (listing.hasBase && listing.unread.length === 0) yield* placed.rows(id)
+    if (listing.hasBase && listing.unread.length === 0) yield* downloadedFiles.rows(id)
     return
   }
 
   for (const source of listing.removed) {
-    if (source.endsWith(posix.sep)) yield* placed.rows(id, source)
-    else yield* [placed.row(id, source)].filter(row => row !== undefined)
+    if (source.endsWith(posix.sep)) yield* downloadedFiles.rows(id, source)
+    else yield* [downloadedFiles.row(id, source)].filter(row => row !== undefined)
   }
 }

@@ -23,7 +23,7 @@ export class FolderFiles {
   readonly byCid = new Map<string, FileToFetch>()
   readonly placed = new Map<FileToFetch, FolderFile>()
   /** The metadata of the small files, as sent by their source, so that serving them needs no `stat`. */
-  readonly traits = new Map<FileToFetch, FileAttributes>()
+  readonly attributes = new Map<FileToFetch, FileAttributes>()
   readonly failed = new Map<FileToFetch, unknown>()
   /** For each cid, a file that this run has written. Equal files are copied from it. */
   readonly written = new Map<string, FileToFetch>()
@@ -71,14 +71,14 @@ export class FolderFiles {
     await Promise.allSettled(this.#inProgress.values())
   }
 
-  onFetched(wanted: FileToFetch, result: DownloadedFile, traits?: FileAttributes): void {
-    const file = this.plan.placement.onFinalized(wanted.target, result)
+  onFetched(wanted: FileToFetch, result: DownloadedFile, attributes?: FileAttributes): void {
+    const file = this.plan.updater.onFinalized(wanted.target, result)
     if (file === undefined) return void this.#skipped.add(wanted)
 
     this.bytesPlaced += file.manifest.size
     this.placed.set(wanted, file)
     if (result.outcome === 'written') this.written.set(wanted.cid, wanted)
-    if (traits !== undefined) this.traits.set(wanted, traits)
+    if (attributes !== undefined) this.attributes.set(wanted, attributes)
     this.failed.delete(wanted)
 
     this.small.markServable(wanted.path)

@@ -36,7 +36,7 @@ export interface FolderPlan extends Pick<FetchListing, 'nodes' | 'unread' | 'fol
   isNew: boolean
   /** Whether other downloaders form the same groups of small files, so that they can exchange those groups with this node. */
   isShared: boolean
-  placement: LocalCopyUpdater
+  updater: LocalCopyUpdater
   /** The files that have to be fetched. The large ones come last, in natural order. */
   files: FileToFetch[]
   /** The files that are already at their destination. */
@@ -51,7 +51,17 @@ export interface FolderPlan extends Pick<FetchListing, 'nodes' | 'unread' | 'fol
 export async function planFolder(
   record: DownloadRecord,
   pool: SourcePool,
-  { files, placed, findLocal, plan, listed, progress, onFilesListed, candidates, expectedPeers }: JobPorts,
+  {
+    files,
+    downloadedFiles,
+    findLocal,
+    plan,
+    listed,
+    progress,
+    onFilesListed,
+    candidates,
+    expectedPeers
+  }: JobPorts,
   { skipMissing, signal }: { skipMissing: boolean; signal: AbortSignal }
 ): Promise<FolderPlan> {
   // An update needs the complete listing before it removes anything.
@@ -64,11 +74,11 @@ export async function planFolder(
       return readFolder(cid, pool, findLocal, { signal, isOptional: mayMiss && cid !== record.cid, old })
     })
 
-  const copy = placed.localCopy(record.copy ?? record.id)
+  const copy = downloadedFiles.localCopy(record.copy ?? record.id)
   // When this node recovers its own share from followers, it signed the file names itself, so they are trusted and only Windows
   // needs their portable form.
   const names = record.recovery && sep === '/' ? { ...files, safeName: String } : files
-  const listing = await listFolder(record, read, names, baseVersionOf(record, copy, placed))
+  const listing = await listFolder(record, read, names, baseVersionOf(record, copy, downloadedFiles))
   const exceedsFollowLimit = copy?.follow !== undefined && listing.files.length > MAX_FOLLOWED_FILES
   if (exceedsFollowLimit) throw tooManyFilesError(record.name)
 
@@ -86,18 +96,18 @@ export async function planFolder(
   const folder = await files.openFolder(record.path ?? record.target, privateFolders.includes(''))
   progress.updateRecord({ path: folder.path, ...(folder.isNew && { madeFolder: true }) })
 
-  const placement = await plan({ ...folder, listing })
+  const updater = await plan({ ...folder, listing })
   for (const inside of privateFolders)
-    if (!(await placement.isProtected(inside))) await files.openFolder(join(folder.path, inside), true)
+    if (!(await updater.isProtected(inside))) await files.openFolder(join(folder.path, inside), true)
 
   const firstNodes = new Map(
     listing.files.flatMap(({ cid, firstNode }) => (firstNode ? [[cid, firstNode]] : []))
   )
-  const wanted = placement.missingFiles().map(({ row, target }) => wantedFile(row, target, firstNodes))
-  const existing = placement.files()
+  const wanted = updater.missingFiles().map(({ row, target }) => wantedFile(row, target, firstNodes))
+  const existing = updater.files()
   const isShared = listing.hasAllFiles && record.selection === undefined
   const bytesThere = isDifference
-    ? placed.totals(placement.copy.id).bytes - bytesOf(wanted)
+    ? downloadedFiles.totals(updater.copy.id).bytes - bytesOf(wanted)
     : bytesOf(existing.map(({ manifest }) => manifest))
 
   const all = isDifference ? wanted : listing.allFiles
@@ -117,7 +127,7 @@ export async function planFolder(
     unread,
     folders,
     isShared,
-    placement,
+    updater,
     files: [...small, ...large.sort((a, b) => compareNames(a.path, b.path))],
     there: existing,
     bytesThere,

@@ -18,17 +18,17 @@ const MAX_LISTED = 1_000
 /** Returns the result of a folder download. Also creates the empty folders. */
 export async function resultOf(
   plan: FolderPlan,
-  { files, placed }: JobPorts,
+  { files, downloadedFiles }: JobPorts,
   signal: AbortSignal
 ): Promise<DownloadedFolder> {
-  const { path, folders, nodes, placement } = plan
-  const { copy } = placement
-  const renamed = renamedFilesIn(copy, placed, copy.follow && MAX_LISTED)
-  for (const { source, path } of placement.numberedFiles())
+  const { path, folders, nodes, updater } = plan
+  const { copy } = updater
+  const renamed = renamedFilesIn(copy, downloadedFiles, copy.follow && MAX_LISTED)
+  for (const { source, path } of updater.numberedFiles())
     renamed.push({ name: unescapeSourcePath(source), path, reason: 'exists' })
 
   for (const folder of folders.filter(({ isEmpty }) => isEmpty)) {
-    if (await placement.isProtected(folder.path)) continue
+    if (await updater.isProtected(folder.path)) continue
     signal.throwIfAborted()
     const opened = await files.openFolder(join(path, folder.path))
     if (basename(opened.path) !== posix.basename(folder.path))
@@ -37,14 +37,14 @@ export async function resultOf(
 
   return {
     path,
-    files: placement.files(),
-    isAllFound: plan.files.length + placement.skippedPaths().length === 0 && plan.there.length > 0,
+    files: updater.files(),
+    isAllFound: plan.files.length + updater.skippedPaths().length === 0 && plan.there.length > 0,
     nodes,
     renamed: [...new Map(renamed.map(each => [each.name, each])).values()],
-    skipped: placement.skippedPaths(),
-    updated: placement.report(),
-    trash: await placement.trashFolderIfUsed(),
-    failure: withChangeCounts(failureOf(plan), copy.follow ? undefined : placement.report())
+    skipped: updater.skippedPaths(),
+    updated: updater.report(),
+    trash: await updater.trashFolderIfUsed(),
+    failure: withChangeCounts(failureOf(plan), copy.follow ? undefined : updater.report())
   }
 }
 
@@ -70,8 +70,8 @@ function withChangeCounts(
  * Any other error in a single file fails the download.
  */
 export function failureOf(plan: FolderPlan): NodeError | undefined {
-  const all = plan.placement.failures()
-  const { confirmation } = plan.placement
+  const all = plan.updater.failures()
+  const { confirmation } = plan.updater
   const first =
     all.find(isUnavailableError) ??
     all.find(error => reasonOf(error) === 'disk-full') ??

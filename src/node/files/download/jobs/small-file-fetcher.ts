@@ -169,7 +169,8 @@ export class SmallFileFetcher {
       const local = await findLocal(file.cid)
       const bytes = await local?.read(0).catch(onError)
       const leaf =
-        bytes && smallFileContentOf({ bytes: new Uint8Array(bytes), traits: mergeFileAttributes({}, local) })
+        bytes &&
+        smallFileContentOf({ bytes: new Uint8Array(bytes), attributes: mergeFileAttributes({}, local) })
       if (leaf && leaf.manifest.root === file.cid) leaves.set(file, leaf)
     }
 
@@ -183,15 +184,15 @@ export class SmallFileFetcher {
   ): Promise<void> {
     if (wanted.length === 0) return
 
-    const { placement } = this.#files.plan
-    placement.markFinalizing(wanted.map(({ target }) => target))
+    const { updater } = this.#files.plan
+    updater.markFinalizing(wanted.map(({ target }) => target))
 
     const batch: Array<SmallFile & { file: FileToFetch }> = []
     for (const file of wanted) {
       const { target } = file
-      const { bytes, traits } = leaves.get(file) as SmallFileContent
-      const placeOptions = await placement
-        .prepareToFinalize(target, traits)
+      const { bytes, attributes } = leaves.get(file) as SmallFileContent
+      const placeOptions = await updater
+        .prepareToFinalize(target, attributes)
         .catch(error => this.#files.onFailure(file, error))
       if (placeOptions) batch.push({ id: this.#record.id, target, bytes, ...placeOptions, file })
     }
@@ -199,13 +200,13 @@ export class SmallFileFetcher {
     const results = batch.length === 0 ? [] : await this.#ports.files.finalizeSmallFiles(batch)
     for (const [i, result] of results.entries()) {
       const { file } = batch[i] as (typeof batch)[number]
-      const { manifest, traits } = leaves.get(file) as SmallFileContent
+      const { manifest, attributes } = leaves.get(file) as SmallFileContent
       if (result instanceof NodeError) this.#files.onFailure(file, result)
       else
         this.#files.onFetched(
           file,
           { ...result, manifest, outcome: result.placed ? 'written' : 'skipped' },
-          traits
+          attributes
         )
     }
   }

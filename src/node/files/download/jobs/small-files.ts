@@ -25,7 +25,7 @@ export interface SingleBlockFile {
 }
 
 /** The verified content of a small file. */
-export interface SmallFileContent extends Pick<SmallFile, 'bytes' | 'traits'> {
+export interface SmallFileContent extends Pick<SmallFile, 'bytes' | 'attributes'> {
   manifest: Manifest
 }
 
@@ -114,9 +114,9 @@ async function fetchGroup(
 
 export function smallFileContentOf({
   bytes,
-  traits
-}: Pick<SmallFileContent, 'bytes' | 'traits'>): SmallFileContent {
-  return { bytes, traits, manifest: buildManifest(sha256(bytes), Math.min(bytes.length, BLOCK_BYTES)) }
+  attributes
+}: Pick<SmallFileContent, 'bytes' | 'attributes'>): SmallFileContent {
+  return { bytes, attributes, manifest: buildManifest(sha256(bytes), Math.min(bytes.length, BLOCK_BYTES)) }
 }
 
 /**

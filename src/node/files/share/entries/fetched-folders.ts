@@ -17,7 +17,7 @@ import type { SavedShare } from '../share-ports.ts'
 const MAX_FOLDERS = 256
 
 export interface FetchedFoldersPorts {
-  holdings: LocalContentRegistry
+  localContent: LocalContentRegistry
   holdOptions: LocalContentOptions
   folders: FolderStore
   /** Called when `saved` has changed. */
@@ -97,7 +97,7 @@ export class FetchedFolders {
     const complete = [...this.#known.values()].filter(
       ({ path, files }) => folderAt(path) !== undefined && files.every(({ cid }) => isPresent(cid))
     )
-    this.#held = this.#ports.holdings.register(
+    this.#held = this.#ports.localContent.register(
       { folders: complete.flatMap(({ folders }) => folders) },
       this.#ports.holdOptions
     )

@@ -309,7 +309,7 @@ export class ShareEntries implements ListedContent {
   withRootCidFields(view: Share): Share {
     const cid = this.root?.cid ?? this.folder.cid ?? null
     const isAlsoPublic =
-      view.to !== 'all' && view.bytes > 0 && cid !== null && this.#ports.holdings.isPublic(cid)
+      view.to !== 'all' && view.bytes > 0 && cid !== null && this.#ports.localContent.isPublic(cid)
     const remarks = isAlsoPublic ? [...view.remarks, ALSO_PUBLIC_REMARK] : view.remarks
     return { ...view, cid, remarks, ...(this.oldRows.isOffline && { files: 0, bytes: 0, hashed: 0 }) }
   }
@@ -409,7 +409,7 @@ export class ShareEntries implements ListedContent {
       this.#share.onRowChanged?.(path, row !== undefined && !row.withheld)
     // An error on the whole share prevents a folder version from being signed while index rows may be wrong.
     if (error !== undefined) files.addError({ path: '', ...problemOf(error) })
-    this.#ports.holdings.onRowsChanged([...removed, ...added], removed.length > 0)
+    this.#ports.localContent.onRowsChanged([...removed, ...added], removed.length > 0)
     if (!signal.aborted) onChange()
   }
 }

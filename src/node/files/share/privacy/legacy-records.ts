@@ -61,12 +61,12 @@ export function withPrivatePaths(share: SavedShare, paths: readonly PrivatePath[
  * Yields the private paths from the index of downloaded files. Earlier releases recorded no paths outside shares, but that index
  * knows where private downloads were saved.
  */
-export function* privatePathsOfDownloads(placed: DownloadedFileIndex): Generator<PrivatePath> {
-  for (const { id, root, origin, follow } of placed.copies()) {
+export function* privatePathsOfDownloads(downloadedFiles: DownloadedFileIndex): Generator<PrivatePath> {
+  for (const { id, root, origin, follow } of downloadedFiles.copies()) {
     if (!origin?.startsWith('from ')) continue
     if (follow !== undefined) yield { kind: 'follow', path: root, at: 0 }
     else
-      for (const row of placed.rows(id))
+      for (const row of downloadedFiles.rows(id))
         if (row.written !== null && !row.isUsers && !isFolderRow(row))
           yield { kind: 'file', path: join(root, savedPathOf(row)), at: 0 }
   }

@@ -41,8 +41,8 @@ export interface PrivacyLedgerPorts {
   store: PrivacyLedgerStore
   scanner: Pick<ShareScanner, 'inspect' | 'metadata'>
   cache: Pick<HashCache, 'lookup'>
-  holdings: Pick<LocalContentRegistry, 'isPublic' | 'isSharedAt'>
-  placed: DownloadedFileIndex
+  localContent: Pick<LocalContentRegistry, 'isPublic' | 'isSharedAt'>
+  downloadedFiles: DownloadedFileIndex
   clock: Clock
   destinations: Pick<Destinations, 'follows'>
   downloadsFolder?: string
@@ -106,7 +106,7 @@ export class PrivacyLedger {
     this.#ports = ports
     this.#paths = new PrivatePaths(ports.store)
     this.#locations = new FileLocations(ports, this.#paths, this.#stopping.signal)
-    this.#files = new PrivateFiles(ports.store, this.#locations, cid => ports.holdings.isPublic(cid))
+    this.#files = new PrivateFiles(ports.store, this.#locations, cid => ports.localContent.isPublic(cid))
   }
 
   /** @throws NodeError `disk` */
@@ -265,13 +265,13 @@ export class PrivacyLedger {
     { id, target }: { id: string; target: string },
     expected: readonly string[] = []
   ): Promise<void> {
-    const { store, scanner, holdings, destinations } = this.#ports
+    const { store, scanner, localContent, destinations } = this.#ports
     const path = await realPathAllowingMissing(target, scanner)
     const file = await scanner.metadata(path)
     const arrival = this.#newArrivalAt(target, path)
     const key = { kind: 'download', download: id, path } as const
     const record = this.#paths.get(key) ?? { ...key, ...arrival, shared: file && [this.#cachedCid(file)] }
-    const secrets = expected.filter(cid => !holdings.isPublic(cid))
+    const secrets = expected.filter(cid => !localContent.isPublic(cid))
     this.#paths.put(record)
     if (destinations.follows.has(target)) this.#paths.addMissing([{ kind: 'follow', path, ...arrival }])
     this.#active.add(path)
@@ -290,7 +290,7 @@ export class PrivacyLedger {
     { id = '', target }: { id?: string; target: string },
     written: ReadonlyArray<{ path: string; cid: string }>
   ): Promise<void> {
-    const { store, scanner, holdings } = this.#ports
+    const { store, scanner, localContent } = this.#ports
     const real = await realPathAllowingMissing(target, scanner)
     const arrival = this.#newArrivalAt(target, real)
     const files: FileWithCid[] = []
@@ -299,7 +299,7 @@ export class PrivacyLedger {
       const file = await scanner.metadata(await realPath(path))
       if (file === undefined) return
       // A file that already existed at the destination and was shared there stays shared.
-      if (arrival.allowedIn !== undefined || !holdings.isSharedAt(cid, file.absolute))
+      if (arrival.allowedIn !== undefined || !localContent.isSharedAt(cid, file.absolute))
         files.push({ file, cid })
     })
     const isFollow = this.#paths.get({ kind: 'follow', path: real }) !== undefined
@@ -418,7 +418,7 @@ export class PrivacyLedger {
     const { store } = this.#ports
     const placed: PrivatePath[] = []
     const realPath = this.#realPaths()
-    for (const record of store.hasPaths ? [] : [...privatePathsOfDownloads(this.#ports.placed)]) {
+    for (const record of store.hasPaths ? [] : [...privatePathsOfDownloads(this.#ports.downloadedFiles)]) {
       const path = await realPath(record.path)
       const isInShare = shares.some(share => containsRealPath(share.path, path))
       if (record.kind === 'follow' || !isInShare) placed.push({ ...record, path })

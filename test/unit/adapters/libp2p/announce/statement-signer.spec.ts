@@ -10,9 +10,9 @@ describe('Ed25519Signer', () => {
       string,
       string
     ]
-    const seal = new Ed25519Signer(key)
+    const signer = new Ed25519Signer(key)
     const bytes = Uint8Array.of(1, 2, 3)
-    const signature = seal.sign(bytes)
+    const signature = signer.sign(bytes)
     assert.equal(signature.length, 64)
     const verify = (signer: string, data: Uint8Array, sign: Uint8Array) =>
       new Ed25519Signer(other).verify(signer, data, sign)

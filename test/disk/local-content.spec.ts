@@ -42,7 +42,7 @@ const BIG = Buffer.concat([Buffer.alloc(2 * BLOCK_BYTES, 1), Buffer.from('tail')
 
 describe('LocalContentRegistry', () => {
   const test = perTest()
-  const holdings = (digests?: Uint8Array) => {
+  const localContent = (digests?: Uint8Array) => {
     const reader = new DiskReader(() => digests)
     test.use({ [Symbol.asyncDispose]: () => reader.stop() })
     return new LocalContentRegistry('me', reader)
@@ -52,7 +52,7 @@ describe('LocalContentRegistry', () => {
     await using folder = await temporaryFolder()
     const { root } = manifestOf(Buffer.from('x'))
     const file = await currentMetadata(await folder.write('a', 'x'))
-    const files = holdings()
+    const files = localContent()
     const shared = hold(files, root, file)
     const sent = hold(files, root, file, requester => requester === 'ann')
     const restricted = () =>
@@ -69,7 +69,7 @@ describe('LocalContentRegistry', () => {
     await using folder = await temporaryFolder()
     const manifest = manifestOf(BIG)
     const file = await currentMetadata(await folder.write('big.bin', BIG))
-    const files = holdings(manifest.digests)
+    const files = localContent(manifest.digests)
     hold(files, manifest.root, file)
     const served = await files.find(manifest.root, 'ann')
     assert.ok(served != null)
@@ -89,16 +89,16 @@ describe('LocalContentRegistry', () => {
     await using folder = await temporaryFolder()
     const { root: cid } = manifestOf(Buffer.from('x'))
     const file = await currentMetadata(await folder.write('a', 'x'))
-    const files = holdings()
+    const files = localContent()
     hold(files, cid, file, () => true)
-    files.register({ files: [{ cid, file, traits: { private: true } }] }, { audience: () => true })
+    files.register({ files: [{ cid, file, attributes: { private: true } }] }, { audience: () => true })
     assert.equal((await files.find(cid, 'ann'))?.private, true)
   })
 
   it('serves an empty file', async () => {
     await using folder = await temporaryFolder()
     const { root } = manifestOf(new Uint8Array(0))
-    const files = holdings()
+    const files = localContent()
     hold(files, root, await currentMetadata(await folder.write('empty', '')))
     const served = await files.find(root, 'ann')
     assert.equal((await served!.read(0)).length, 0)
@@ -108,7 +108,7 @@ describe('LocalContentRegistry', () => {
   it('serves a restricted file only to its audience, and a public file with the same cid to other peers', async () => {
     await using folder = await temporaryFolder()
     const { root } = manifestOf(Buffer.from('x'))
-    const files = holdings()
+    const files = localContent()
     hold(
       files,
       root,
@@ -142,7 +142,7 @@ describe('LocalContentRegistry', () => {
       const { root } = manifestOf(MEDIUM)
       const file = await currentMetadata(await folder.write('a', MEDIUM))
       await utimes(file.absolute, 1_000, 1_000)
-      const files = holdings()
+      const files = localContent()
       hold(files, root, await currentMetadata(file.absolute))
       const served = await files.find(root, 'ann')
       await served!.read(0)
@@ -155,7 +155,7 @@ describe('LocalContentRegistry', () => {
   it('looks up many small files concurrently, and omits those that were changed or deleted', async () => {
     await using folder = await temporaryFolder()
     const names = Array.from({ length: 200 }, (_, i) => `file ${i}`)
-    const files = holdings()
+    const files = localContent()
     const roots = names.map(each => manifestOf(Buffer.from(each)).root)
     for (const [i, each] of names.entries())
       hold(files, roots[i] as string, await currentMetadata(await folder.write(each)))
@@ -175,7 +175,7 @@ describe('LocalContentRegistry', () => {
     requires(this, 'POSIX tools')
     await using folder = await temporaryFolder()
     const [small, large] = [await folder.write('small'), await folder.write('large', MEDIUM)]
-    const files = holdings()
+    const files = localContent()
     const roots = [manifestOf(Buffer.from('small')).root, manifestOf(MEDIUM).root] as const
     hold(files, roots[0], await currentMetadata(small))
     hold(files, roots[1], await currentMetadata(large))
@@ -190,7 +190,7 @@ describe('LocalContentRegistry', () => {
     requires(this, 'POSIX tools')
     await using folder = await temporaryFolder()
     const path = await folder.write('large', MEDIUM)
-    const files = holdings()
+    const files = localContent()
     const { root } = manifestOf(MEDIUM)
     hold(files, root, await currentMetadata(path))
     const served = await files.find(root, 'ann')
@@ -203,7 +203,7 @@ describe('LocalContentRegistry', () => {
     await using folder = await temporaryFolder()
     const { root } = manifestOf(MEDIUM)
     const file = await currentMetadata(await folder.write('a', MEDIUM))
-    const files = holdings()
+    const files = localContent()
     hold(files, root, file)
     const served = await files.find(root, 'ann')
     await unlink(file.absolute)
@@ -216,7 +216,7 @@ describe('LocalContentRegistry', () => {
   it('refuses to build inner DAG nodes from digests that do not match the cid', async () => {
     await using folder = await temporaryFolder()
     const manifest = manifestOf(BIG)
-    const files = holdings(new Uint8Array(96))
+    const files = localContent(new Uint8Array(96))
     hold(files, manifest.root, await currentMetadata(await folder.write('a', BIG)))
     await assert.rejects((await files.find(manifest.root, 'ann'))!.innerNodes(), isFault('changed'))
   })
@@ -225,7 +225,7 @@ describe('LocalContentRegistry', () => {
     await using folder = await temporaryFolder()
     const { root } = manifestOf(MEDIUM)
     const file = await currentMetadata(await folder.write('a', MEDIUM))
-    const files = holdings()
+    const files = localContent()
     hold(files, root, file)
     const served = await files.find(root, 'ann')
     await served!.read(0)
