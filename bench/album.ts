@@ -1,5 +1,6 @@
 /**
- * Measures browsing a peer's photos and playing its music in Chromium, over a 2 Mbit/s uplink. Needs root to shape the link.
+ * Measures browsing a peer's photos and playing its music in Chromium, over a 2 Mbit/s uplink. Needs root to
+ * shape the link.
  *
  *   npm run bench -- album
  */

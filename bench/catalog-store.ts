@@ -1,6 +1,6 @@
 /**
- * The child process of the `catalog` benchmark. Fills a file index with synthetic rows, reopens it, queries it, and prints one
- * line of JSON.
+ * The child process of the `catalog` benchmark. Fills a file index with synthetic rows, reopens it, queries
+ * it, and prints one line of JSON.
  */
 
 import { statSync } from 'node:fs'

@@ -1,8 +1,8 @@
 /**
- * Measures sending with a code between two computers without a running node, beside croc if it is installed: `npm run bench --
- * code [--runs 3] [--cases small,large,photos,files] [--against CHECKOUT]`. Reports the time until the code appears, and the time
- * of the receiver's whole command. Each run starts with new home folders. The computers are network namespaces on one switch, so
- * it needs Linux, root and `ip`.
+ * Measures sending with a code between two computers without a running node, beside croc if it is installed:
+ * `npm run bench -- code [--runs 3] [--cases small,large,photos,files] [--against CHECKOUT]`. Reports the
+ * time until the code appears, and the time of the receiver's whole command. Each run starts with new home
+ * folders. The computers are network namespaces on one switch, so it needs Linux, root and `ip`.
  */
 import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
@@ -125,7 +125,10 @@ async function transfer(contender: Contender, path: string, lan: Lan, folder: st
   return { codeSeconds, receiveSeconds }
 }
 
-/** Runs a command on a host, in a home folder. @param cache - the folder for the compile cache, which all runs share */
+/**
+ * Runs a command on a host, in a home folder.
+ * @param cache - the folder for the compile cache, which all runs share
+ */
 function run({ namespace }: LanHost, command: string[], home: string, cache: string) {
   const child = spawn('ip', ['netns', 'exec', namespace, ...command], {
     cwd: home,

@@ -1,7 +1,8 @@
 /**
- * Compares the sweeps of real nodes in one process with the simulator's, on the topology that the real nodes have formed: `npm
- * run bench -- flood-parity [--nodes 300]`. Fails if the number of nodes reached or of query messages differs by more than 15 %.
- * The real nodes share nothing, and so send no receipts: exchanging 300 catalogs in one process takes too long.
+ * Compares the sweeps of real nodes in one process with the simulator's, on the topology that the real nodes
+ * have formed: `npm run bench -- flood-parity [--nodes 300]`. Fails if the number of nodes reached or of
+ * query messages differs by more than 15 %. The real nodes share nothing, and so send no receipts: exchanging
+ * 300 catalogs in one process takes too long.
  */
 
 import assert from 'node:assert/strict'
@@ -23,7 +24,9 @@ const SMALL_NETWORK = 0
 /** The time for the links' rate limits to recover, in ms. */
 const RECOVERY_MS = 10_000
 
-/** `copies` counts query messages. `messages` counts all messages on the search links, except pings and pongs. */
+/**
+ * `copies` counts query messages. `messages` counts all messages on the search links, except pings and pongs.
+ */
 type SweepCounts = Record<'nodes' | 'copies' | 'messages', number>
 
 export async function main(args: string[]): Promise<void> {

@@ -1,5 +1,6 @@
 /**
- * Measures the cost of one change for the author and a follower as the folder grows. Needs Linux, root and iproute2.
+ * Measures the cost of one change for the author and a follower as the folder grows. Needs Linux, root and
+ * iproute2.
  *
  *   npm run bench -- follow-scale [--files 1000,100000] [--layouts nested,flat] [--edits 20]
  */
@@ -108,7 +109,10 @@ function bytesIn(data: string): number {
   return readdirSync(data, { recursive: true, encoding: 'utf8' }).reduce((sum, name) => sum + sizeOf(name), 0)
 }
 
-/** Returns a database's size after a checkpoint, from the page counts in the commit frames of its write-ahead log. */
+/**
+ * Returns a database's size after a checkpoint, from the page counts in the commit frames of its write-ahead
+ * log.
+ */
 function checkpointedSize(wal: string): number {
   const [header, frameHeader] = [32, 24]
   const log = readFileSync(wal)

@@ -1,6 +1,7 @@
 /**
- * Compares p2pnode with Syncthing, with one author and five followers in network namespaces: the time of the first sync, and the
- * time until every follower has applied a change. Needs Linux, root, and Debian's iproute2 and syncthing.
+ * Compares p2pnode with Syncthing, with one author and five followers in network namespaces: the time of the
+ * first sync, and the time until every follower has applied a change. Needs Linux, root, and Debian's
+ * iproute2 and syncthing.
  *
  *   npm run bench -- follow [--programs p2pnode,restricted,syncthing] [--files 10000] [--followers 5] [--runs 3]
  *     [--against CHECKOUT]
@@ -19,11 +20,17 @@ import { median } from './transfer/peers.ts'
 
 const FOLDERS = 100
 const FILE_BYTES = 4_000
-/** Traffic is counted for this long after a change is applied, to include the followers' announcements of their local copies. */
+/**
+ * Traffic is counted for this long after a change is applied, to include the followers' announcements of
+ * their local copies.
+ */
 const SETTLE_MS = 8_000
 const QUIET_BYTES = 20_000
 
-/** Starts the author and resolves when it is ready. @returns a function that starts the followers and returns their folders */
+/**
+ * Starts the author and resolves when it is ready.
+ * @returns a function that starts the followers and returns their folders
+ */
 type Start = (...args: Parameters<typeof startSyncthing>) => Promise<() => Promise<string[]>>
 /** Changes the folder, and returns a function that checks whether a local copy has that change. */
 type Change = (folder: string) => (copy: string) => boolean

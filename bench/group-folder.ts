@@ -1,6 +1,6 @@
 /**
- * Measures a group folder that members in network namespaces fill: the time until every member has every file, and until a new
- * photo reaches every member. Needs Linux, root and iproute2.
+ * Measures a group folder that members in network namespaces fill: the time until every member has every
+ * file, and until a new photo reaches every member. Needs Linux, root and iproute2.
  *
  *   npm run bench -- group-folder [--members 10] [--files 500] [--runs 3]
  */

@@ -1,6 +1,7 @@
 /**
- * Measures which network path transfers take between two home networks, and their speed: `npm run bench -- homes [--delay MS]
- * [--mb 300]`. Emulates the Internet with network namespaces, so it needs Linux, root, `ip`, `nft` and `miniupnpd`.
+ * Measures which network path transfers take between two home networks, and their speed:
+ * `npm run bench -- homes [--delay MS] [--mb 300]`. Emulates the Internet with network namespaces, so it
+ * needs Linux, root, `ip`, `nft` and `miniupnpd`.
  */
 import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'

@@ -1,7 +1,7 @@
 /**
- * Measures the traffic of idle Internet groups: `npm run bench -- internet-idle [--beside OTHER/bin/p2pnode] [--settle 65]
- * [--seconds 600]`. All groups run concurrently on one private DHT, each member in its own home network. Needs Linux, root, `ip`
- * and `nft`.
+ * Measures the traffic of idle Internet groups: `npm run bench -- internet-idle [--beside OTHER/bin/p2pnode]
+ * [--settle 65] [--seconds 600]`. All groups run concurrently on one private DHT, each member in its own home
+ * network. Needs Linux, root, `ip` and `nft`.
  */
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
@@ -88,7 +88,10 @@ interface Member {
   cli(...args: string[]): Promise<string>
 }
 
-/** Invites `member` to the founder's group. @returns the time from joining until the member is connected, in seconds */
+/**
+ * Invites `member` to the founder's group.
+ * @returns the time from joining until the member is connected, in seconds
+ */
 async function admit(founder: Member, member: Member): Promise<number> {
   const { link } = JSON.parse(await founder.cli('group', 'invite', 'member'))
   const start = performance.now()
@@ -107,7 +110,9 @@ async function rateOf({ bytes }: Member, seconds: number): Promise<number> {
   return Math.round((bytes() - before) / seconds)
 }
 
-/** Returns the bytes sent and received on a router's WAN interface, including Ethernet, IP and UDP headers. */
+/**
+ * Returns the bytes sent and received on a router's WAN interface, including Ethernet, IP and UDP headers.
+ */
 function wanBytes(router: string): number {
   const json = execFileSync('ip', ['-n', router, '-json', '-stats', 'link', 'show', 'wan'], {
     encoding: 'utf8'

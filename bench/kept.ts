@@ -1,6 +1,6 @@
 /**
- * Measures a group member that stores the kept lists of several offline members: its memory and disk usage, and the time of a
- * search and a listing. Needs Linux.
+ * Measures a group member that stores the kept lists of several offline members: its memory and disk usage,
+ * and the time of a search and a listing. Needs Linux.
  *
  *   npm run bench -- kept [--members 5] [--files 100000]
  */

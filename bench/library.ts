@@ -1,6 +1,6 @@
 /**
- * Measures searches of a library that is too large to cache, three hops away: `npm run bench -- library [--files 100000] [--runs
- * 5]`.
+ * Measures searches of a library that is too large to cache, three hops away:
+ * `npm run bench -- library [--files 100000] [--runs 5]`.
  */
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

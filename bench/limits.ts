@@ -1,7 +1,7 @@
 /**
- * Checks the performance limits that the tests omit, and prints each measurement with its limit: `npm run bench -- limits
- * [PART...]`. Run it on an idle machine. Exits with 1 if a limit is exceeded. `lan` and `multicast` need root, and `idle` needs
- * Linux.
+ * Checks the performance limits that the tests omit, and prints each measurement with its limit:
+ * `npm run bench -- limits [PART...]`. Run it on an idle machine. Exits with 1 if a limit is exceeded. `lan`
+ * and `multicast` need root, and `idle` needs Linux.
  */
 import { randomBytes } from 'node:crypto'
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises'
@@ -137,7 +137,10 @@ async function cpuTicks(nodes: readonly ProcessNode[]): Promise<number> {
   return ticks
 }
 
-/** Shares a new folder of `count` files. This adds `count + 1` catalog entries, because the folder has one too. */
+/**
+ * Shares a new folder of `count` files. This adds `count + 1` catalog entries, because the folder has one
+ * too.
+ */
 async function shareFiles(node: TestNode, count: number, name = 'shared'): Promise<string> {
   const folder = join(node.folder, name)
   await mkdir(folder)

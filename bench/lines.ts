@@ -1,7 +1,7 @@
 /**
- * Measures transfers over shaped links in network namespaces, compared with curl, libtorrent and rsync. Needs Linux, root, and
- * Debian's iproute2, nftables, curl, rsync and python3-libtorrent. If the kernel lacks netem, it also needs vde-switch and
- * vde-wirefilter.
+ * Measures transfers over shaped links in network namespaces, compared with curl, libtorrent and rsync. Needs
+ * Linux, root, and Debian's iproute2, nftables, curl, rsync and python3-libtorrent. If the kernel lacks
+ * netem, it also needs vde-switch and vde-wirefilter.
  *
  *   npm run bench -- lines [--scenario slow,outage,queue,crowd,changes] [--kbit 128,1000,50000] [--rtt 40,300] [--seconds 90]
  *                          [--paths curl,tcp,punched,dht,webrtc,relay] [--content file,photos] [--downloaders 10,20] [--runs

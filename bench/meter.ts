@@ -43,7 +43,9 @@ export async function costOf(pid: number): Promise<Cost> {
   return { cpuSeconds: await cpuSeconds(pid), peakMiB: await memoryMiB(pid, 'VmHWM') }
 }
 
-/** Returns the anonymous resident memory. This excludes mapped files, which all processes of a program share. */
+/**
+ * Returns the anonymous resident memory. This excludes mapped files, which all processes of a program share.
+ */
 export function privateMiB(pid: number): Promise<number> {
   return memoryMiB(pid, 'RssAnon')
 }

@@ -1,6 +1,6 @@
 /**
- * Generates file names like those of a file-sharing network. Each has five words, and word k has a frequency proportional to 1 /
- * k^0.9.
+ * Generates file names like those of a file-sharing network. Each has five words, and word k has a frequency
+ * proportional to 1 / k^0.9.
  */
 import { hash } from 'node:crypto'
 import type { Entry } from '../src/wire/entry.ts'

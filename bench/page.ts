@@ -1,8 +1,9 @@
 /**
- * Measures the web page with large lists: `npm run bench -- page`. Runs Chromium against the real API with a fake node.
+ * Measures the web page with large lists: `npm run bench -- page`. Runs Chromium against the real API with a
+ * fake node.
  *
- * Prints the longest task of the page's main thread, in ms of thread CPU time, which other programs do not affect, and the number
- * of rows in the DOM afterwards.
+ * Prints the longest task of the page's main thread, in ms of thread CPU time, which other programs do not
+ * affect, and the number of rows in the DOM afterwards.
  */
 import type { Browser, Page } from 'playwright-core'
 import { buildApi } from '../src/adapters/http/index.ts'
@@ -146,7 +147,10 @@ function clickLatencyMs(page: Page, selector: string): Promise<number> {
   })`)
 }
 
-/** Returns the time from navigation until the search field and the first peer are rendered, with an empty browser cache. */
+/**
+ * Returns the time from navigation until the search field and the first peer are rendered, with an empty
+ * browser cache.
+ */
 async function usableMs(browser: Browser, url: string): Promise<number> {
   const page = await openPage(browser, url)
   await page.locator('.islands li').first().waitFor()

@@ -1,6 +1,6 @@
 /**
- * Measures the program's fixed overhead: `npm run bench -- program [--runs 15] [--files 100000]`. Covers short commands, startup,
- * an idle node and its API. Reads /proc, so it needs Linux.
+ * Measures the program's fixed overhead: `npm run bench -- program [--runs 15] [--files 100000]`. Covers
+ * short commands, startup, an idle node and its API. Reads /proc, so it needs Linux.
  */
 import { execFile } from 'node:child_process'
 import { once } from 'node:events'
@@ -57,7 +57,10 @@ async function measureCommands(data: string, runs: number): Promise<void> {
     console.log(`${name}: ${median(times).toFixed(0)} ms, ${(median(times) / baseline).toFixed(2)} times`)
 }
 
-/** Measures an idle node with open event streams. An open web page holds one stream, and sends no requests while idle. */
+/**
+ * Measures an idle node with open event streams. An open web page holds one stream, and sends no requests
+ * while idle.
+ */
 async function measureIdle(node: ProcessNode, { url, token }: ApiAccess): Promise<void> {
   await sleep(IDLE_MS)
   const agent = new Agent()

@@ -5,7 +5,10 @@ import { execFileSync } from 'node:child_process'
 import { resolve } from 'node:path'
 import { BIN } from '../src/testnet/index.ts'
 
-/** Returns the path of each program, keyed by its name in the result tables. @param against - another checkout, installed and built */
+/**
+ * Returns the path of each program, keyed by its name in the result tables.
+ * @param against - another checkout, installed and built
+ */
 export function programs(against: string | undefined): Map<string, string> {
   const all = new Map([['p2pnode', BIN]])
   if (against === undefined) return all

@@ -1,5 +1,6 @@
 /**
- * Measures the CPU time of queuing an offline member's folders while another member is online, and of waiting for that member.
+ * Measures the CPU time of queuing an offline member's folders while another member is online, and of waiting
+ * for that member.
  *
  *   npm run bench -- queue [--folders 500,5000] [--wait 20]
  */

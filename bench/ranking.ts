@@ -1,6 +1,6 @@
 /**
- * Measures whether a search ranks the intended result first, compared with one central SQLite FTS5 index ranked by BM25. The
- * paths come from a real folder, and are spread over cached and uncached providers.
+ * Measures whether a search ranks the intended result first, compared with one central SQLite FTS5 index
+ * ranked by BM25. The paths come from a real folder, and are spread over cached and uncached providers.
  *
  *   npm run bench -- ranking [--from /usr] [--files 60000] [--queries 100]
  */
@@ -125,7 +125,10 @@ export async function main(args: string[]): Promise<void> {
   }
 }
 
-/** Returns the file paths of randomly sampled folders, up to `count`. Omits hidden files and files that a share ignores. */
+/**
+ * Returns the file paths of randomly sampled folders, up to `count`. Omits hidden files and files that a
+ * share ignores.
+ */
 function realPaths(root: string, count: number): string[] {
   const files = [...filesBelow(root, '')].filter(
     path =>
@@ -160,7 +163,10 @@ function centralIndex(
     []
 }
 
-/** Returns the files and folders whose names are unique, as search targets. A file's query is its name without the extension. */
+/**
+ * Returns the files and folders whose names are unique, as search targets. A file's query is its name without
+ * the extension.
+ */
 function uniqueNames(paths: readonly string[]): Record<'file' | 'folder', Target[]> {
   const folders = new Set<string>()
   for (const path of paths)

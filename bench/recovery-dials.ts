@@ -1,6 +1,6 @@
 /**
- * Dials one node from many unknown peers concurrently: `recovery-dials.ts ADDRESS COUNT`. The `recovery` benchmark runs it in a
- * network namespace.
+ * Dials one node from many unknown peers concurrently: `recovery-dials.ts ADDRESS COUNT`. The `recovery`
+ * benchmark runs it in a network namespace.
  */
 import { HostileHost } from '../test/support/hostile-host.ts'
 

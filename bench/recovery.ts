@@ -1,9 +1,10 @@
 /**
- * Measures how soon twenty nodes reconnect after a disruption: `npm run bench -- recovery [--only restart,address,relay,dials]`.
- * One node has a public address, and the others are in home networks. Has the same requirements as the `homes` benchmark.
+ * Measures how soon twenty nodes reconnect after a disruption:
+ * `npm run bench -- recovery [--only restart,address,relay,dials]`. One node has a public address, and the
+ * others are in home networks. Has the same requirements as the `homes` benchmark.
  *
- * After each event, two home nodes each share a new file. "Found" is the time until every node's catalog has all files. "Fetched"
- * is the time until those two have also found and downloaded each other's file.
+ * After each event, two home nodes each share a new file. "Found" is the time until every node's catalog has
+ * all files. "Fetched" is the time until those two have also found and downloaded each other's file.
  */
 import assert from 'node:assert/strict'
 import { execFile } from 'node:child_process'
@@ -99,7 +100,10 @@ class RecoveryNetwork {
     return await this.#measureRecovery(index)
   }
 
-  /** Kills the relay and starts the node `name` at its address. Every home node shares a file while the relay is down. */
+  /**
+   * Kills the relay and starts the node `name` at its address. Every home node shares a file while the relay
+   * is down.
+   */
   async replaceRelay(name: string, downtimeMs: number): Promise<Times> {
     await this.#nodes[0]?.kill()
     await this.#share(this.#nodes.slice(1))
@@ -124,7 +128,10 @@ class RecoveryNetwork {
     return await this.#measureRecovery(0)
   }
 
-  /** Returns the node at `index` and the node that it exchanges files with. For the relay, returns two nodes that depend on it. */
+  /**
+   * Returns the node at `index` and the node that it exchanges files with. For the relay, returns two nodes
+   * that depend on it.
+   */
   #pair(index: number): [ProcessNode, ProcessNode] {
     const indexes = index === 0 ? [3, 6] : [index, 1 + ((index + 8) % HOMES.length)]
     return indexes.map(i => this.#nodes[i]) as [ProcessNode, ProcessNode]

@@ -1,5 +1,6 @@
 /**
- * Measures the latency and traffic of searches in networks of real nodes: `npm run bench -- search [--nodes 60] [--queries 20]`.
+ * Measures the latency and traffic of searches in networks of real nodes:
+ * `npm run bench -- search [--nodes 60] [--queries 20]`.
  */
 import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -36,7 +37,10 @@ export async function main(args: string[]): Promise<void> {
   await benchLan()
 }
 
-/** Shares one unique file on every node, and searches for these files with the default strategy and with a flood. */
+/**
+ * Shares one unique file on every node, and searches for these files with the default strategy and with a
+ * flood.
+ */
 async function benchNetwork(
   description: string,
   nodes: number,
@@ -89,7 +93,10 @@ async function benchNetwork(
   console.log()
 }
 
-/** Measures search latency for known files, and the time until a new file is found, with processes connected over TCP. */
+/**
+ * Measures search latency for known files, and the time until a new file is found, with processes connected
+ * over TCP.
+ */
 async function benchLan(): Promise<void> {
   await using net = await Testnet.start(
     { nodes: LAN_NODES, topology: complete, isolation: 'process' },

@@ -1,10 +1,12 @@
 /**
- * Measures sharing a library of small files, restarting with it and unsharing it, while a second node searches it. For
- * comparison, Syncthing scans the smallest library. Needs Linux, root and Debian's syncthing.
+ * Measures sharing a library of small files, restarting with it and unsharing it, while a second node
+ * searches it. For comparison, Syncthing scans the smallest library. Needs Linux, root and Debian's
+ * syncthing.
  *
  *   npm run bench -- share [--files 100000,1000000] [--trees FOLDER] [--runs 3] [--against CHECKOUT] [--only p2pnode,syncthing]
  *
- * `--trees` keeps the generated libraries for later runs. A million files take 4.5 GB. `--photos 500` adds that many files of 4 MB.
+ * `--trees` keeps the generated libraries for later runs. A million files take 4.5 GB. `--photos 500` adds
+ * that many files of 4 MB.
  */
 import { mkdir, mkdtempDisposable, rm } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -23,7 +25,10 @@ import { startSyncthing } from './syncthing.ts'
 import { startIsolatedNode } from './transfer/nodes.ts'
 
 const POLL_MS = 250
-/** The interval between searches, which avoids the rate limits, and between API calls. Syncthing scans without this load. */
+/**
+ * The interval between searches, which avoids the rate limits, and between API calls. Syncthing scans without
+ * this load.
+ */
 const PAUSE_MS = 1_000
 const FIRST_FETCH_MS = 600_000
 const PHOTO_BYTES = 4e6

@@ -1,6 +1,6 @@
 /**
- * Checks search cost and success rate against the project's targets, among 100,000 simulated nodes with churn. `npm run bench --
- * sim-scale` fails if a target is missed.
+ * Checks search cost and success rate against the project's targets, among 100,000 simulated nodes with
+ * churn. `npm run bench -- sim-scale` fails if a target is missed.
  */
 import assert from 'node:assert/strict'
 import type { QueryClassReport, SimReport } from '../src/sim/report.ts'
@@ -59,8 +59,8 @@ export async function main(): Promise<void> {
     assert.ok((singleton.success ?? 0) >= 0.995)
     assert.ok(singleton.messages <= 45)
     assert.ok((singleton.firstHitMs.p50 ?? Infinity) <= 1_500)
-    // Includes querying a provider known from the catalog, and responses that list many providers, but not dialling. See
-    // docs/teaching/simulator.md.
+    // Includes querying a provider known from the catalog, and responses that list many providers, but not
+    // dialling. See docs/teaching/simulator.md.
     assert.ok(singleton.messageBytes <= 15_000)
     const popular = find(report, 'auto', 'popular')
     // Two of these messages are the request to a provider known from the catalog, and its response.

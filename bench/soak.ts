@@ -1,6 +1,6 @@
 /**
- * Uses and restarts twenty nodes for a given time, and checks them for heap and handle leaks: `npm run soak -- [--minutes 20]`. A
- * warm-up of ten minutes comes first. Needs Linux, root, `ip` and `nft`.
+ * Uses and restarts twenty nodes for a given time, and checks them for heap and handle leaks:
+ * `npm run soak -- [--minutes 20]`. A warm-up of ten minutes comes first. Needs Linux, root, `ip` and `nft`.
  */
 import { randomBytes } from 'node:crypto'
 import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises'
@@ -16,7 +16,10 @@ const SERVERS = 2
 /** The router of each home network. Nodes connect directly, except behind routers that use random ports. */
 const HOMES: RouterKind[] = Array.from({ length: 18 }, (_, i) => (i % 3 === 2 ? 'random-ports' : 'plain'))
 const NODES = SERVERS + HOMES.length
-/** The number of nodes that are killed in rotation, one per minute. The other nodes keep running and are measured. */
+/**
+ * The number of nodes that are killed in rotation, one per minute. The other nodes keep running and are
+ * measured.
+ */
 const KILLED = 8
 const FILES = 20
 const FILE_BYTES = 100_000
@@ -91,7 +94,8 @@ class Soak implements AsyncDisposable {
       while (Date.now() < begin + minute * 60_000) {
         const round = this.#runWorkload()
         rounds.push(round)
-        // A download that waits for its timeout must not pause the workload, because idle nodes hold fewer handles.
+        // A download that waits for its timeout must not pause the workload, because idle nodes hold fewer
+        // handles.
         await Promise.all([Promise.race([round, sleep(8_000)]), sleep(4_000)])
       }
       await restarting
@@ -199,7 +203,10 @@ class Soak implements AsyncDisposable {
   }
 }
 
-/** Reads a node's heap size after a forced garbage collection, and its RSS and file descriptors, which include those of native code. */
+/**
+ * Reads a node's heap size after a forced garbage collection, and its RSS and file descriptors, which include
+ * those of native code.
+ */
 async function readUsage({ pid, run }: ProcessNode): Promise<Reading> {
   const heaps = (): string[] => run.stderr.split('\n').filter(line => line.startsWith('{"type":"heap"'))
   const count = heaps().length

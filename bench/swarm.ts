@@ -1,6 +1,7 @@
 /**
- * Measures whole networks in virtual time, where the processor is no limit: how long a crowd takes to download one folder, how
- * long a split network takes to heal, and how many files searches find while nodes come and go.
+ * Measures whole networks in virtual time, where the processor is no limit: how long a crowd takes to
+ * download one folder, how long a split network takes to heal, and how many files searches find while nodes
+ * come and go.
  *
  *   npm run bench -- swarm [--only crowd,split,churn] [--downloaders 30] [--files 200,12] [--seed 1]
  */
@@ -62,8 +63,8 @@ async function crowd(downloaders: number, files: number, seed: number): Promise<
 }
 
 /**
- * Splits the network without its bootstrap node, and waits until the halves have as many links as each has nodes. Dials across a
- * partition fail at once, so none is pending when it ends.
+ * Splits the network without its bootstrap node, and waits until the halves have as many links as each has
+ * nodes. Dials across a partition fail at once, so none is pending when it ends.
  */
 async function split(seed: number): Promise<string> {
   await using net = await selfOrganising({ nodes: NODES.length + 1, seed })
@@ -89,7 +90,10 @@ async function split(seed: number): Promise<string> {
   return `after splits of ${SPLIT_MINUTES.join(', ')} minutes, the halves rejoin by ${odd.length} links in ${seconds.join(', ')} s`
 }
 
-/** In each step, one node is killed and the one that has been away longest returns. A search follows at the step's end. */
+/**
+ * In each step, one node is killed and the one that has been away longest returns. A search follows at the
+ * step's end.
+ */
 async function churn(seed: number): Promise<string> {
   const random = seededRandom(seed)
   await using net = await selfOrganising({ nodes: NODES.length + 1, seed })

@@ -1,5 +1,6 @@
 /**
- * Runs Syncthing on every host of a LAN, with static addresses. Discovery, relays, NAT traversal, upgrades and reporting are off.
+ * Runs Syncthing on every host of a LAN, with static addresses. Discovery, relays, NAT traversal, upgrades
+ * and reporting are off.
  */
 import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'

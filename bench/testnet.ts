@@ -2,7 +2,8 @@
  * Measures a test network beside bare libp2p hosts on the same `random(3)` graph, each in its own process:
  * `npm run bench -- testnet [NODES...] [--files K] [--time real|virtual] [--no-bare]`.
  *
- * K nodes (by default all) share a file at once. When every node knows every file, one floods a query and one downloads.
+ * K nodes (by default all) share a file at once. When every node knows every file, one floods a query and one
+ * downloads.
  */
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'

@@ -1,6 +1,6 @@
 /**
- * Measures the search inside documents beside Recoll, on the PDFs of the installed Debian packages, and on up to 10,000 text
- * files made from their pages. Needs the packages `recollcmd`, `poppler-utils` and `time`.
+ * Measures the search inside documents beside Recoll, on the PDFs of the installed Debian packages, and on up
+ * to 10,000 text files made from their pages. Needs the packages `recollcmd`, `poppler-utils` and `time`.
  *
  *   npm run bench -- text [--runs 3] [--documents 10000]
  */

@@ -1,6 +1,6 @@
 /**
- * Times repeated runs of an operation, in wall-clock time and in thread CPU time, which other load on the machine does not
- * affect.
+ * Times repeated runs of an operation, in wall-clock time and in thread CPU time, which other load on the
+ * machine does not affect.
  */
 export class Times {
   readonly #wall: number[] = []

@@ -1,6 +1,6 @@
 /**
- * Measures disk-to-disk transfers between local processes, with every block verified. When variants are compared, their runs are
- * interleaved and medians are printed.
+ * Measures disk-to-disk transfers between local processes, with every block verified. When variants are
+ * compared, their runs are interleaved and medians are printed.
  *
  *   npm run bench -- transfer [--scenario single,native,small] [--size MIB] [--runs 5]
  *                             [--window MIB] [--only ours,stock,bare] [--against CHECKOUT]

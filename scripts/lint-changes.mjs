@@ -1,5 +1,6 @@
 /**
- * Lints the files that differ from the last commit, without the slow rule that needs types. `npm run lint` checks everything.
+ * Lints the files that differ from the last commit, without the slow rule that needs types. `npm run lint`
+ * checks everything.
  */
 import { execFileSync, spawnSync } from 'node:child_process'
 import { createRequire } from 'node:module'

@@ -12,7 +12,8 @@ const common = {
   bundle: true,
   minify: true,
   format: 'esm',
-  // Keep in sync with docs/reference/web-interface.md. The page needs `light-dark()`, `AbortSignal.any` and `ClipboardItem`.
+  // Keep in sync with docs/reference/web-interface.md. The page needs `light-dark()`, `AbortSignal.any` and
+  // `ClipboardItem`.
   target: ['chrome123', 'firefox128', 'safari17.5'],
   jsx: 'automatic',
   jsxImportSource: 'preact',

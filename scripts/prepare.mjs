@@ -1,6 +1,6 @@
 /**
- * Builds the program after an install. For a package installed from git, npm runs this twice, the first time as if in a plain
- * checkout.
+ * Builds the program after an install. For a package installed from git, npm runs this twice, the first time
+ * as if in a plain checkout.
  */
 import { execFileSync } from 'node:child_process'
 import { existsSync, lstatSync, mkdirSync, unlinkSync } from 'node:fs'
@@ -22,9 +22,10 @@ if (isGlobalClone && !existsSync('node_modules/esbuild')) {
 }
 
 /**
- * With `npm install -g git+URL`, npm's install inside its clone inherits `--global`. It fetches no build tools, and links the
- * target folder to the temporary clone. This undoes the link and builds the package. `bundleDependencies` in package.json
- * makes npm unpack the package before its dependencies, which would otherwise be written through that link.
+ * With `npm install -g git+URL`, npm's install inside its clone inherits `--global`. It fetches no build
+ * tools, and links the target folder to the temporary clone. This undoes the link and builds the package.
+ * `bundleDependencies` in package.json makes npm unpack the package before its dependencies, which would
+ * otherwise be written through that link.
  */
 function buildForGlobalInstall() {
   const npm = (...args) =>

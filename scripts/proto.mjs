@@ -1,8 +1,8 @@
 /**
  * Generates `src/wire/generated` from `src/wire/*.proto`: `node scripts/proto.mjs [OUT]`.
  *
- * protons writes TypeScript with `enum` and `namespace`, which Node cannot run directly. So its output is compiled separately
- * from the project, and only the `.js` and `.d.ts` files are kept.
+ * protons writes TypeScript with `enum` and `namespace`, which Node cannot run directly. So its output is
+ * compiled separately from the project, and only the `.js` and `.d.ts` files are kept.
  */
 import { execFile } from 'node:child_process'
 import { mkdir, mkdtemp, realpath, rm, symlink, writeFile } from 'node:fs/promises'

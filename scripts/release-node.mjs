@@ -1,6 +1,6 @@
 /**
- * Checks and unpacks the Node.js binary for a release archive. The Node packages on npm can lag behind security releases, so an
- * official archive can replace them.
+ * Checks and unpacks the Node.js binary for a release archive. The Node packages on npm can lag behind
+ * security releases, so an official archive can replace them.
  */
 import { execFileSync } from 'node:child_process'
 import { hash } from 'node:crypto'
@@ -11,8 +11,8 @@ import { isOlderVersion } from '../src/adapters/system/version.ts'
 export class Refusal extends Error {}
 
 /**
- * Throws unless `version` is `current` or a later release of the same major version. A higher major version may predate the
- * current security fixes.
+ * Throws unless `version` is `current` or a later release of the same major version. A higher major version
+ * may predate the current security fixes.
  */
 export function checkCurrent(target, version, current) {
   const [major] = current.split('.')

@@ -1,6 +1,7 @@
 /**
- * Writes portable archives, from the built checkout: `npm run release -- TARGET... [--output FOLDER]`. It needs tar and zip.
- * For one target, `--node ARCHIVE --sha256 CHECKSUM` packages an official Node instead of npm's.
+ * Writes portable archives, from the built checkout: `npm run release -- TARGET... [--output FOLDER]`. It
+ * needs tar and zip. For one target, `--node ARCHIVE --sha256 CHECKSUM` packages an official Node instead of
+ * npm's.
  */
 import { execFileSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
@@ -168,7 +169,10 @@ function withDependencies(names, work) {
   return [...found]
 }
 
-/** Whether a package's file is code, a licence, or a binary for this target. Folders of binaries have names like `darwin-x64+arm64`. */
+/**
+ * Whether a package's file is code, a licence, or a binary for this target. Folders of binaries have names
+ * like `darwin-x64+arm64`.
+ */
 function isNeeded(name, file, { os, cpu }) {
   const [, system, cpus = ''] = /^prebuilds\/(\w+)-([^/]+)\//.exec(file) ?? []
   if (system !== undefined && (system !== os || !cpus.split('+').includes(cpu))) return false
@@ -177,7 +181,10 @@ function isNeeded(name, file, { os, cpu }) {
   return /\.([cm]?js|json|node)$/.test(file) && !file.endsWith('.musl.node')
 }
 
-/** Writes the archive and its checksum file. The top-level folder has no version in its name, so that an upgrade replaces it. */
+/**
+ * Writes the archive and its checksum file. The top-level folder has no version in its name, so that an
+ * upgrade replaces it.
+ */
 function pack(name, work, output) {
   const isZip = TARGETS[name].os === 'win32'
   const file = `p2pnode-${version}-${name}.${isZip ? 'zip' : 'tar.gz'}`

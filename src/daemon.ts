@@ -1,5 +1,6 @@
 /**
- * The composition root: connects adapters to ports and defines the start order. Services stop in reverse order.
+ * The composition root: connects adapters to ports and defines the start order. Services stop in reverse
+ * order.
  */
 
 import type { ServiceMap } from '@libp2p/interface'
@@ -79,7 +80,9 @@ export interface Features {
   isChangingNetwork?(): boolean
 }
 
-/** Builds the core (discover, announce, search, transfer), then shares and downloads, then the other features. */
+/**
+ * Builds the core (discover, announce, search, transfer), then shares and downloads, then the other features.
+ */
 async function assemble(
   longLived: LongLivedContext,
   run: Omit<RunContext, 'notify'>,
@@ -207,7 +210,8 @@ export async function runDaemon(options: DaemonOptions): Promise<RunningDaemon> 
     version: packageVersion()
   })
   starting.defer(async () => {
-    // If the data folder was deleted, moved or replaced, the `api.json` now at its path may belong to another node.
+    // If the data folder was deleted, moved or replaced, the `api.json` now at its path may belong to another
+    // node.
     if (reasonOf(running.failure()) !== 'data-folder-lost') await removeApiFile(options.data)
   })
 
@@ -240,8 +244,9 @@ export async function runDaemon(options: DaemonOptions): Promise<RunningDaemon> 
 }
 
 /**
- * Starts a node without a local API. Resolves once it listens; scanning and peer discovery continue in the background. @throws
- * NodeError
+ * Starts a node without a local API. Resolves once it listens; scanning and peer discovery continue in the
+ * background.
+ * @throws NodeError
  */
 export async function createNode<Services extends ServiceMap = ServiceMap>(
   options: NodeOptions & { libp2p?: { services?: ServiceFactoryMap<Services> | undefined } | undefined }
@@ -320,7 +325,8 @@ export async function startNode(given: ParsedOptions, featuresOf = allFeatures):
       startNode: async other => (await startNode(other)).running
     }
 
-    // Detects replaced database files first, because closing a database would merge its write-ahead log into the replacement.
+    // Detects replaced database files first, because closing a database would merge its write-ahead log into
+    // the replacement.
     signal.addEventListener('abort', checkDatabases)
     const parts = await assemble(longLived, { closing, signal, listenedOn }, featuresOf)
     node = parts.node

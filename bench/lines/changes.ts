@@ -1,6 +1,6 @@
 /**
- * Measures the traffic in both directions for content that compresses or that the receiver already has in part, compared with
- * rsync.
+ * Measures the traffic in both directions for content that compresses or that the receiver already has in
+ * part, compared with rsync.
  */
 import { randomBytes } from 'node:crypto'
 import { globSync } from 'node:fs'

@@ -32,7 +32,10 @@ const SCRIPT = join(import.meta.dirname, 'crowd.py')
 /** A download that has not finished after this long counts as failed. */
 const TIMEOUT_MS = 400_000
 
-/** The downloads start once all downloaders together have used fewer than this many cores for `IDLE_S` seconds. */
+/**
+ * The downloads start once all downloaders together have used fewer than this many cores for `IDLE_S`
+ * seconds.
+ */
 const IDLE_CORES = 0.75
 const IDLE_S = 3
 const MAX_SETTLE_S = 60
@@ -153,8 +156,8 @@ async function measure(
 }
 
 /**
- * Waits until the processes are idle. Thirty nodes on two cores keep dialling and identifying each other long after each has a
- * neighbour.
+ * Waits until the processes are idle. Thirty nodes on two cores keep dialling and identifying each other long
+ * after each has a neighbour.
  */
 async function untilIdle(pids: number[]): Promise<void> {
   const cpuSeconds = async (): Promise<number> =>
@@ -189,7 +192,10 @@ const setUpSend: CrowdSetup = async (lan, path, folder, stack) => {
   return prepareDownloads(others, await startSend(lan, path, join(source.folder, 'data'), stack))
 }
 
-/** No node runs beforehand, so the time includes starting each `get`. Its CPU time and memory are not measured. */
+/**
+ * No node runs beforehand, so the time includes starting each `get`. Its CPU time and memory are not
+ * measured.
+ */
 const setUpTemporarySend: CrowdSetup = async (lan, path, folder, stack) => {
   const code = await startSend(lan, path, join(folder, 'sender'), stack)
   const receive = async ({ namespace }: LanHost): Promise<string> => {

@@ -1,5 +1,6 @@
 /**
- * Measures how quickly other requests overtake four queued albums on one slow uplink. Each case starts its own nodes.
+ * Measures how quickly other requests overtake four queued albums on one slow uplink. Each case starts its
+ * own nodes.
  */
 import { randomBytes } from 'node:crypto'
 import { access, cp, mkdir, writeFile } from 'node:fs/promises'

@@ -1,6 +1,6 @@
 /**
- * Measures one download between two home networks, over each kind of network path. Every case runs in its own process and
- * namespaces.
+ * Measures one download between two home networks, over each kind of network path. Every case runs in its own
+ * process and namespaces.
  */
 import { execFile } from 'node:child_process'
 import { once } from 'node:events'
@@ -55,7 +55,10 @@ const PATHS: Record<string, Path> = {
     address: /\/p2p-circuit\//
   }
 }
-/** SCTP cannot fill a fast link that has a long round trip, so the file for such WebRTC cases is sized for this rate, in bytes/s. */
+/**
+ * SCTP cannot fill a fast link that has a long round trip, so the file for such WebRTC cases is sized for
+ * this rate, in bytes/s.
+ */
 const FAR_WEBRTC_RATE = 0.1e6
 const FAR_MS = 200
 /** Links up to this rate need so little CPU time that all their cases run concurrently. */

@@ -1,6 +1,7 @@
 /**
- * The testnet benchmark's baseline: bare hosts with signed gossipsub, kad-dht, identify and ping, on the memory transport with
- * plaintext. A gossip message stands for each announcement and for the query, and a stream for the download. Nothing is stored.
+ * The testnet benchmark's baseline: bare hosts with signed gossipsub, kad-dht, identify and ping, on the
+ * memory transport with plaintext. A gossip message stands for each announcement and for the query, and a
+ * stream for the download. Nothing is stored.
  */
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'

@@ -4,7 +4,10 @@
 import type { ChildProcess } from 'node:child_process'
 import { once } from 'node:events'
 
-/** Disconnects a child process and waits for it to exit by itself, so that a profiler in it can write its output. */
+/**
+ * Disconnects a child process and waits for it to exit by itself, so that a profiler in it can write its
+ * output.
+ */
 export async function stopChild(child: ChildProcess): Promise<void> {
   if (child.exitCode !== null || !child.connected) return
   const exit = once(child, 'exit')

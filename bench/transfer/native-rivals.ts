@@ -1,6 +1,6 @@
 /**
- * Native programs for comparison: curl from nginx over TLS followed by sha256sum, and libtorrent. Programs that are not installed
- * are skipped.
+ * Native programs for comparison: curl from nginx over TLS followed by sha256sum, and libtorrent. Programs
+ * that are not installed are skipped.
  */
 import { type ChildProcess, execFile, spawn } from 'node:child_process'
 import { once } from 'node:events'
@@ -17,7 +17,9 @@ const run = promisify(execFile)
 const PYTHON = '/usr/bin/python3'
 const TORRENT = join(import.meta.dirname, 'torrent.py')
 
-/** A program to compare with. `get` downloads the file into a folder and returns the elapsed time, in seconds. */
+/**
+ * A program to compare with. `get` downloads the file into a folder and returns the elapsed time, in seconds.
+ */
 interface Rival extends AsyncDisposable {
   get(folder: string): Promise<number>
 }

@@ -1,7 +1,7 @@
 /**
- * Measures one file's transfer end to end: the `p2pnode get` command, from one source and from four, compared with native
- * programs and a bare js-libp2p stream. The times of p2pnode and the bare stream include syncing the file to disk; those of the
- * native programs do not.
+ * Measures one file's transfer end to end: the `p2pnode get` command, from one source and from four, compared
+ * with native programs and a bare js-libp2p stream. The times of p2pnode and the bare stream include syncing
+ * the file to disk; those of the native programs do not.
  */
 import { execFile } from 'node:child_process'
 import { mkdtemp, rm } from 'node:fs/promises'

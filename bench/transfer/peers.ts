@@ -16,7 +16,10 @@ export interface Sample extends Report {
   seedRssMiB: number
 }
 
-/** @param options.window - the stream window of p2pnode's protocol, in MiB; a bare stream uses libp2p's default */
+/**
+ * @param options.window - the stream window of p2pnode's protocol, in MiB; a bare stream uses libp2p's
+ * default
+ */
 export async function transferBetween(
   variant: TransferVariant,
   file: NoiseFile,

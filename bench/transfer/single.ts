@@ -1,6 +1,7 @@
 /**
- * Measures one file's disk-to-disk transfer between two processes on loopback. Compares p2pnode's protocol, with every block
- * verified, over its own TLS and over libp2p's, with a bare js-libp2p stream (stock TLS and yamux) that only hashes and writes.
+ * Measures one file's disk-to-disk transfer between two processes on loopback. Compares p2pnode's protocol,
+ * with every block verified, over its own TLS and over libp2p's, with a bare js-libp2p stream (stock TLS and
+ * yamux) that only hashes and writes.
  */
 import { join } from 'node:path'
 import { type NoiseFile, noiseFile } from './noise.ts'

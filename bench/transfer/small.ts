@@ -1,5 +1,6 @@
 /**
- * Measures transfers of folders of small files, compared with libtorrent and with a copy on the same disk followed by one sync.
+ * Measures transfers of folders of small files, compared with libtorrent and with a copy on the same disk
+ * followed by one sync.
  */
 import { execFile } from 'node:child_process'
 import { mkdir, rm } from 'node:fs/promises'

@@ -1,5 +1,6 @@
 /**
- * Writes the overlapping libraries that the screenshots show. The titles are invented, and the tracks are silent.
+ * Writes the overlapping libraries that the screenshots show. The titles are invented, and the tracks are
+ * silent.
  */
 import type { Page } from 'playwright-core'
 import { docx, pdf, pptx, xlsx } from '../../test/support/documents.ts'

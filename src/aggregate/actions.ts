@@ -1,6 +1,6 @@
 /**
- * Types for the engine that runs aggregate queries: its inputs, the actions that it returns, and its reasons for dropping
- * messages.
+ * Types for the engine that runs aggregate queries: its inputs, the actions that it returns, and its reasons
+ * for dropping messages.
  */
 import type { PeerKey, Random } from '../base/ports.ts'
 import type {
@@ -46,11 +46,14 @@ export interface AggregateOutcome {
   nodes: number
   /** The number of counted nodes that are known only from other nodes' unsigned subtotals. */
   trusted: number
-  /** The individually verified contributions of the counted nodes that are not in `trusted`, this node's own first. */
+  /**
+   * The individually verified contributions of the counted nodes that are not in `trusted`, this node's own
+   * first.
+   */
   contributions: NodeSummaries[]
   /**
-   * The neighbour connections over which no valid answer arrived, so that nodes behind them may be uncounted. Empty if the result
-   * is complete.
+   * The neighbour connections over which no valid answer arrived, so that nodes behind them may be uncounted.
+   * Empty if the result is complete.
    */
   failed: FailedLink[]
   /** The number of failed neighbour connections beyond those listed in `failed`. */
@@ -62,8 +65,8 @@ export type AggregateStrikeReason = 'bad-answer' | 'bad-signature' | 'flooding'
 export type AggregationAction<Peer> =
   | { kind: 'send'; to: Peer; message: AggregateMessage }
   /**
-   * Asks the caller to verify signatures, each over `bytesToSign(id, statement)`, and then to call `onSignaturesChecked` with the same `id`
-   * and `from`.
+   * Asks the caller to verify signatures, each over `bytesToSign(id, statement)`, and then to call
+   * `onSignaturesChecked` with the same `id` and `from`.
    */
   | { kind: 'check'; id: string; from: Peer; contributions: readonly SignedContribution[] }
   | { kind: 'answered'; id: string; outcome: AggregateOutcome }

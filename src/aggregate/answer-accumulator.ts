@@ -1,5 +1,6 @@
 /**
- * Accumulates the answers to one aggregate query: as signed contributions while there are few, and as a subtotal beyond that.
+ * Accumulates the answers to one aggregate query: as signed contributions while there are few, and as a
+ * subtotal beyond that.
  */
 
 import type { PeerKey } from '../base/ports.ts'
@@ -30,7 +31,10 @@ interface Signed extends NodeSummaries {
   contribution: SignedContribution
 }
 
-/** Maximum signed contributions from other nodes in one answer to an aggregate query. One slot is left for this node's own. */
+/**
+ * Maximum signed contributions from other nodes in one answer to an aggregate query. One slot is left for
+ * this node's own.
+ */
 const MAX_OTHERS = MAX_SIGNED_CONTRIBUTIONS - 1
 
 export class AnswerAccumulator {
@@ -39,7 +43,10 @@ export class AnswerAccumulator {
   /** The number and total size of the contributions that are retained or being verified. */
   #retained = 0
   #retainedBytes = 0
-  /** Whether other nodes' values are now added to one subtotal on arrival, instead of being retained with their signatures. */
+  /**
+   * Whether other nodes' values are now added to one subtotal on arrival, instead of being retained with
+   * their signatures.
+   */
   #isCollapsed = false
   #subtotal: Subtotal | null = null
   /** The nodes that were counted individually, including this one. */
@@ -65,8 +72,8 @@ export class AnswerAccumulator {
   }
 
   /**
-   * Decodes and validates an answer from `child`. Returns `bad` if no honest node would send it, or `too-many` if the total would
-   * exceed MAX_SUBTOTAL_NODES.
+   * Decodes and validates an answer from `child`. Returns `bad` if no honest node would send it, or
+   * `too-many` if the total would exceed MAX_SUBTOTAL_NODES.
    */
   parse(child: PeerKey, { contributions, subtotal }: SubtreeAnswer): ParsedAnswer | 'bad' | 'too-many' {
     // An answer must count the node that sent it.
@@ -85,8 +92,8 @@ export class AnswerAccumulator {
   }
 
   /**
-   * Reserves space for an answer's contributions, and returns whether their signatures are worth verifying. If they do not fit,
-   * all contributions are collapsed into the subtotal.
+   * Reserves space for an answer's contributions, and returns whether their signatures are worth verifying.
+   * If they do not fit, all contributions are collapsed into the subtotal.
    */
   reserveSpaceFor({ signed }: ParsedAnswer): boolean {
     const bytes = signed.reduce((sum, { contribution }) => sum + contributionBytes(contribution), 0)
@@ -101,7 +108,10 @@ export class AnswerAccumulator {
     return true
   }
 
-  /** Adds a neighbour's answer, skipping nodes that were already counted. Returns the number of skipped duplicates. */
+  /**
+   * Adds a neighbour's answer, skipping nodes that were already counted. Returns the number of skipped
+   * duplicates.
+   */
   merge({ signed, subtotal }: ParsedAnswer): number {
     const fresh = signed.filter(({ peer }) => !this.counted.has(peer))
     for (const one of fresh) {
@@ -114,8 +124,8 @@ export class AnswerAccumulator {
   }
 
   /**
-   * Builds the answer for the neighbour that sent the query: the signed contributions including `own` if they are still retained
-   * and fit in a frame, otherwise only a subtotal.
+   * Builds the answer for the neighbour that sent the query: the signed contributions including `own` if they
+   * are still retained and fit in a frame, otherwise only a subtotal.
    */
   buildAnswer(
     own: { peer: PeerKey; figures: ValueSummary[]; sign: (statement: Uint8Array) => Uint8Array },

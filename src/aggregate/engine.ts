@@ -1,9 +1,10 @@
 /**
- * Answers network-wide aggregate queries ("questions" in the protocol) with the echo algorithm. The first neighbour to send a
- * query becomes the parent. The node forwards the query to all other neighbours and, once they have answered, sends the combined
- * result to the parent. The same query arriving from a neighbour to which it was forwarded counts as that neighbour's answer,
- * since the neighbour is counted via another path. So a query takes at most two messages per link, whatever the topology. After
- * Chang, "Echo Algorithms: Depth Parallel Operations on General Graphs" (1982).
+ * Answers network-wide aggregate queries ("questions" in the protocol) with the echo algorithm. The first
+ * neighbour to send a query becomes the parent. The node forwards the query to all other neighbours and, once
+ * they have answered, sends the combined result to the parent. The same query arriving from a neighbour to
+ * which it was forwarded counts as that neighbour's answer, since the neighbour is counted via another path.
+ * So a query takes at most two messages per link, whatever the topology. After Chang, "Echo Algorithms: Depth
+ * Parallel Operations on General Graphs" (1982).
  *
  * Pure: takes events and the time, and returns actions. Protocol rules: ../wire/SPEC.md, aggregates.
  */
@@ -44,8 +45,8 @@ import { addSummaryLists } from './value-summary.ts'
 type DeclinedReason = Extract<AggregateMessage, { type: 'declined' }>['reason']
 
 /**
- * An aggregate query in progress. It is answered once all neighbours have answered or its deadline passes, and then only its
- * `SeenQuestion` remains.
+ * An aggregate query in progress. It is answered once all neighbours have answered or its deadline passes,
+ * and then only its `SeenQuestion` remains.
  */
 interface OpenQuestion<Peer> {
   readonly id: string
@@ -70,7 +71,10 @@ interface OpenQuestion<Peer> {
 type QuestionInit<Peer> = Omit<OpenQuestion<Peer>, 'own' | 'waiting' | 'checking' | 'tally' | 'failed'>
 
 interface SeenQuestion<Peer> {
-  /** Whether this node participates in the aggregate query. A node that declined it may still join when another neighbour sends it. */
+  /**
+   * Whether this node participates in the aggregate query. A node that declined it may still join when
+   * another neighbour sends it.
+   */
   isParticipating: boolean
   /** The neighbours that already have the aggregate query, because they sent it or were sent it. */
   readonly informed: Set<Peer>
@@ -95,7 +99,10 @@ export class AggregationEngine<Peer extends string | number> {
     this.#seen = new SeenTable({ lifetimeMs: SEEN_QUERY_TTL_MS, capacity: MAX_SEEN_QUERIES }, now)
   }
 
-  /** The time at which `tick` must next be called, in ms on the caller's clock. Undefined if no aggregate query is open. */
+  /**
+   * The time at which `tick` must next be called, in ms on the caller's clock. Undefined if no aggregate
+   * query is open.
+   */
   get nextDeadline(): number | undefined {
     let next: number | undefined
     for (const { endsAt } of this.#open.values()) next = Math.min(next ?? endsAt, endsAt)
@@ -122,8 +129,8 @@ export class AggregationEngine<Peer extends string | number> {
     this.#departed.set(peer, rates, now)
     for (const question of [...this.#open.values()]) {
       if (question.parent === peer) {
-        // The neighbour that sent this aggregate query has disconnected, so the query is abandoned. That neighbour reports the
-        // link as failed, so the query's result does not appear complete.
+        // The neighbour that sent this aggregate query has disconnected, so the query is abandoned. That
+        // neighbour reports the link as failed, so the query's result does not appear complete.
         this.#open.delete(question.id)
         this.drops.add('parent-gone')
       }
@@ -141,7 +148,10 @@ export class AggregationEngine<Peer extends string | number> {
     return this.#takeActions()
   }
 
-  /** Sends an aggregate query to the whole network. An `answered` action follows when all neighbours have answered, or at the deadline. */
+  /**
+   * Sends an aggregate query to the whole network. An `answered` action follows when all neighbours have
+   * answered, or at the deadline.
+   */
   query({ names, timeMs }: AggregateQuery, now: number): { id: string; actions: AggregationAction<Peer>[] } {
     const nonce = this.#context.random.bytes(QUERY_ID_BYTES)
     const id = aggregateQueryId(nonce, names)
@@ -225,8 +235,9 @@ export class AggregationEngine<Peer extends string | number> {
   }
 
   /**
-   * Handles a duplicate aggregate query. From a neighbour whose answer is pending, it counts as that answer. A neighbour not yet
-   * known to have the query is declined with `counted`, and any other duplicate is dropped.
+   * Handles a duplicate aggregate query. From a neighbour whose answer is pending, it counts as that answer.
+   * A neighbour not yet known to have the query is declined with `counted`, and any other duplicate is
+   * dropped.
    */
   #onDuplicateQuestion(from: Peer, id: string, { informed }: SeenQuestion<Peer>, now: number): void {
     const question = this.#open.get(id)
@@ -264,7 +275,10 @@ export class AggregationEngine<Peer extends string | number> {
     this.#answerIfComplete(question)
   }
 
-  /** Forwards the aggregate query to a neighbour and returns true, or records the link as failed and returns false. */
+  /**
+   * Forwards the aggregate query to a neighbour and returns true, or records the link as failed and returns
+   * false.
+   */
   #forwardTo(question: OpenQuestion<Peer>, peer: Peer, rates: LinkRateLimiters, now: number): boolean {
     const { id, names, nonce, hops, endsAt } = question
     const rttMs = this.#context.rttMs(peer) ?? DEFAULT_RTT_MS
@@ -287,8 +301,8 @@ export class AggregationEngine<Peer extends string | number> {
     if (reading === 'bad') {
       this.#rejectInvalidAnswer(question, from, 'bad-answer')
     } else if (reading === 'too-many') {
-      // The answers together count too many nodes. This answer's sender is not penalised, because each answer is plausible on its
-      // own and any of them may be the inflated one.
+      // The answers together count too many nodes. This answer's sender is not penalised, because each answer
+      // is plausible on its own and any of them may be the inflated one.
       this.drops.add('too-many')
       this.#recordFailedLink(question, from, 'bad')
     } else if (question.tally.reserveSpaceFor(reading) && reading.signed.length > 0) {
@@ -307,7 +321,10 @@ export class AggregationEngine<Peer extends string | number> {
     this.#answerIfComplete(question)
   }
 
-  /** Returns the aggregate query if it awaits an answer from `from`, and stops waiting for that answer. Otherwise drops the message. */
+  /**
+   * Returns the aggregate query if it awaits an answer from `from`, and stops waiting for that answer.
+   * Otherwise drops the message.
+   */
   #takePending(from: Peer, id: string, now: number): OpenQuestion<Peer> | undefined {
     const question = this.#open.get(id)
     if (question?.waiting.delete(from)) return question

@@ -1,6 +1,6 @@
 /**
- * The failed links of one aggregate query, behind which nodes may be uncounted. Lists as many as fit in an answer, and counts the
- * rest.
+ * The failed links of one aggregate query, behind which nodes may be uncounted. Lists as many as fit in an
+ * answer, and counts the rest.
  */
 import type { PeerKey } from '../base/ports.ts'
 import type { FailedLink } from '../wire/aggregate-message.ts'
@@ -31,8 +31,8 @@ export class FailedLinks {
   }
 
   /**
-   * Returns the failed links, except those to a counted node. A counted node has reported its own failed links, so nothing is
-   * missing behind it.
+   * Returns the failed links, except those to a counted node. A counted node has reported its own failed
+   * links, so nothing is missing behind it.
    */
   linksToUncountedPeers(counted: ReadonlySet<PeerKey>): FailedLink[] {
     return [...this.#links.values()].filter(({ to }) => !counted.has(to))

@@ -8,8 +8,8 @@ export const AGGREGATE_FUNCTIONS = ['sum', 'count', 'mean', 'min', 'max'] as con
 export type AggregateFunction = (typeof AGGREGATE_FUNCTIONS)[number]
 
 /**
- * Computes the result of an aggregate function. `value` is null for the mean, min or max of no values. `exact` is false if
- * `divideDecimal` rounded it.
+ * Computes the result of an aggregate function. `value` is null for the mean, min or max of no values.
+ * `exact` is false if `divideDecimal` rounded it.
  */
 export function computeAggregate(
   operation: AggregateFunction,

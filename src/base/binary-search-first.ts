@@ -1,6 +1,6 @@
 /**
- * Binary search: returns the first index below `length` for which `isWanted` is true, or `length` if there is none. `isWanted`
- * must also be true for all later indexes.
+ * Binary search: returns the first index below `length` for which `isWanted` is true, or `length` if there is
+ * none. `isWanted` must also be true for all later indexes.
  */
 export function binarySearchFirst(length: number, isWanted: (index: number) => boolean): number {
   let low = 0

@@ -1,6 +1,6 @@
 /**
- * Reads the recording date from a photo or video: JPEG, PNG, and the box-based formats (ISO/IEC 14496-12) HEIF, AVIF, MP4, 3GP
- * and QuickTime. The input is untrusted; damaged data is treated as absent.
+ * Reads the recording date from a photo or video: JPEG, PNG, and the box-based formats (ISO/IEC 14496-12)
+ * HEIF, AVIF, MP4, 3GP and QuickTime. The input is untrusted; damaged data is treated as absent.
  */
 import { EXIF_SEARCH_BYTES, readExif, readTiff } from './exif.ts'
 
@@ -33,7 +33,8 @@ export async function readCaptureDate(read: ReadRange, size: number): Promise<nu
   const start = await file.bytes(0, START_BYTES)
   if (readText(start, 1, 4) === 'PNG') return await pngDate(file)
   if (start[0] === 0xff) {
-    // If the start of the JPEG lacks the original capture date, reads more before falling back to the modification date.
+    // If the start of the JPEG lacks the original capture date, reads more before falling back to the
+    // modification date.
     const taken = readExif(start, { originalOnly: true })?.taken
     return taken ?? readExif(await file.bytes(0, EXIF_SEARCH_BYTES))?.taken
   }
@@ -145,7 +146,10 @@ function firstExtentOf(
   return undefined
 }
 
-/** Reads a video's date. Prefers Apple's creation date, because transcoding resets the date in the movie header. */
+/**
+ * Reads a video's date. Prefers Apple's creation date, because transcoding resets the date in the movie
+ * header.
+ */
 async function movieDate(file: MediaFile, movie: Box): Promise<number | undefined> {
   const boxes = await file.children(movie)
   const meta = find(boxes, 'meta') ?? find(await file.children(find(boxes, 'udta')), 'meta')
@@ -157,7 +161,8 @@ async function appleDate(file: MediaFile, meta: Box | undefined): Promise<number
   const boxes = await file.children(meta, readUint(await file.content(meta, 4), 0, 4) === 0 ? 4 : 0)
   const keys = await file.children(find(boxes, 'keys'), 8)
   for (const value of await file.children(find(boxes, 'ilst'))) {
-    // In Apple's metadata list, the box type of each value is the 1-based index of its name in the `keys` box.
+    // In Apple's metadata list, the box type of each value is the 1-based index of its name in the `keys`
+    // box.
     const key = keys[readUint(await file.bytes(value.start - 4, 4), 0, 4) - 1]
     if (readText(await file.content(key, 64), 0, 64) !== APPLE_DATE_KEY) continue
     const date = readText(await file.content(value, 64), 16, 64)

@@ -38,7 +38,10 @@ export function mayHaveThumbnail(file: Pick<FolderChild, 'mime'>): boolean {
   return hasThumbnail(file) || /^image\/hei[cf]$/.test(file.mime)
 }
 
-/** Returns the dominant kind of a folder's contents. Undefined if it is not an album and no kind makes up half of its items. */
+/**
+ * Returns the dominant kind of a folder's contents. Undefined if it is not an album and no kind makes up half
+ * of its items.
+ */
 export async function folderKind(
   path: string,
   children: readonly FolderChild[],
@@ -49,8 +52,8 @@ export async function folderKind(
 
 function dominantKind(children: readonly FolderChild[]): FolderKind | undefined {
   const kinds = Object.groupBy(children, kindOf)
-  // Compares audio files mainly with folders and videos, because an album may have more artwork scans and logs than tracks,
-  // whereas a video course may include a few audio files.
+  // Compares audio files mainly with folders and videos, because an album may have more artwork scans and
+  // logs than tracks, whereas a video course may include a few audio files.
   const otherCount = (kinds.folder?.length ?? 0) + (kinds.video?.length ?? 0)
   if (kinds.audio !== undefined && kinds.audio.length >= Math.max(otherCount, children.length / 5))
     return 'audio'
@@ -58,9 +61,11 @@ function dominantKind(children: readonly FolderChild[]): FolderKind | undefined 
 }
 
 /**
- * Yields the candidate cover files of a folder, best first. An audio track is yielded for the cover that may be embedded in it.
+ * Yields the candidate cover files of a folder, best first. An audio track is yielded for the cover that may
+ * be embedded in it.
  *
- * @param childrenOf - lists another folder; called only to find a disc, or if the consumer needs more candidates
+ * @param childrenOf - lists another folder; called only to find a disc, or if the consumer needs more
+ * candidates
  */
 export async function* coverArtCandidates<Item extends FolderChild>(
   path: string,
@@ -102,7 +107,10 @@ function kindOf(child: FolderChild): FolderKind | 'folder' | 'other' {
   return FOLDER_KINDS.find(kind => kind !== 'audio' && mime.startsWith(`${kind}/`)) ?? 'other'
 }
 
-/** Builds a child's path from `folder`, because the requested path may identify the share differently than `child.path` does. */
+/**
+ * Builds a child's path from `folder`, because the requested path may identify the share differently than
+ * `child.path` does.
+ */
 function childPath(folder: string, child: FolderChild): string {
   return folder === '' ? baseNameOf(child.path) : `${folder}/${baseNameOf(child.path)}`
 }

@@ -2,12 +2,20 @@
  * Exact arbitrary-precision decimals: an integer and the number of its digits after the decimal point.
  */
 
-/** Default limit on the total digits of a value, before and after the point. No real measurement needs more. */
+/**
+ * Default limit on the total digits of a value, before and after the point. No real measurement needs more.
+ */
 export const MAX_VALUE_DIGITS = 1_000
-/** The number of fractional digits, beyond those of the dividend, to which a non-terminating quotient is rounded. */
+/**
+ * The number of fractional digits, beyond those of the dividend, to which a non-terminating quotient is
+ * rounded.
+ */
 export const QUOTIENT_DIGITS = 20
 
-/** `unscaled / 10 ** scale`, normalised so that equal numbers are deeply equal: the fraction has no trailing zeros. */
+/**
+ * `unscaled / 10 ** scale`, normalised so that equal numbers are deeply equal: the fraction has no trailing
+ * zeros.
+ */
 export interface Decimal {
   readonly unscaled: bigint
   readonly scale: number
@@ -34,7 +42,8 @@ const MAX_EXTRA_CHARS = 3
 /**
  * Parses `12`, `-3.5`, `+.5`, `007.0`. Exponents and thousands separators are not supported.
  *
- * @param maxDigits - the digit limit of the normalised form; text padded well beyond it with zeros is also rejected
+ * @param maxDigits - the digit limit of the normalised form; text padded well beyond it with zeros is also
+ * rejected
  * @throws DecimalError
  */
 export function parseDecimal(text: string, maxDigits = MAX_VALUE_DIGITS): Decimal {
@@ -62,7 +71,9 @@ export function addDecimals(a: Decimal, b: Decimal): Decimal {
   return normalize(atScale(a, scale) + atScale(b, scale), scale)
 }
 
-/** Returns a negative number if `a` is smaller, a positive number if it is larger, and 0 if they are equal. */
+/**
+ * Returns a negative number if `a` is smaller, a positive number if it is larger, and 0 if they are equal.
+ */
 export function compareDecimals(a: Decimal, b: Decimal): number {
   const scale = Math.max(a.scale, b.scale)
   const [left, right] = [atScale(a, scale), atScale(b, scale)]
@@ -77,8 +88,8 @@ export function multiplyDecimal({ unscaled, scale }: Decimal, times: number): De
 export interface Quotient {
   value: Decimal
   /**
-   * False if the quotient does not terminate, and was rounded half to even to `QUOTIENT_DIGITS` more digits than the dividend
-   * has.
+   * False if the quotient does not terminate, and was rounded half to even to `QUOTIENT_DIGITS` more digits
+   * than the dividend has.
    */
   exact: boolean
 }
@@ -98,8 +109,8 @@ export function divideDecimal({ unscaled, scale }: Decimal, by: number): Quotien
 }
 
 /**
- * Returns `too-long` if overlong text starts like a number, otherwise `malformed`. Checks only a prefix, to avoid scanning
- * megabytes.
+ * Returns `too-long` if overlong text starts like a number, otherwise `malformed`. Checks only a prefix, to
+ * avoid scanning megabytes.
  */
 function overlongTextError(text: string, limit: number): DecimalError {
   const start = text.slice(0, limit)

@@ -3,7 +3,9 @@
  */
 
 const SAMPLE_LENGTH = 8_192
-/** Control characters, except whitespace, backspace and escape. A tenth of random bytes are such characters. */
+/**
+ * Control characters, except whitespace, backspace and escape. A tenth of random bytes are such characters.
+ */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: logs contain escape sequences.
 const CONTROL = /[^\P{Cc}\s\b\x1b]/gu
 const MAX_CONTROL_FRACTION = 0.02

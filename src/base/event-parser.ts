@@ -1,5 +1,6 @@
 /**
- * Incremental parser for server-sent events as the node writes them (HTML Living Standard, section 9.2). Pure.
+ * Incremental parser for server-sent events as the node writes them (HTML Living Standard, section 9.2).
+ * Pure.
  */
 export interface ParsedEvent {
   id?: number

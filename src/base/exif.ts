@@ -1,11 +1,17 @@
 /**
- * Reads a photo's date, orientation and thumbnail from its EXIF data (CIPA DC-008). Pure. The input is untrusted and may be
- * truncated. Damaged or out-of-bounds data is treated as absent.
+ * Reads a photo's date, orientation and thumbnail from its EXIF data (CIPA DC-008). Pure. The input is
+ * untrusted and may be truncated. Damaged or out-of-bounds data is treated as absent.
  */
 
-/** Bytes searched for EXIF data at the start of a file. A JPEG's EXIF segment has at most 64 KB, and comes first or second. */
+/**
+ * Bytes searched for EXIF data at the start of a file. A JPEG's EXIF segment has at most 64 KB, and comes
+ * first or second.
+ */
 export const EXIF_SEARCH_BYTES = 128 * 1024
-/** Limit for a thumbnail's width and height, in px. A larger one could take far more memory to decode than its file size suggests. */
+/**
+ * Limit for a thumbnail's width and height, in px. A larger one could take far more memory to decode than its
+ * file size suggests.
+ */
 const MAX_THUMBNAIL_SIDE = 1_024
 const MIN_THUMBNAIL_SIDE = 64
 const MAX_ENTRIES = 512
@@ -42,7 +48,10 @@ export interface Exif {
 }
 
 interface Options {
-  /** Disables the fallback to the digitisation or modification date, which are the only dates that some phones write. */
+  /**
+   * Disables the fallback to the digitisation or modification date, which are the only dates that some phones
+   * write.
+   */
   originalOnly?: boolean
 }
 
@@ -138,7 +147,8 @@ function* segmentsOf(bytes: Uint8Array): Generator<{ marker: number; data: Uint8
 }
 
 function thumbnailOf(bytes: Uint8Array): Exif['thumbnail'] {
-  // Requires the end marker, ignoring the padding that some cameras add. Without it, a browser would render a partial image.
+  // Requires the end marker, ignoring the padding that some cameras add. Without it, a browser would render a
+  // partial image.
   const last = bytes.findLastIndex(byte => byte !== 0 && byte !== 0xff)
   if (bytes[last] !== 0xd9 || bytes[last - 1] !== 0xff) return undefined
   const { width = 0, height = 0 } = jpegSize(bytes) ?? {}

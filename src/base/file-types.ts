@@ -1,8 +1,12 @@
 /**
- * Decides what a file is: by its name in lists and filters, and by its first bytes before it is shown or decoded. Pure.
+ * Decides what a file is: by its name in lists and filters, and by its first bytes before it is shown or
+ * decoded. Pure.
  */
 
-/** The extensions or whole names of source files, by language. The languages have the names that highlight.js uses. */
+/**
+ * The extensions or whole names of source files, by language. The languages have the names that highlight.js
+ * uses.
+ */
 const LANGUAGES = byWord({
   bash: 'bash zsh',
   c: 'c h',
@@ -106,7 +110,10 @@ export function typeBySignature(bytes: Uint8Array): string | undefined {
   return SIGNATURES.find(([pattern]) => pattern.test(start))?.[1]
 }
 
-/** A whole name counts only if it is too long for an extension, so that a program named `go` is not source code. */
+/**
+ * A whole name counts only if it is too long for an extension, so that a program named `go` is not source
+ * code.
+ */
 function keyOf(name: string): string {
   const key = extensionOf(name)
   return name.at(-key.length - 1) === '.' || key.length > 5 ? key : ''

@@ -1,5 +1,6 @@
 /**
- * Radial layout of a query flood: the originator in the centre, and every other node on the ring for its hop count.
+ * Radial layout of a query flood: the originator in the centre, and every other node on the ring for its hop
+ * count.
  */
 
 /** One delivery of the query to `peer`. */
@@ -39,7 +40,10 @@ export interface FloodLayout {
 
 type Children = ReadonlyMap<string, readonly QueryDelivery[]>
 
-/** Computes the layout. Each node gets a part of its parent's sector, in proportion to the arc that its subtree needs. */
+/**
+ * Computes the layout. Each node gets a part of its parent's sector, in proportion to the arc that its
+ * subtree needs.
+ */
 export function layOutFlood(asker: string, visits: readonly QueryDelivery[]): FloodLayout {
   const children = childrenOf(asker, visits)
   const totalArc = arcOf(asker, 0, children, new Set())
@@ -75,7 +79,8 @@ function childrenOf(asker: string, visits: readonly QueryDelivery[]): Children {
   const known = new Set([asker, ...first.map(({ peer }) => peer)])
   const children = new Map<string, QueryDelivery[]>()
   for (const visit of first) {
-    // If a lost query delivery report leaves a node without a known parent, the node is attached to the originator.
+    // If a lost query delivery report leaves a node without a known parent, the node is attached to the
+    // originator.
     const from = known.has(visit.from) ? visit.from : asker
     children.set(from, [...(children.get(from) ?? []), visit])
   }
@@ -83,8 +88,8 @@ function childrenOf(asker: string, visits: readonly QueryDelivery[]): Children {
 }
 
 /**
- * Returns the arc that a node's subtree needs. The unit is the angle that one node takes on the first ring; a node on the second
- * ring takes half of that.
+ * Returns the arc that a node's subtree needs. The unit is the angle that one node takes on the first ring; a
+ * node on the second ring takes half of that.
  *
  * @param visited - guards against cycles in the peers' reports
  */

@@ -4,7 +4,10 @@
 
 const UNITS = ['B', 'KiB', 'MiB', 'GiB', 'TiB', 'PiB'] as const
 
-/** Formats a size in binary units, e.g. `1.5 MiB`. Values below 10 get one decimal place, except for plain bytes. */
+/**
+ * Formats a size in binary units, e.g. `1.5 MiB`. Values below 10 get one decimal place, except for plain
+ * bytes.
+ */
 export function formatBytes(bytes: number): string {
   let value = bytes
   let unit = 0

@@ -1,4 +1,7 @@
-/** Formats the tags of a hit as one line: `Nina Simone - Sinnerman (Pastel Blues)`. The tags are untrusted input from a peer. */
+/**
+ * Formats the tags of a hit as one line: `Nina Simone - Sinnerman (Pastel Blues)`. The tags are untrusted
+ * input from a peer.
+ */
 export function formatTags({
   artist,
   album,

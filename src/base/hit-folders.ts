@@ -1,5 +1,6 @@
 /**
- * Helpers for the folders that contain a search hit: its paths at each provider, their download targets, and album folders.
+ * Helpers for the folders that contain a search hit: its paths at each provider, their download targets, and
+ * album folders.
  */
 
 interface LocatedHit {
@@ -18,8 +19,8 @@ export const compareNames: (a: string, b: string) => number = new Intl.Collator(
   .compare
 
 /**
- * Returns the provider and path under which a hit is displayed. Prefers a confirmed provider whose path includes a folder,
- * because this node's own folder may be a partial download.
+ * Returns the provider and path under which a hit is displayed. Prefers a confirmed provider whose path
+ * includes a folder, because this node's own folder may be a partial download.
  */
 export function displayLocationOf<Hit extends LocatedHit>(
   hit: Hit
@@ -65,7 +66,10 @@ export function isArtworkName(name: string): boolean {
   return ARTWORK.test(name)
 }
 
-/** Returns the parent of a disc folder such as `Live/CD1` or `Live/Live CD1`. Any other folder is its own album. */
+/**
+ * Returns the parent of a disc folder such as `Live/CD1` or `Live/Live CD1`. Any other folder is its own
+ * album.
+ */
 export function albumOf(path: string): string {
   const disc = DISC.exec(baseNameOf(path))
   const title = disc?.[1]?.replace(/[ _-]+$/, '').toLowerCase() ?? ''
@@ -73,8 +77,8 @@ export function albumOf(path: string): string {
 }
 
 /**
- * Like `albumOf`, but also maps an artwork or bonus track folder to its album. The result is valid only if that album contains
- * music.
+ * Like `albumOf`, but also maps an artwork or bonus track folder to its album. The result is valid only if
+ * that album contains music.
  */
 export function albumOfExtrasFolder(path: string, hasAudio: boolean): string {
   const extras = hasAudio ? BONUS : ARTWORK

@@ -43,7 +43,10 @@ export function addressesForLink(addresses: readonly string[]): string[] {
   return preferredAddresses(hasTcp ? nonLocal : addresses, MAX_LINK_ADDRESSES)
 }
 
-/** Returns the first `count` addresses, but gives priority to one public TCP address and one public WebSocket address. */
+/**
+ * Returns the first `count` addresses, but gives priority to one public TCP address and one public WebSocket
+ * address.
+ */
 export function preferredAddresses(addresses: readonly string[], count: number): string[] {
   const reachable = [false, true].flatMap(
     kind => addresses.find(each => isPublic(each) && WEBSOCKET.test(each) === kind) ?? []
@@ -56,7 +59,10 @@ function isPublic(address: string): boolean {
   return ROUTABLE.test(address) && !LOOPBACK.test(address) && !PRIVATE_IPV4.test(address)
 }
 
-/** Picks an address and returns its short form, if it has one. Prefers IPv4, whose short form can be read aloud. */
+/**
+ * Picks an address and returns its short form, if it has one. Prefers IPv4, whose short form can be read
+ * aloud.
+ */
 function preferredAddress(addresses: readonly string[]): string | undefined {
   const address = addresses.find(one => one.startsWith('/ip4/')) ?? addresses[0]
   return address

@@ -1,5 +1,6 @@
 /**
- * The built-in rules for what stays on this computer when a folder is shared, sent, put or uploaded from a browser.
+ * The built-in rules for what stays on this computer when a folder is shared, sent, put or uploaded from a
+ * browser.
  */
 import { isHiddenName } from './hidden-name.ts'
 import { STATE_FILES } from './state-files.ts'
@@ -9,7 +10,10 @@ export const STATE_REASON = "a node's state"
 
 /** The file that identifies a data folder. */
 export const KEY_FILE = 'key'
-/** A larger file is not a key. An RSA key of 8,192 bits, the largest that libp2p accepts, takes less than 5 KiB. */
+/**
+ * A larger file is not a key. An RSA key of 8,192 bits, the largest that libp2p accepts, takes less than 5
+ * KiB.
+ */
 export const MAX_KEY_BYTES = 8 * 1024
 const SECP256K1 = 2
 const LAST_KEY_TYPE = 3
@@ -35,11 +39,15 @@ const NAMES = {
   diskTopBin: anyOf(/recycled\//),
   /** Thumbnails and settings of file managers and NAS systems, which only a send includes. */
   clutter: anyOf(/(?:(?:eh)?thumbs\.db|desktop\.ini|icon\r|@(?:eadir|sharebin|tmp|__thumb|transcode))\/?/),
-  /** Temporary files, which only a send includes. Ordinary files also end in `.lock` and `.swp`, so these are omitted. */
+  /**
+   * Temporary files, which only a send includes. Ordinary files also end in `.lock` and `.swp`, so these are
+   * omitted.
+   */
   temporary: anyOf(
     /~\$.*/,
     /.*\.(?:te?mp|crdownload|opdownload|part|partial|filepart|aria2|!ut|!qb|bc!)\/?/,
-    // Safari downloads into such a folder. A file with this suffix is a script of a web page that Chrome saved.
+    // Safari downloads into such a folder. A file with this suffix is a script of a web page that Chrome
+    // saved.
     /.*\.download\//,
     // A folder title such as `Harbour ~Second Season~` is not a backup name.
     /.*~|(?!.* ~).*~\//
@@ -48,7 +56,10 @@ const NAMES = {
 
 /** The entries of a data folder, including those that only earlier releases wrote. */
 const STATE_NAMES = new Set([...Object.keys(STATE_FILES), 'temporary.db'])
-/** What the node, SQLite, editors and file managers add to the name of a copy, at its end or before its extension. */
+/**
+ * What the node, SQLite, editors and file managers add to the name of a copy, at its end or before its
+ * extension.
+ */
 const COPY_MARKS =
   /^\.(?=.+\.sw.$)|(?:\.(?:(?:[0-9a-f]{8}\.)?tmp|journal|corrupt-\d+|\d+|bak|backup|old|orig|save|sw.)|-(?:wal|shm|journal|draft)|~|(?: -)? cop(?:y|ia)(?: \d+)?| ?\(\d+\))(?=$|[-.~ (])/gi
 
@@ -76,7 +87,9 @@ export function isStateName(name: string): boolean {
   return STATE_NAMES.has(name.replace(COPY_MARKS, ''))
 }
 
-/** Whether a file is a libp2p private key in protobuf form. The key of a group member follows a line of text. */
+/**
+ * Whether a file is a libp2p private key in protobuf form. The key of a group member follows a line of text.
+ */
 export function isNodeKey(file: Uint8Array): boolean {
   const bytes = file[0] === 0x07 ? file.subarray(file.indexOf(0x0a) + 1) : file
   const [typeTag, type = 0, dataTag, low = 0, high = 0] = bytes
@@ -87,13 +100,19 @@ export function isNodeKey(file: Uint8Array): boolean {
   return typeTag === 0x08 && dataTag === 0x12 && isPrivate && bytes.length === start + length
 }
 
-/** A file that was chosen in a browser. Its `/`-separated path starts with the name of the item that the user chose. */
+/**
+ * A file that was chosen in a browser. Its `/`-separated path starts with the name of the item that the user
+ * chose.
+ */
 interface ChosenFile {
   path: string
   file: { size: number; arrayBuffer(): Promise<ArrayBuffer> }
 }
 
-/** Splits chosen files into those that may leave, and the outermost paths that are system data or a node's state. */
+/**
+ * Splits chosen files into those that may leave, and the outermost paths that are system data or a node's
+ * state.
+ */
 export async function withoutLeftBehind<Chosen extends ChosenFile>(
   files: readonly Chosen[]
 ): Promise<{ leaving: Chosen[]; leftBehind: Map<string, string> }> {

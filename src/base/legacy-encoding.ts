@@ -8,7 +8,10 @@ const WESTERN = 'windows-1252'
 const SAMPLE_BYTES = 32_768
 /** The library gives this confidence to any bytes that are merely valid in a multi-byte encoding. */
 const GUESS_CONFIDENCE = 10
-/** Characters that are outside Spanish, or that never follow each other in it. A few words are too short for the library. */
+/**
+ * Characters that are outside Spanish, or that never follow each other in it. A few words are too short for
+ * the library.
+ */
 const NOT_SPANISH = /[^\p{ASCII}áéíóúüñÁÉÍÓÚÜÑ¿¡€ºª°«»“”‘’–—…·\xa0]|[áéíóúüñÁÉÍÓÚÜÑ]{3}|\p{L}[¿¡]\p{L}/u
 /** A byte that an encoding leaves unused decodes as a control character. */
 const UNASSIGNED = /[\x80-\x9f]/
@@ -21,7 +24,8 @@ export function legacyEncodingOf(bytes: Uint8Array): string {
   const mayBeWestern = !UNASSIGNED.test(western)
   for (const { name, confidence, lang } of analyse(sample)) {
     if (confidence <= GUESS_CONFIDENCE && mayBeWestern) break
-    // The library recognises Windows-1250 only by certain bytes. In Polish, 0xb9 is its `ą` rather than the `š` of ISO 8859-2.
+    // The library recognises Windows-1250 only by certain bytes. In Polish, 0xb9 is its `ą` rather than the
+    // `š` of ISO 8859-2.
     if (lang === 'pl' && sample.includes(0xb9)) return 'windows-1250'
 
     // Browsers lack some of the library's encodings.
@@ -30,7 +34,8 @@ export function legacyEncodingOf(bytes: Uint8Array): string {
       : tryOrUndefined(RangeError, () => new TextDecoder(name))
     if (decoder === undefined || UNASSIGNED.test(decoder.decode(sample))) continue
 
-    // Of the weak guesses, only Central European is likely: it assigns letters to bytes that Western leaves unused.
+    // Of the weak guesses, only Central European is likely: it assigns letters to bytes that Western leaves
+    // unused.
     if (confidence > GUESS_CONFIDENCE || decoder.encoding === 'windows-1250') return decoder.encoding
   }
   return WESTERN

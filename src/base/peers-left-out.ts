@@ -8,7 +8,10 @@ interface Gap<Peer> {
   peers: Peer[]
 }
 
-/** Returns the providers that only the second search has missed, or undefined if there are none. `count` is 0 if they are unknown. */
+/**
+ * Returns the providers that only the second search has missed, or undefined if there are none. `count` is 0
+ * if they are unknown.
+ */
 export function peersLeftOut<Peer extends { peerId: string }>(
   similar: ReadonlyArray<Gap<Peer>>,
   exact: ReadonlyArray<Gap<Peer>>

@@ -10,8 +10,8 @@ export interface Clock {
   /** Returns the wall-clock time, in ms since the epoch. Never assumed to be the same on two nodes. */
   now(): number
   /**
-   * Returns the monotonic time for timeouts, retries and rates, in integer ms. Setting the system clock does not change it, so
-   * never store it or compare it with a date. It is far above 0, so 0 can mean "never".
+   * Returns the monotonic time for timeouts, retries and rates, in integer ms. Setting the system clock does
+   * not change it, so never store it or compare it with a date. It is far above 0, so 0 can mean "never".
    */
   steadyNow(): number
   readonly timers: Timers
@@ -22,11 +22,13 @@ export interface PartialClock {
   /** Milliseconds since the epoch. */
   now(): number
   /**
-   * Custom timers. A delay or timeout above the connection layer ends when these timers fire or when its time has really elapsed,
-   * whichever is first.
+   * Custom timers. A delay or timeout above the connection layer ends when these timers fire or when its time
+   * has really elapsed, whichever is first.
    */
   readonly timers?: Timers | undefined
-  /** Ignore real time, so that hashing, searches and downloads wait until this clock advances. Default: false. */
+  /**
+   * Ignore real time, so that hashing, searches and downloads wait until this clock advances. Default: false.
+   */
   readonly exclusive?: boolean | undefined
 }
 
@@ -58,5 +60,8 @@ export interface StoredList<Item> {
   save(items: readonly Item[]): Promise<void>
 }
 
-/** Logs one debug line, `component: … peer, id, outcome`. The logger replaces PeerIds with names, and appends the error. */
+/**
+ * Logs one debug line, `component: … peer, id, outcome`. The logger replaces PeerIds with names, and appends
+ * the error.
+ */
 export type DebugLog = (message: string, error?: unknown) => void

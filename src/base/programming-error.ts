@@ -4,7 +4,10 @@
 
 /** Starts the log message of a programming error. */
 export const PROGRAMMING_ERROR_PREFIX = 'internal error in '
-/** The `node:diagnostics_channel` that receives each logged programming error as text. The test suite subscribes to it. */
+/**
+ * The `node:diagnostics_channel` that receives each logged programming error as text. The test suite
+ * subscribes to it.
+ */
 export const PROGRAMMING_ERROR_CHANNEL = 'p2pnode:programming-error'
 
 /** Does not inspect causes: code that wraps an error, as a decoder does, has expected it. */
@@ -13,6 +16,7 @@ export function isProgrammingError(error: unknown): error is Error {
   if (error instanceof ReferenceError || error.name === 'AssertionError') return true
   if (!(error instanceof TypeError)) return false
 
-  // Node.js also throws TypeErrors for invalid URLs, paths and UTF-8, with a code, and for a failed `fetch`, with a cause.
+  // Node.js also throws TypeErrors for invalid URLs, paths and UTF-8, with a code, and for a failed `fetch`,
+  // with a cause.
   return 'code' in error ? error.code === 'ERR_INVALID_ARG_TYPE' : error.cause === undefined
 }

@@ -3,7 +3,9 @@
  */
 import type { Random } from './ports.ts'
 
-/** Chooses up to `count` items, each subset equally likely; the order is random, too. `items` stays as it is. */
+/**
+ * Chooses up to `count` items, each subset equally likely; the order is random, too. `items` stays as it is.
+ */
 export function sample<T>(items: readonly T[], count: number, random: Random): T[] {
   const pool = [...items]
   const chosen = Math.min(count, pool.length)

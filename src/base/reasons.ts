@@ -1,6 +1,7 @@
 /**
- * Stable codes for the causes of errors and warnings; docs/reference/errors.md describes each. Messages may be reworded, so programs
- * and translations depend on these instead. A released reason is never renamed or removed.
+ * Stable codes for the causes of errors and warnings; docs/reference/errors.md describes each. Messages may
+ * be reworded, so programs and translations depend on these instead. A released reason is never renamed or
+ * removed.
  */
 export const REASONS = [
   // Transfer codes and share links
@@ -143,16 +144,24 @@ const SYSTEM_REASONS: ReadonlyMap<unknown, Reason> = new Map([
   ['EFBIG', 'file-too-large']
 ])
 
-/** Returns `value` if it is one of the codes in `REASONS`. Undefined otherwise, e.g. for a code from a newer release. */
+/**
+ * Returns `value` if it is one of the codes in `REASONS`. Undefined otherwise, e.g. for a code from a newer
+ * release.
+ */
 export function asReason(value: unknown): Reason | undefined {
   return REASONS.find(reason => reason === value)
 }
 
-/** LevelDB and SQLite report a full disk without a system error code, and their wrappers keep only the text. */
+/**
+ * LevelDB and SQLite report a full disk without a system error code, and their wrappers keep only the text.
+ */
 const DATABASE_FULL =
   /IO error: .*: (No space left on device|Dis[ck] quota exceeded)$|^database or disk is full$/
 
-/** Unwraps the original error from a SuppressedError, which wraps it when cleanup also fails and has no useful message itself. */
+/**
+ * Unwraps the original error from a SuppressedError, which wraps it when cleanup also fails and has no useful
+ * message itself.
+ */
 export function unwrapSuppressedError(error: unknown): unknown {
   // Checked by name, because some browsers lack the class.
   const { name, suppressed } = (error ?? {}) as Record<string, unknown>
@@ -165,7 +174,9 @@ export function isDiskFailure(error: unknown): boolean {
   return reason === 'disk-full' || reason === 'disk-read-only' || reason === 'disk-failing'
 }
 
-/** The `reason` that an error carries, or else the one for its system error code, or else that of its cause. */
+/**
+ * The `reason` that an error carries, or else the one for its system error code, or else that of its cause.
+ */
 export function reasonOf(thrown: unknown): Reason | undefined {
   const error = unwrapSuppressedError(thrown)
   if (typeof error !== 'object' || error === null) return undefined

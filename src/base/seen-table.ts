@@ -1,8 +1,9 @@
 /**
  * Remembers keys for a limited time, in bounded space.
  *
- * New keys go into the young generation. When that is full or old enough, it replaces the old generation, which is discarded. So
- * a key survives exactly one rotation, and eviction costs nothing per key. After gtk-gnutella's `core/dh.c`.
+ * New keys go into the young generation. When that is full or old enough, it replaces the old generation,
+ * which is discarded. So a key survives exactly one rotation, and eviction costs nothing per key. After
+ * gtk-gnutella's `core/dh.c`.
  */
 export class SeenTable<K, V> {
   readonly #lifetimeMs: number
@@ -11,7 +12,9 @@ export class SeenTable<K, V> {
   #old = new Map<K, V>()
   #rotatedAt: number
 
-  /** Retains a key for at least `lifetimeMs`, unless more than `capacity / 2` keys are set within that time. */
+  /**
+   * Retains a key for at least `lifetimeMs`, unless more than `capacity / 2` keys are set within that time.
+   */
   constructor(options: { lifetimeMs: number; capacity: number }, now: number) {
     this.#lifetimeMs = options.lifetimeMs
     this.#capacity = options.capacity

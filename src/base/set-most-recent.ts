@@ -1,6 +1,6 @@
 /**
- * Sets a key as the last entry of a map, and evicts the first entry if the map exceeds `maxSize`. This makes the map a bounded
- * LRU cache.
+ * Sets a key as the last entry of a map, and evicts the first entry if the map exceeds `maxSize`. This makes
+ * the map a bounded LRU cache.
  */
 export function setMostRecent<K, V>(map: Map<K, V>, key: K, value: V, maxSize: number): void {
   map.delete(key)

@@ -1,12 +1,15 @@
 /**
- * A rate limit that all neighbours share. One neighbour can use at most half, so that the other half remains for the rest.
+ * A rate limit that all neighbours share. One neighbour can use at most half, so that the other half remains
+ * for the rest.
  */
 import { PeerRateLimiters } from './peer-token-buckets.ts'
 import type { PeerKey } from './ports.ts'
 import { type BucketRate, TokenBucket } from './token-bucket.ts'
 
 const NEIGHBOUR_SHARE = 0.5
-/** Maximum neighbours tracked, which is as many as a node can have. The least recently active one is evicted. */
+/**
+ * Maximum neighbours tracked, which is as many as a node can have. The least recently active one is evicted.
+ */
 export const MAX_BUDGETED_NEIGHBOURS = 256
 
 export type BudgetVerdict = 'forward' | 'over-budget' | 'over-neighbour-share'

@@ -1,5 +1,6 @@
 /**
- * Sanitises names in suggested commands. A peer may have chosen the name, and the user may paste the command into any shell.
+ * Sanitises names in suggested commands. A peer may have chosen the name, and the user may paste the command
+ * into any shell.
  */
 
 /** Characters that sh, cmd or PowerShell interprets inside double quotes. */

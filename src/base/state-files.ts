@@ -1,5 +1,6 @@
 /**
- * Everything that is stored in a data folder. docs/reference/data-folder.md describes each entry, and a test compares the two.
+ * Everything that is stored in a data folder. docs/reference/data-folder.md describes each entry, and a test
+ * compares the two.
  */
 
 /**
@@ -68,7 +69,8 @@ export const STATE_FILES = {
   'hashes.db': { scope: 'own', durable: false },
   'tags.db': { scope: 'own', durable: false },
   'catalogue.db': { scope: 'own', durable: false },
-  // Only the file rows of shares in the share list are served; other rows are deleted when the node next starts.
+  // Only the file rows of shares in the share list are served; other rows are deleted when the node next
+  // starts.
   'files.db': { scope: 'own', durable: false },
   // A share that is served in the new network is read again.
   text: { scope: 'learned', durable: false },

@@ -15,10 +15,12 @@ export class StrikeWindow {
   }
 
   /**
-   * Adds the cost of a peer's useless message. Returns true, and resets the total, if this time window's total exceeds `maxCost`.
+   * Adds the cost of a peer's useless message. Returns true, and resets the total, if this time window's
+   * total exceeds `maxCost`.
    */
   record(cost: number, now: number): boolean {
-    // Also starts a new time window if the clock was set back, because the current window would otherwise last too long.
+    // Also starts a new time window if the clock was set back, because the current window would otherwise
+    // last too long.
     if (now - this.#since >= this.#windowMs || now < this.#since) {
       this.#since = now
       this.#cost = 0

@@ -1,5 +1,6 @@
 /**
- * A rate limit that allows bursts. Tokens refill at `perSecond` up to `burst`, and each operation consumes its cost.
+ * A rate limit that allows bursts. Tokens refill at `perSecond` up to `burst`, and each operation consumes
+ * its cost.
  */
 export interface BucketRate {
   perSecond: number
@@ -27,8 +28,8 @@ export class TokenBucket {
   }
 
   /**
-   * Takes `cost` tokens, going into debt if necessary, and returns the ms until the debt is repaid. Callers are thus served in
-   * order.
+   * Takes `cost` tokens, going into debt if necessary, and returns the ms until the debt is repaid. Callers
+   * are thus served in order.
    */
   reserve(cost: number, now: number): number {
     this.charge(cost, now)

@@ -1,4 +1,6 @@
-/** Returns a proxy of `target` with some methods replaced. `target` itself is unchanged for its other users. */
+/**
+ * Returns a proxy of `target` with some methods replaced. `target` itself is unchanged for its other users.
+ */
 export function withOverrides<Target extends object>(target: Target, overrides: Partial<Target>): Target {
   return new Proxy(target, {
     get(_, name) {

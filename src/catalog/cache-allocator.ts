@@ -1,5 +1,6 @@
 /**
- * Divides the catalog cache among providers. A provider's entries can displace only those of providers that are more hops away.
+ * Divides the catalog cache among providers. A provider's entries can displace only those of providers that
+ * are more hops away.
  */
 import type { PeerKey } from '../base/ports.ts'
 import type { CacheLimits } from './cache-size.ts'
@@ -23,8 +24,8 @@ export class CacheAllocator {
   }
 
   /**
-   * Returns a predicate for whether `reserve` would succeed. It is valid until the next change, and cheap to call for many
-   * providers.
+   * Returns a predicate for whether `reserve` would succeed. It is valid until the next change, and cheap to
+   * call for many providers.
    */
   fitPredicate(): (provider: PeerKey, size: CacheUsage) => boolean {
     const within = new Map<number, CacheUsage>()

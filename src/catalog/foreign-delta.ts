@@ -1,5 +1,6 @@
 /**
- * Applies an announced delta to a provider's cached pages. The result is used only if it matches the new head.
+ * Applies an announced delta to a provider's cached pages. The result is used only if it matches the new
+ * head.
  */
 import type { PeerKey } from '../base/ports.ts'
 import type { Announcement } from '../wire/announcement.ts'
@@ -11,8 +12,8 @@ import { type KeyedChange, keyedChanges, PageTree, type TreeChange } from './pag
 import type { EntryStore } from './ports.ts'
 
 /**
- * Maximum catalog pages that a delta may touch. Each takes 3 ms to decode and re-encode synchronously, and the remote peer
- * controls their number.
+ * Maximum catalog pages that a delta may touch. Each takes 3 ms to decode and re-encode synchronously, and
+ * the remote peer controls their number.
  */
 export const MAX_DELTA_PAGES = 16
 
@@ -23,7 +24,10 @@ export type DeltaPages =
   | { kind: 'fits'; put: TreeChange['put']; hashes: string[] }
   | { kind: 'too-wide' | 'misfit' | 'over-rate' }
 
-/** Charges a work budget, in entries processed (about 15 µs each). Returns false if the budget is insufficient. */
+/**
+ * Charges a work budget, in entries processed (about 15 µs each). Returns false if the budget is
+ * insufficient.
+ */
 export type ChargeWorkBudget = (entries: number) => boolean
 
 /**

@@ -1,7 +1,7 @@
 /**
- * The catalog heads that were refused because their `seq` is ahead of the local clock. One of the two clocks is wrong, so such a
- * head is never accepted, cached or forwarded. It only shows that its provider exists and must be queried. Rules: ../wire/SPEC.md,
- * "Head".
+ * The catalog heads that were refused because their `seq` is ahead of the local clock. One of the two clocks
+ * is wrong, so such a head is never accepted, cached or forwarded. It only shows that its provider exists and
+ * must be queried. Rules: ../wire/SPEC.md, "Head".
  */
 import type { PeerKey } from '../base/ports.ts'
 import { setMostRecent } from '../base/set-most-recent.ts'

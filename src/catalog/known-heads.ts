@@ -1,8 +1,9 @@
 /**
- * The newest accepted catalog head of each other provider, with its expiry time, its senders and its distance in hops.
+ * The newest accepted catalog head of each other provider, with its expiry time, its senders and its distance
+ * in hops.
  *
- * The caller verifies signatures. A head is accepted only if its `seq` exceeds that of every earlier head of its provider, so a
- * replay cannot restore withdrawn entries. Rules: ../wire/SPEC.md, "Head".
+ * The caller verifies signatures. A head is accepted only if its `seq` exceeds that of every earlier head of
+ * its provider, so a replay cannot restore withdrawn entries. Rules: ../wire/SPEC.md, "Head".
  */
 import type { PeerKey } from '../base/ports.ts'
 import { SeenTable } from '../base/seen-table.ts'
@@ -12,13 +13,16 @@ import { MAX_CLOCK_AHEAD_MS, MAX_HEAD_AGE_MS, MAX_HEAD_TTL_S } from '../wire/lim
 /** Maximum providers whose catalog head is tracked, with or without entries. */
 export const MAX_HEADS = 20_000
 /**
- * The fraction of the catalog head table that one neighbour may fill, so that it cannot flood the table with fake
- * providers.
+ * The fraction of the catalog head table that one neighbour may fill, so that it cannot flood the table with
+ * fake providers.
  */
 const MAX_SENDER_SHARE = 1 / 4
 /** Maximum senders remembered per catalog head: enough to pull from another peer when one fails. */
 const MAX_SENDERS = 8
-/** How long the `seq` of a removed provider is remembered, in ms. No node retains an older catalog head for longer. */
+/**
+ * How long the `seq` of a removed provider is remembered, in ms. No node retains an older catalog head for
+ * longer.
+ */
 const TOMBSTONE_MS = MAX_HEAD_TTL_S * 1_000
 const MAX_TOMBSTONES = 2 * MAX_HEADS
 
@@ -36,8 +40,8 @@ export type HeadRefusal =
 export interface HeadSender {
   peer: PeerKey
   /**
-   * The hops that the peer claims between itself and the provider. MAX_HEAD_HOPS if it forwarded the catalog head on the pubsub
-   * topic, which carries no hop count.
+   * The hops that the peer claims between itself and the provider. MAX_HEAD_HOPS if it forwarded the catalog
+   * head on the pubsub topic, which carries no hop count.
    */
   hops: number
   /** Whether the peer can serve the catalog head's pages. */
@@ -47,8 +51,8 @@ export interface HeadSender {
 export interface KnownHead {
   signed: SignedHead
   /**
-   * The hops to the provider. MAX_HEAD_HOPS if the catalog head was only forwarded on the pubsub topic, which carries no hop
-   * count.
+   * The hops to the provider. MAX_HEAD_HOPS if the catalog head was only forwarded on the pubsub topic, which
+   * carries no hop count.
    */
   hops: number
   expiresAt: number
@@ -57,13 +61,18 @@ export interface KnownHead {
   /** The peers that sent this catalog head: those with pages first, then most recent first. */
   senders: HeadSender[]
   introducedBy: PeerKey
-  /** The value of `KnownHeads.version` at this catalog head's last change that neighbours must be notified of. */
+  /**
+   * The value of `KnownHeads.version` at this catalog head's last change that neighbours must be notified of.
+   */
   version: number
-  /** The value of `KnownHeads.version` when the provider's hop count could first be reported to neighbours, or last decreased. */
+  /**
+   * The value of `KnownHeads.version` when the provider's hop count could first be reported to neighbours, or
+   * last decreased.
+   */
   locatedVersion: number
   /**
-   * Whether the catalog head was withheld from a neighbour, e.g. because its pages were not cached. That neighbour may not know
-   * its hop count to the provider.
+   * Whether the catalog head was withheld from a neighbour, e.g. because its pages were not cached. That
+   * neighbour may not know its hop count to the provider.
    */
   wasWithheld: boolean
   /** The peers to which this node forwarded the provider's latest announcement on the pubsub topic. */
@@ -115,12 +124,17 @@ export class KnownHeads {
     return this.#heads[Symbol.iterator]()
   }
 
-  /** A counter that increases whenever a catalog head changes in a way that neighbours must be notified of. */
+  /**
+   * A counter that increases whenever a catalog head changes in a way that neighbours must be notified of.
+   */
   get version(): number {
     return this.#version
   }
 
-  /** Marks a provider's catalog head for sending to neighbours, because the head or the availability of its pages has changed. */
+  /**
+   * Marks a provider's catalog head for sending to neighbours, because the head or the availability of its
+   * pages has changed.
+   */
   markChanged(provider: PeerKey): void {
     const known = this.#heads.get(provider)
     if (known == null) return
@@ -134,8 +148,8 @@ export class KnownHeads {
     const { signed, distance, from } = received
     const known = this.#heads.get(signed.head.provider)
     const refusal = this.#refusalReason(received, known, now)
-    // An outdated catalog head can still give the hop count to the provider, if a newer head arrived first via pubsub, which
-    // carries no hop count.
+    // An outdated catalog head can still give the hop count to the provider, if a newer head arrived first
+    // via pubsub, which carries no hop count.
     if (refusal === 'old-seq' && known != null && this.#reduceHops(known, distance)) {
       return { kind: 'known', newSender: false }
     }
@@ -159,7 +173,10 @@ export class KnownHeads {
     return { kind: 'learned', isNew: known == null, evicted }
   }
 
-  /** Forgets a provider until it publishes a later catalog head. @param mayReturn - the same head is accepted again, too */
+  /**
+   * Forgets a provider until it publishes a later catalog head.
+   * @param mayReturn - the same head is accepted again, too
+   */
   drop(provider: PeerKey, now: number, mayReturn = false): void {
     const known = this.#heads.get(provider)
     if (known == null) return
@@ -174,8 +191,9 @@ export class KnownHeads {
   }
 
   /**
-   * Extends catalog head lifetimes by `stepMs` after a clock change or system sleep, so that providers do not expire over a
-   * period in which no renewals could be received. The forwarding deadline is not extended, because the heads may be stale.
+   * Extends catalog head lifetimes by `stepMs` after a clock change or system sleep, so that providers do not
+   * expire over a period in which no renewals could be received. The forwarding deadline is not extended,
+   * because the heads may be stale.
    *
    * @param stepMs - how far the clock advanced beyond the elapsed time; negative if it was set back
    */
@@ -186,7 +204,9 @@ export class KnownHeads {
     }
   }
 
-  /** Whether any known catalog head is recent by the local clock, which shows that the clock is not far ahead. */
+  /**
+   * Whether any known catalog head is recent by the local clock, which shows that the clock is not far ahead.
+   */
   hasRecentHead(now: number): boolean {
     for (const { signed } of this.#heads.values()) {
       if (signed.head.seq > now - MAX_HEAD_TTL_S * 1_000) return true
@@ -203,8 +223,8 @@ export class KnownHeads {
     if (head.seq > now + MAX_CLOCK_AHEAD_MS) return 'future-seq'
     if (head.ttlS < 1 || head.ttlS > MAX_HEAD_TTL_S) return 'bad-ttl'
     if (known == null) {
-      // A very old relayed catalog head is a replay of withdrawn entries. A provider that sends one directly is online, and just
-      // has a wrong clock.
+      // A very old relayed catalog head is a replay of withdrawn entries. A provider that sends one directly
+      // is online, and just has a wrong clock.
       if (head.seq < now - MAX_HEAD_AGE_MS && distance > 1) return 'too-old'
       return head.seq <= (this.#tombstones.get(head.provider) ?? 0) ? 'old-seq' : undefined
     }
@@ -225,8 +245,8 @@ export class KnownHeads {
   ): void {
     const { head, envelope } = signed
     const lifeMs = head.ttlS * 1_000
-    // Caps a catalog head's claimed age at half its lifetime, past which honest nodes do not forward it. The head then stays
-    // valid until its provider renews it.
+    // Caps a catalog head's claimed age at half its lifetime, past which honest nodes do not forward it. The
+    // head then stays valid until its provider renews it.
     const startedAt = now - Math.min(ageS * 1_000, lifeMs / 2)
     const version = ++this.#version
     this.#heads.set(head.provider, {
@@ -245,7 +265,10 @@ export class KnownHeads {
     })
   }
 
-  /** Records the sender and hop count of a known catalog head. Returns whether the sender is a new source of its pages. */
+  /**
+   * Records the sender and hop count of a known catalog head. Returns whether the sender is a new source of
+   * its pages.
+   */
   #onDuplicate(known: KnownHead, { distance, sender }: ReceivedHead): boolean {
     const before = known.senders.find(({ peer }) => peer === sender.peer)
     const isNewSource = sender.hasPages === true && before?.hasPages !== true

@@ -13,14 +13,14 @@ import { promoteExactFolderMatch, rank } from './ranking.ts'
 /** Candidates read per lookup, so that there are enough to rank. */
 const CANDIDATES = 200
 /**
- * When a response is truncated, each folder gets at least this many matches ahead of other folders' surplus matches: enough for a
- * long album.
+ * When a response is truncated, each folder gets at least this many matches ahead of other folders' surplus
+ * matches: enough for a long album.
  */
 const FOLDER_MATCHES = 25
 
 /**
- * Calls `store.search` repeatedly until `range.limit` entries have matched. Stops early, and returns a cursor, when `hasTime`
- * returns false; the first call is always made.
+ * Calls `store.search` repeatedly until `range.limit` entries have matched. Stops early, and returns a
+ * cursor, when `hasTime` returns false; the first call is always made.
  */
 export function matchingEntries(
   store: Pick<EntryStore, 'search'>,
@@ -40,11 +40,11 @@ export function matchingEntries(
 }
 
 /**
- * Runs the first step of a search. If more matches remain, adds the best ones that the index can find by name; later steps return
- * those again.
+ * Runs the first step of a search. If more matches remain, adds the best ones that the index can find by
+ * name; later steps return those again.
  *
- * @param providers - returns the providers that are also searched individually, so that a provider with many matches cannot crowd
- *   out the rest
+ * @param providers - returns the providers that are also searched individually, so that a provider with many
+ *   matches cannot crowd out the rest
  */
 export function bestMatches(
   store: Pick<EntryStore, 'search'>,
@@ -78,8 +78,8 @@ export function bestMatches(
 }
 
 /**
- * Sorts entries best first, for a response that is truncated at `limit`. One folder cannot fill the response while other folders
- * have matches.
+ * Sorts entries best first, for a response that is truncated at `limit`. One folder cannot fill the response
+ * while other folders have matches.
  */
 export function rankEntries<Found extends TaggedEntry>(
   query: ParsedQuery,

@@ -1,6 +1,7 @@
 /**
- * The member catalogs: the catalogs that a group member stores for the other members. Tracks which head applies, which pages are
- * missing, and which heads to forward. The caller verifies signatures. Rules: ../wire/SPEC.md, "Member catalogs".
+ * The member catalogs: the catalogs that a group member stores for the other members. Tracks which head
+ * applies, which pages are missing, and which heads to forward. The caller verifies signatures. Rules:
+ * ../wire/SPEC.md, "Member catalogs".
  */
 import type { PeerKey } from '../base/ports.ts'
 import { tryOrUndefined } from '../base/try-or-undefined.ts'
@@ -17,12 +18,14 @@ import type { PageListVerdict, PageVerdict } from './remote-page-cache.ts'
 /** Entry limits: 200,000 files per member and 500,000 in total, plus the folders of their shares. */
 export const MEMBER_CATALOG_LIMITS = { memberEntries: 202_000, entries: 505_000 }
 export const MEMBER_CATALOG_TTL_MS = 90 * 24 * 3_600_000
-/** Twice the maximum number of devices in a group, because a catalog head can arrive before its device record. */
+/**
+ * Twice the maximum number of devices in a group, because a catalog head can arrive before its device record.
+ */
 const MAX_PROVIDERS = 8_000
 
 /**
- * `partial`: pages are missing, or the provider could not list all its files. `no-room`: the member catalog does not fit, and is
- * not stored.
+ * `partial`: pages are missing, or the provider could not list all its files. `no-room`: the member catalog
+ * does not fit, and is not stored.
  */
 export type MemberCatalogState = 'whole' | 'partial' | 'no-room'
 
@@ -41,14 +44,17 @@ interface Member {
   /** The catalog head whose pages this node stores. It may be older than `newest`. */
   kept: SignedHead | undefined
   /**
-   * All page hashes of the stored catalog head (`kept`), once they are known. The store then has no other pages of this member.
+   * All page hashes of the stored catalog head (`kept`), once they are known. The store then has no other
+   * pages of this member.
    */
   hashes: string[] | undefined
   /** Whether the member's pages contradict the stored catalog head (`kept`). */
   isMalformed: boolean
   /** Peers that have pages of the stored catalog head (`kept`). */
   senders: Set<PeerKey>
-  /** The value of `MemberCatalogs.version` at this member's last change that neighbours must be notified of. */
+  /**
+   * The value of `MemberCatalogs.version` at this member's last change that neighbours must be notified of.
+   */
   version: number
 }
 
@@ -111,7 +117,10 @@ export class MemberCatalogs {
     return isNewer || kept !== before
   }
 
-  /** Removes a peer as a source of catalog pages: for all providers when it disconnects, or only for `provider`. */
+  /**
+   * Removes a peer as a source of catalog pages: for all providers when it disconnects, or only for
+   * `provider`.
+   */
   removeSender(peer: PeerKey, provider?: PeerKey): void {
     for (const [each, { senders }] of this.#members) if ((provider ?? each) === each) senders.delete(peer)
   }
@@ -187,7 +196,10 @@ export class MemberCatalogs {
     )
   }
 
-  /** Returns the state of a provider's member catalog, or undefined if the provider has no catalog that members should store. */
+  /**
+   * Returns the state of a provider's member catalog, or undefined if the provider has no catalog that
+   * members should store.
+   */
   stateOf(provider: PeerKey, now: number): MemberCatalogState | undefined {
     const member = this.#findMember(provider)
     const head = member?.kept?.head
@@ -207,8 +219,8 @@ export class MemberCatalogs {
   }
 
   /**
-   * Returns the heads that have changed since `version`. The neighbour's own head is included only once all its pages are stored,
-   * which confirms to the neighbour that this node stores its catalog.
+   * Returns the heads that have changed since `version`. The neighbour's own head is included only once all
+   * its pages are stored, which confirms to the neighbour that this node stores its catalog.
    */
   headNotices(neighbour: PeerKey, version: number): HeadNotice[] {
     return [...this.#members].flatMap(([provider, member]) => {
@@ -264,8 +276,8 @@ export class MemberCatalogs {
   }
 
   /**
-   * Sets the catalog head whose pages are stored. The previous head's pages usually stay in the store, hidden, because the next
-   * head reuses most of them.
+   * Sets the catalog head whose pages are stored. The previous head's pages usually stay in the store,
+   * hidden, because the next head reuses most of them.
    */
   #setStoredHead(member: Member, kept: SignedHead | undefined): void {
     const { provider, keepsSeq } = member.newest.head
@@ -288,7 +300,10 @@ export class MemberCatalogs {
     return hashes?.filter(hash => !this.#store.hasPage(newest.head.provider, hash))
   }
 
-  /** Whether a member catalog fits within the limits and on the disk. Other catalogs that are being pulled count at their full size. */
+  /**
+   * Whether a member catalog fits within the limits and on the disk. Other catalogs that are being pulled
+   * count at their full size.
+   */
   #hasCapacityFor({ provider, files }: Head): boolean {
     const { limits = MEMBER_CATALOG_LIMITS, hasSpace } = this.#init
     let entries = files

@@ -1,6 +1,7 @@
 /**
- * Splits names into pieces (runs of letters or digits) for loose matching: `Lab03`, `lab 3` and `LAB_3` have the same pieces.
- * Only the required words of a query use them, so phrases, exclusions and the keys of the word index are unaffected.
+ * Splits names into pieces (runs of letters or digits) for loose matching: `Lab03`, `lab 3` and `LAB_3` have
+ * the same pieces. Only the required words of a query use them, so phrases, exclusions and the keys of the
+ * word index are unaffected.
  */
 import { ONLY_ASCII } from './wire-words.ts'
 import { normaliseCharacters, queryWordsOf } from './words.ts'
@@ -34,8 +35,8 @@ export function splitExtension(name: string): [stem: string, extension: string] 
 }
 
 /**
- * Returns the runs of letters and digits in a path or tag, in order, for loose matching. May be empty if they would equal its
- * plain words.
+ * Returns the runs of letters and digits in a path or tag, in order, for loose matching. May be empty if they
+ * would equal its plain words.
  *
  * @param extension - a word that is never split: `3` must not match every MP3
  */
@@ -53,7 +54,10 @@ export function fuzzyPathTokens(path: string): string[] {
   return fuzzyTokensOf(...splitExtension(path))
 }
 
-/** Returns the tokens by which names and queries are compared. `and` is omitted, because either may write it as a word or a symbol. */
+/**
+ * Returns the tokens by which names and queries are compared. `and` is omitted, because either may write it
+ * as a word or a symbol.
+ */
 export function comparisonTokens(name: string): string[] {
   const plain = normaliseCharacters(name).replace(AND, ' ')
   // Most names are ASCII, which a single regular expression splits several times faster.
@@ -77,7 +81,10 @@ export function appendToken(key: string, piece: string): string {
   return isNumber(piece) && isNumber(key.slice(-1)) ? `${key}.${piece}` : key + piece
 }
 
-/** Strips a leading track number: `03 Love Song` and `1-03 Love Song` become `love song`. Undefined if there is none. */
+/**
+ * Strips a leading track number: `03 Love Song` and `1-03 Love Song` become `love song`. Undefined if there
+ * is none.
+ */
 export function withoutTrackNumber(pieces: readonly string[]): string[] | undefined {
   const start = pieces.findIndex((piece, i) => i === 2 || piece.length > 3 || !isNumber(piece))
   return start > 0 ? pieces.slice(start) : undefined

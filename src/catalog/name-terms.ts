@@ -1,14 +1,15 @@
 /**
- * Name terms: extra index terms that let a store find the best matches of a query without reading the rest. Each is the hash of a
- * complete name, or of two adjacent tokens of it. A collision only adds a candidate.
+ * Name terms: extra index terms that let a store find the best matches of a query without reading the rest.
+ * Each is the hash of a complete name, or of two adjacent tokens of it. A collision only adds a candidate.
  */
 import { artistsOf, type Tags } from '../wire/tags.ts'
 import { comparisonKey, comparisonTokens, splitExtension, withoutTrackNumber } from './name-pieces.ts'
 import type { ParsedQuery } from './query-text.ts'
 
 /**
- * The part of a path that a name term covers: the file name, the name without its track number, the parent folder, or a higher
- * folder. They are separate so that the many matches in a large folder cannot crowd out a match on a file name.
+ * The part of a path that a name term covers: the file name, the name without its track number, the parent
+ * folder, or a higher folder. They are separate so that the many matches in a large folder cannot crowd out a
+ * match on a file name.
  */
 type Level = 'file' | 'title' | 'parent' | 'above'
 
@@ -34,7 +35,10 @@ export function nameTermsOf(path: string, tags: Tags = {}): string {
   return marks.join(' ')
 }
 
-/** Returns sets of name terms to search with, as values for `ParsedQuery.marks`, ordered from the best matches to weaker ones. */
+/**
+ * Returns sets of name terms to search with, as values for `ParsedQuery.marks`, ordered from the best matches
+ * to weaker ones.
+ */
 export function nameTermsByRelevance(query: ParsedQuery): string[][][] {
   const pieces = plainPieces(query)
   const levels = ['file', 'parent', 'above'] as const
@@ -101,7 +105,10 @@ function fullNameTerm(level: Level, pieces: readonly string[]): string {
   return hashedTerm(`${level}=${comparisonKey(pieces)}`)
 }
 
-/** Hashes text to an index term with FNV-1a. The `+` prefix keeps these terms distinct from words, which never start with one. */
+/**
+ * Hashes text to an index term with FNV-1a. The `+` prefix keeps these terms distinct from words, which never
+ * start with one.
+ */
 function hashedTerm(text: string): string {
   let hash = 0x811c9dc5
   for (let i = 0; i < text.length; i++) hash = Math.imul(hash ^ text.charCodeAt(i), 0x01000193)

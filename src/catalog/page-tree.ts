@@ -1,9 +1,10 @@
 /**
- * The pages of a set of entries: the leaves of a binary trie over the bits of `pageKey`, most significant first.
+ * The pages of a set of entries: the leaves of a binary trie over the bits of `pageKey`, most significant
+ * first.
  *
- * A trie node is a single page while it has at most MAX_PAGE_ENTRIES entries, and splits otherwise. So the pages depend only on
- * the set, not on its history: peers with the same entries have the same page hashes, and a change touches one page, or the few
- * that split or merge. Rules: ../wire/SPEC.md, "Pages".
+ * A trie node is a single page while it has at most MAX_PAGE_ENTRIES entries, and splits otherwise. So the
+ * pages depend only on the set, not on its history: peers with the same entries have the same page hashes,
+ * and a change touches one page, or the few that split or merge. Rules: ../wire/SPEC.md, "Pages".
  */
 import { binarySearchFirst } from '../base/binary-search-first.ts'
 import type { Entry, EntryKey } from '../wire/entry.ts'
@@ -50,7 +51,8 @@ export class PageTree {
   /**
    * Builds the tree from existing pages, using only the first key of each.
    *
-   * Returns undefined if they cannot be the pages of any set of entries, e.g. because a peer uses a non-standard layout.
+   * Returns undefined if they cannot be the pages of any set of entries, e.g. because a peer uses a
+   * non-standard layout.
    */
   static fromPages(pages: readonly PageRef[]): PageTree | undefined {
     const keyed = pages.map(page => ({
@@ -69,8 +71,8 @@ export class PageTree {
   /**
    * Adds and removes entries, and returns the pages that were created and dropped.
    *
-   * An added entry replaces one with the same key. An entry that is both removed and added is present afterwards. Removing an
-   * absent entry does nothing.
+   * An added entry replaces one with the same key. An entry that is both removed and added is present
+   * afterwards. Removing an absent entry does nothing.
    *
    * @throws WireError when an added entry cannot be encoded; the tree is then unchanged
    */
@@ -126,7 +128,10 @@ interface Keyed {
   key: Uint8Array
 }
 
-/** Reconstructs the trie from its pages. Undefined if their keys are out of order, or a split node would fit in one page. */
+/**
+ * Reconstructs the trie from its pages. Undefined if their keys are out of order, or a split node would fit
+ * in one page.
+ */
 function buildTrie(pages: readonly Keyed[], depth: number): Node | undefined {
   if (pages.length === 0) return EMPTY
   if (pages.length === 1) return { kind: 'page', page: (pages[0] as Keyed).page }
@@ -140,7 +145,10 @@ function buildTrie(pages: readonly Keyed[], depth: number): Node | undefined {
   return left && right && { kind: 'split', left, right, count }
 }
 
-/** Computes the keys of a change. Removals go first, so an entry that is both removed and added is present afterwards. */
+/**
+ * Computes the keys of a change. Removals go first, so an entry that is both removed and added is present
+ * afterwards.
+ */
 export function keyedChanges(added: Iterable<Entry>, removed: Iterable<EntryKey>): KeyedChange[] {
   const items: Item[] = []
   for (const removal of removed) items.push({ key: pageKey(removal), entry: undefined })
@@ -241,7 +249,10 @@ function pageOf(items: readonly Item[], entries: readonly Entry[]): PageRef {
   }
 }
 
-/** Returns the index of the first item whose bit `depth` is 1. `items` must be sorted and share all earlier bits. */
+/**
+ * Returns the index of the first item whose bit `depth` is 1. `items` must be sorted and share all earlier
+ * bits.
+ */
 function splitAt(items: ReadonlyArray<{ key: Uint8Array }>, depth: number): number {
   return binarySearchFirst(items.length, i => bit((items[i] as { key: Uint8Array }).key, depth) === 1)
 }

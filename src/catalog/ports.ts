@@ -27,7 +27,10 @@ export interface SearchRange {
 
 export interface FoundEntries {
   matches: ProviderEntry[]
-  /** The position at which to continue, or undefined if there are no more matches. It may be set even if `matches` is empty. */
+  /**
+   * The position at which to continue, or undefined if there are no more matches. It may be set even if
+   * `matches` is empty.
+   */
   cursor?: string | undefined
   /** Set if the store could not be read. */
   isFailed?: true
@@ -51,11 +54,12 @@ export interface PageSummary {
 }
 
 /**
- * Stores the entries of other providers in pages, the unit in which they are added, removed and accounted for. The same page hash
- * under two providers is two pages. Page hashes are hex.
+ * Stores the entries of other providers in pages, the unit in which they are added, removed and accounted
+ * for. The same page hash under two providers is two pages. Page hashes are hex.
  *
- * If an entry (the same object, or one that `page` returned) is put again in a second page of its provider, it moves to that
- * page: a search finds it once, and it is dropped with that page. The first page still lists it for as long as it is stored.
+ * If an entry (the same object, or one that `page` returned) is put again in a second page of its provider,
+ * it moves to that page: a search finds it once, and it is dropped with that page. The first page still lists
+ * it for as long as it is stored.
  */
 export interface EntryStore {
   putPage(provider: PeerKey, hash: string, entries: readonly Entry[]): void
@@ -67,11 +71,14 @@ export interface EntryStore {
   /** Entries of one page in the order they were put, or undefined. */
   page(provider: PeerKey, hash: string): readonly Entry[] | undefined
   /**
-   * Returns the matches among a bounded number of candidates, most recently stored first. Entries stored since the search began
-   * are returned at the end. An entry keeps its position while it is stored.
+   * Returns the matches among a bounded number of candidates, most recently stored first. Entries stored
+   * since the search began are returned at the end. An entry keeps its position while it is stored.
    */
   search(query: ParsedQuery, range: SearchRange): FoundEntries
-  /** Returns the provider entries for a cid. If there are thousands, some may be omitted, but every provider is included. */
+  /**
+   * Returns the provider entries for a cid. If there are thousands, some may be omitted, but every provider
+   * is included.
+   */
   byCid(cid: string): ProviderEntry[]
   /** Returns the number of stored entries of `provider`, or of all providers. */
   count(provider?: PeerKey): number
@@ -79,7 +86,10 @@ export interface EntryStore {
   batch<Result>(run: () => Result): Result
 }
 
-/** A store that persists across restarts and can be read by path range. A range includes `from` and excludes `to`. */
+/**
+ * A store that persists across restarts and can be read by path range. A range includes `from` and excludes
+ * `to`.
+ */
 export interface MemberCatalogStore extends EntryStore {
   providers(): PeerKey[]
   /** Returns the files in a range, in path order. */
@@ -92,15 +102,18 @@ export interface MemberCatalogStore extends EntryStore {
   /** Returns the folder entries in a range. */
   foldersBetween(provider: PeerKey, from: string, to: string): Entry[]
   /**
-   * Returns the bytes that the store may still use while leaving the reserved free space on the disk; negative if less than that
-   * is free.
+   * Returns the bytes that the store may still use while leaving the reserved free space on the disk;
+   * negative if less than that is free.
    */
   freeBytes(): number
   /** Deletes everything, and returns the space to the disk. */
   clear(): void
 }
 
-/** Pages in the order of their keys. `files`: all entries; `folders`: those that are folders; `bytes`: the sum of their sizes. */
+/**
+ * Pages in the order of their keys. `files`: all entries; `folders`: those that are folders; `bytes`: the sum
+ * of their sizes.
+ */
 export type PageSet = ReadonlyArray<{ hash: string; files: number; bytes: number; folders: number }>
 
 /** This node's public entries, divided into catalog pages. */
@@ -114,7 +127,10 @@ export interface OwnCatalogPages {
 export interface HeadSigner {
   /** Envelope of `payload` signed by this node. */
   sign(payload: Uint8Array): Promise<Uint8Array>
-  /** Returns the signer and payload of an envelope, or undefined if it is malformed or its signature is invalid. */
+  /**
+   * Returns the signer and payload of an envelope, or undefined if it is malformed or its signature is
+   * invalid.
+   */
   open(envelope: Uint8Array): Promise<{ signer: PeerKey; payload: Uint8Array } | undefined>
 }
 
@@ -135,13 +151,17 @@ export interface CatalogLinks {
 /** The receiving side of the catalog exchange. */
 export interface CatalogServer {
   onHeads(from: PeerKey, message: Extract<CatalogMessage, { type: 'heads' }>): Promise<void>
-  /** Yields the responses to a request, in order. The iterator is advanced only once the peer has accepted the previous response. */
+  /**
+   * Yields the responses to a request, in order. The iterator is advanced only once the peer has accepted the
+   * previous response.
+   */
   respond(from: PeerKey, request: CatalogMessage, signal: AbortSignal): AsyncIterable<CatalogMessage>
 }
 
 /**
- * The validation result for a pubsub message. `accept` forwards it, `ignore` drops it, and `reject` also penalises its sender.
- * `unread` drops it unvalidated, so that it can still be accepted from another neighbour.
+ * The validation result for a pubsub message. `accept` forwards it, `ignore` drops it, and `reject` also
+ * penalises its sender. `unread` drops it unvalidated, so that it can still be accepted from another
+ * neighbour.
  */
 export type TopicVerdict = 'accept' | 'ignore' | 'unread' | 'reject'
 
@@ -151,8 +171,8 @@ export interface AnnounceTopic {
   /** Returns the peers that receive every message that this node publishes or accepts. */
   mesh(): PeerKey[]
   /**
-   * Sets the announcement handler, or leaves the topic if it is undefined. `from` is the neighbour that delivered the message,
-   * not necessarily its author.
+   * Sets the announcement handler, or leaves the topic if it is undefined. `from` is the neighbour that
+   * delivered the message, not necessarily its author.
    */
   onAnnouncement(
     handler: ((announcement: Uint8Array, from: PeerKey) => Promise<TopicVerdict>) | undefined

@@ -1,6 +1,6 @@
 /**
- * Parses query filters as users write them: `size:>1 MB`, `ext:jpg, png`, `ext:*.jpg`. Each filter is added to the query, and
- * also returned in the canonical form that every node understands.
+ * Parses query filters as users write them: `size:>1 MB`, `ext:jpg, png`, `ext:*.jpg`. Each filter is added
+ * to the query, and also returned in the canonical form that every node understands.
  */
 import { CID } from 'multiformats/cid'
 import { QueryError } from './errors.ts'
@@ -60,8 +60,8 @@ export function isFilter(term: string): boolean {
 /**
  * Parses a filter and adds it to the query.
  *
- * @returns the canonical form for other nodes, or undefined if `term` is not a filter. It has one filter per value and a unit on
- *   every number, because a following word could otherwise be mistaken for the unit
+ * @returns the canonical form for other nodes, or undefined if `term` is not a filter. It has one filter per
+ *   value and a unit on every number, because a following word could otherwise be mistaken for the unit
  * @throws QueryError `bad-filter`
  */
 export function addFilter(query: ParsedQuery, term: string, now: number): string[] | undefined {
@@ -79,8 +79,8 @@ export function addFilter(query: ParsedQuery, term: string, now: number): string
 }
 
 /**
- * The parser for each filter. It adds one value to the query and returns its canonical form, or undefined if the value is
- * invalid.
+ * The parser for each filter. It adds one value to the query and returns its canonical form, or undefined if
+ * the value is invalid.
  */
 const PARSERS: Readonly<
   Record<Filter, (query: ParsedQuery, value: string, now: number) => string | undefined>

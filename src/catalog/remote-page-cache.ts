@@ -1,6 +1,6 @@
 /**
- * The cached pages of other providers. A provider is cached completely or not at all; when the cache is full, nearer providers
- * replace farther ones.
+ * The cached pages of other providers. A provider is cached completely or not at all; when the cache is full,
+ * nearer providers replace farther ones.
  *
  *   uncached ──page list that fits──▶ pulling ──last page──▶ complete ──new head──▶ outdated ──page list──▶ pulling
  *      ▲                                                        ▲                      │
@@ -49,11 +49,14 @@ interface ProviderCache {
   missing: Set<string>
   /** The catalog pages that are in the store. */
   pages: Map<string, CacheUsage>
-  /** The cache space reserved for earlier versions of the provider's catalog, whose pages may still be in the store. */
+  /**
+   * The cache space reserved for earlier versions of the provider's catalog, whose pages may still be in the
+   * store.
+   */
   earlier: CacheUsage
   /**
-   * The provider's mean entry size, once a page has been seen. It is retained after the pages are removed, so that a catalog that
-   * does not fit is not pulled again.
+   * The provider's mean entry size, once a page has been seen. It is retained after the pages are removed, so
+   * that a catalog that does not fit is not pulled again.
    */
   entryBytes: number
   /** Whether the provider's catalog pages contradict `head`. */
@@ -89,7 +92,10 @@ export class RemotePageCache {
     return this.#incomplete
   }
 
-  /** Returns the providers whose catalogs should be pulled: those that are incompletely cached, fit in the cache and are not malformed. */
+  /**
+   * Returns the providers whose catalogs should be pulled: those that are incompletely cached, fit in the
+   * cache and are not malformed.
+   */
   providersToPull(): PeerKey[] {
     const fits = this.#allocator.fitPredicate()
     return [...this.#incomplete].filter(provider => {
@@ -104,8 +110,8 @@ export class RemotePageCache {
   }
 
   /**
-   * Handles a provider's newest catalog head. `changed` is true if cached entries were removed, because the head has no entries,
-   * too many, or a wrong count.
+   * Handles a provider's newest catalog head. `changed` is true if cached entries were removed, because the
+   * head has no entries, too many, or a wrong count.
    */
   onHead(head: Head): { changed: boolean } {
     const content = this.#contents.get(head.provider) ?? this.#createProviderCache(head)
@@ -130,14 +136,17 @@ export class RemotePageCache {
   }
 
   /**
-   * Returns a serial number that changes whenever the provider's entries are replaced. Undefined if its newest catalog head is
-   * not completely cached.
+   * Returns a serial number that changes whenever the provider's entries are replaced. Undefined if its
+   * newest catalog head is not completely cached.
    */
   cacheVersionOf(provider: PeerKey): number | undefined {
     return this.#incomplete.has(provider) ? undefined : this.#contents.get(provider)?.base?.stamp
   }
 
-  /** Returns the uncached pages of the newest catalog head, in page order. Undefined until its page list has been received. */
+  /**
+   * Returns the uncached pages of the newest catalog head, in page order. Undefined until its page list has
+   * been received.
+   */
   missingPagesOf(provider: PeerKey): string[] | undefined {
     const content = this.#contents.get(provider)
     return content?.list == null ? undefined : [...content.missing]
@@ -246,8 +255,8 @@ export class RemotePageCache {
   }
 
   /**
-   * Checks the pages of `hashes` that are cached or in `fresh` against the catalog head and the limits. Returns undefined if they
-   * are accepted.
+   * Checks the pages of `hashes` that are cached or in `fresh` against the catalog head and the limits.
+   * Returns undefined if they are accepted.
    */
   #checkPages(
     content: ProviderCache,
@@ -296,7 +305,8 @@ export class RemotePageCache {
     content.list = undefined
     content.missing.clear()
     content.earlier = NO_USAGE
-    // Reserving cache space cannot fail here, because the complete catalog needs no more than was already reserved for it.
+    // Reserving cache space cannot fail here, because the complete catalog needs no more than was already
+    // reserved for it.
     if (hashes.length > 0) this.#reserveCapacity(content)
     this.#incomplete.delete(provider)
   }

@@ -1,6 +1,6 @@
 /**
- * The search cursor of an entry store. A search reads row ids in descending order, then the rows added in the meantime, so a file
- * that is moved during a search is found under its old or new path. Pure.
+ * The search cursor of an entry store. A search reads row ids in descending order, then the rows added in the
+ * meantime, so a file that is moved during a search is found under its old or new path. Pure.
  */
 
 /** The ids from `floor` (inclusive) to `below` (exclusive). */
@@ -12,7 +12,8 @@ export interface IdRange {
 /**
  * Runs one step of a search. Returns the cursor for the next step, or undefined if the search is complete.
  *
- * @param store.run - changes whenever row ids are invalidated; a cursor with a different `run` value restarts the search
+ * @param store.run - changes whenever row ids are invalidated; a cursor with a different `run` value restarts
+ * the search
  * @param store.nextId - never decreases while `store.run` is unchanged
  * @param examine - reads the highest ids of a range, and returns the `below` of the unread remainder
  */

@@ -1,6 +1,6 @@
 /**
- * Signs this node's catalog heads and verifies the signed envelopes of other nodes' heads. Verified envelopes are cached, so a
- * duplicate needs no signature check.
+ * Signs this node's catalog heads and verifies the signed envelopes of other nodes' heads. Verified envelopes
+ * are cached, so a duplicate needs no signature check.
  */
 import { hash } from 'node:crypto'
 import type { PeerKey } from '../base/ports.ts'
@@ -9,8 +9,8 @@ import { MAX_HEADS } from './known-heads.ts'
 import type { HeadSigner } from './ports.ts'
 
 /**
- * Verified catalog heads cached per provider. Neighbours repeat a provider's latest head and, for a few seconds, the previous
- * one.
+ * Verified catalog heads cached per provider. Neighbours repeat a provider's latest head and, for a few
+ * seconds, the previous one.
  */
 const LAST_HEADS = 2
 
@@ -26,7 +26,9 @@ export class HeadVerifier {
   readonly #signer: HeadSigner
   /** Verified catalog heads, by the hash of their envelope. */
   readonly #verified = new Map<string, Head>()
-  /** The envelope hashes of each provider's latest catalog heads. The most recently updated provider is last. */
+  /**
+   * The envelope hashes of each provider's latest catalog heads. The most recently updated provider is last.
+   */
   readonly #hashesByProvider = new Map<PeerKey, readonly string[]>()
 
   constructor(signer: HeadSigner) {
@@ -38,7 +40,9 @@ export class HeadVerifier {
     return this.#verified.has(hash('sha256', envelope, 'hex'))
   }
 
-  /** Returns the catalog head in the envelope if its provider signed it. Does not validate `seq` or `ttlS`. */
+  /**
+   * Returns the catalog head in the envelope if its provider signed it. Does not validate `seq` or `ttlS`.
+   */
   async verify(envelope: Uint8Array): Promise<HeadVerification> {
     const id = hash('sha256', envelope, 'hex')
     const known = this.#verified.get(id)

@@ -14,8 +14,8 @@ const ALPHABETS = [
 const MAX_VARIED_LETTERS = 24
 
 /**
- * Whether a word has at least three non-digits. A different number is not a typo, and a very short word resembles too many
- * others.
+ * Whether a word has at least three non-digits. A different number is not a typo, and a very short word
+ * resembles too many others.
  */
 export function isCorrectable(word: string): boolean {
   return word.replace(/\d/g, '').length >= 3

@@ -1,6 +1,6 @@
 /**
- * Spelling suggestions for a query without matches. A store finds entries that nearly match, and the searching node derives the
- * suggestions from them, so no peer supplies suggestion text. Pure.
+ * Spelling suggestions for a query without matches. A store finds entries that nearly match, and the
+ * searching node derives the suggestions from them, so no peer supplies suggestion text. Pure.
  */
 import { tryOrUndefined } from '../base/try-or-undefined.ts'
 import { MAX_NEAR_MATCHES } from '../wire/limits.ts'
@@ -25,8 +25,8 @@ const MAX_SUGGESTIONS = 3
 const MAX_WORDS = 12
 const CANDIDATES = 100
 /**
- * Maximum lookups per word. A common spelling variant can fill the result, so the lookup is repeated without the variants already
- * found.
+ * Maximum lookups per word. A common spelling variant can fill the result, so the lookup is repeated without
+ * the variants already found.
  */
 const SPELLING_ROUNDS = 3
 /** A spelling suggestion may correct two typos in a query word of at least this length. */

@@ -1,5 +1,6 @@
 /**
- * The limits on the words after `text:`, which bound a provider's work for one query. Pure. Rules: ../wire/SPEC.md, "Documents".
+ * The limits on the words after `text:`, which bound a provider's work for one query. Pure. Rules:
+ * ../wire/SPEC.md, "Documents".
  */
 import { QueryError } from './errors.ts'
 import { UNSPACED_SCRIPT_CHARS } from './words.ts'

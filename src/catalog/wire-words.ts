@@ -1,13 +1,16 @@
 /**
- * The protocol's tokeniser (../wire/SPEC.md, "Text"). Other nodes split queries into these words, and files are published under
- * them.
+ * The protocol's tokeniser (../wire/SPEC.md, "Text"). Other nodes split queries into these words, and files
+ * are published under them.
  *
- * Text is normalised to NFKC, lower-cased, accent-folded and split at every character that is neither a letter nor a digit. A run
- * of Chinese, Japanese or Korean becomes overlapping bigrams. A change here would break compatibility with other nodes, so add
- * looser matching to words.ts instead.
+ * Text is normalised to NFKC, lower-cased, accent-folded and split at every character that is neither a
+ * letter nor a digit. A run of Chinese, Japanese or Korean becomes overlapping bigrams. A change here would
+ * break compatibility with other nodes, so add looser matching to words.ts instead.
  */
 
-/** The kana long-vowel sign and voicing marks are listed separately, because Unicode assigns them to none of these scripts. */
+/**
+ * The kana long-vowel sign and voicing marks are listed separately, because Unicode assigns them to none of
+ * these scripts.
+ */
 const CJK = '\\p{Script=Han}\\p{Script=Hiragana}\\p{Script=Katakana}\\p{Script=Hangul}\\u30fc\\u3099\\u309a'
 const RUN = new RegExp(`[${CJK}]+|(?:(?![${CJK}])[\\p{L}\\p{N}\\p{M}])+`, 'gu')
 const STARTS_CJK = new RegExp(`^[${CJK}]`, 'u')
@@ -16,8 +19,8 @@ export const ONLY_ASCII = /^[\x20-\x7e]*$/
 const ASCII_RUN = /[a-z0-9]+/g
 
 /**
- * Latin, Greek and Cyrillic accents, and Hebrew and Arabic points. Not all of \p{M}, because marks are vowels in Indic scripts
- * and distinguish consonants in Japanese.
+ * Latin, Greek and Cyrillic accents, and Hebrew and Arabic points. Not all of \p{M}, because marks are vowels
+ * in Indic scripts and distinguish consonants in Japanese.
  */
 const ACCENTS = /[\u0300-\u036f\u0591-\u05bd\u05bf\u05c1\u05c2\u05c4\u05c5\u05c7\u064b-\u065f\u0670]/gu
 
@@ -43,8 +46,8 @@ export function protocolTokensOf(text: string): string[] {
 }
 
 /**
- * Like `protocolTokensOf`, but does not split Chinese, Japanese or Korean runs into bigrams, so the result is what a user would count
- * as words.
+ * Like `protocolTokensOf`, but does not split Chinese, Japanese or Korean runs into bigrams, so the result is
+ * what a user would count as words.
  */
 export function wordRunsOf(text: string): string[] {
   return ONLY_ASCII.test(text) ? asciiWords(text) : (foldText(text).match(RUN) ?? [])

@@ -16,14 +16,20 @@ const PREFIX_LENGTHS = [5, 3]
 
 export type WordFilter = Uint8Array
 
-/** Returns a predicate on a block's Bloom filter: whether the block may contain an entry that matches the query, ignoring tags. */
+/**
+ * Returns a predicate on a block's Bloom filter: whether the block may contain an entry that matches the
+ * query, ignoring tags.
+ */
 export function wordFilterPredicate(query: ParsedQuery): (filter: WordFilter) => boolean {
   if (requiredTags(query).size > 0) return () => false
   const choices = choicesOf(query).map(keys => keys.map(bitsOf))
   return filter => choices.every(choice => choice.some(bits => hasAll(filter, bits)))
 }
 
-/** Returns lists of Bloom filter keys for a query. An entry that matches the query has at least one key from each list. */
+/**
+ * Returns lists of Bloom filter keys for a query. An entry that matches the query has at least one key from
+ * each list.
+ */
 function choicesOf({ words, alike, cids, exts }: ParsedQuery): string[][] {
   const ofWords = words.flatMap(word => {
     const prefix = prefixOf(word)

@@ -1,14 +1,18 @@
 /**
  * Tokenises file names and queries for search.
  *
- * Extends the protocol's tokeniser (wire-words.ts): invisible characters do not split a word, letters and digits with the same
- * appearance or meaning are unified, and all scripts written without spaces are split into bigrams like Chinese. A name also
- * yields the parts of its words (`summer` in `SummerPlan`) and joined forms (`dont` for `Don't`).
+ * Extends the protocol's tokeniser (wire-words.ts): invisible characters do not split a word, letters and
+ * digits with the same appearance or meaning are unified, and all scripts written without spaces are split
+ * into bigrams like Chinese. A name also yields the parts of its words (`summer` in `SummerPlan`) and joined
+ * forms (`dont` for `Don't`).
  */
 import { toAsciiDigits } from '../base/ascii-digits.ts'
 import { asciiWords, bigramsOf, foldText, ONLY_ASCII, protocolTokensOf } from './wire-words.ts'
 
-/** Scripts written without spaces. `UNSPACED_SCRIPT_CHARS` adds the kana long-vowel sign and voicing marks, which belong to none of them. */
+/**
+ * Scripts written without spaces. `UNSPACED_SCRIPT_CHARS` adds the kana long-vowel sign and voicing marks,
+ * which belong to none of them.
+ */
 const SCRIPTS = ['Han', 'Hiragana', 'Katakana', 'Hangul', 'Thai', 'Lao', 'Khmer', 'Myanmar']
 /** The characters of the scripts written without spaces, as the body of a regex character class. */
 export const UNSPACED_SCRIPT_CHARS = `${SCRIPTS.map(script => `\\p{Script=${script}}`).join('')}\\u30fc\\u3099\\u309a`
@@ -21,7 +25,9 @@ const STARTS_UNSPACED = new RegExp(`^[${UNSPACED_SCRIPT_CHARS}]`, 'v')
 const APOSTROPHES = /[\u2018\u2019\u02bb\u02bc\u2032\u00b4`]/g
 /** Trademark and service mark signs. NFKC turns them into letters, which would join the preceding word. */
 const TRADE_MARKS = /[\u2120\u2122]/g
-/** The zero-width non-joiner between the parts of a Persian word, where many users type a space or nothing. */
+/**
+ * The zero-width non-joiner between the parts of a Persian word, where many users type a space or nothing.
+ */
 const ARABIC_NON_JOINER = /(?<=\p{Script=Arabic})\u200c/gu
 /** Soft hyphens, zero-width spaces, emoji variation selectors, enclosing marks and the Arabic tatweel. */
 const INVISIBLE = /[\p{Default_Ignorable_Code_Point}\p{Me}\u0640]/gu
@@ -39,7 +45,10 @@ const ARABIC: Readonly<Record<string, string>> = {
 }
 const ARABIC_LETTER = new RegExp(`[${Object.keys(ARABIC).join('')}]`, 'g')
 
-/** The longest word that is split into parts. Longer runs are hashes or similar, whose parts users do not search for. */
+/**
+ * The longest word that is split into parts. Longer runs are hashes or similar, whose parts users do not
+ * search for.
+ */
 const MAX_SPLIT_LENGTH = 32
 
 interface Letters {
@@ -50,12 +59,18 @@ interface Letters {
   digit: string
 }
 
-/** Builds the patterns that find word parts and compounds. ASCII has its own set, because the Unicode set is ten times slower. */
+/**
+ * Builds the patterns that find word parts and compounds. ASCII has its own set, because the Unicode set is
+ * ten times slower.
+ */
 function buildPatterns({ any, upper, lower, digit }: Letters, flags: string) {
   const [isFirst, isLast] = [`(?<![${any}${digit}])`, `(?![${any}${digit}])`]
   return {
     long: new RegExp(`[${any}${digit}]{${MAX_SPLIT_LENGTH + 1},}`, flags),
-    /** Boundaries within a word: `Summer|Plan`, `HTML|Page`, `S01|E02`, `track|01`. There are none in `mp3` or `p2p`. */
+    /**
+     * Boundaries within a word: `Summer|Plan`, `HTML|Page`, `S01|E02`, `track|01`. There are none in `mp3` or
+     * `p2p`.
+     */
     border: new RegExp(
       `(?<=[${lower}])(?=[${upper}])|(?<=[${upper}])(?=[${upper}][${lower}])|(?<=[${digit}]{2})(?=[${any}])|(?<=[${any}]{3})(?=[${digit}])`,
       flags
@@ -65,7 +80,10 @@ function buildPatterns({ any, upper, lower, digit }: Letters, flags: string) {
       `(?<=[${any}])['"\u05f3\u05f4](?=[${any}])|(?<=${isFirst}[${any}])\\.(?=[${any}]${isLast})`,
       flags
     ),
-    /** Compounds such as `Wu-Tang`, and short ones such as `AC/DC` with any separator that a file name may use instead. */
+    /**
+     * Compounds such as `Wu-Tang`, and short ones such as `AC/DC` with any separator that a file name may use
+     * instead.
+     */
     compound: new RegExp(
       `${isFirst}(?:([${any}]+)(?=-([${any}${digit}]+))|([${any}]{1,3})(?=[/_:&+\u2044\u2215\u29f8]([${any}]{1,3})${isLast}))`,
       flags
@@ -87,15 +105,18 @@ export function queryWordsOf(text: string): string[] {
   return ONLY_ASCII.test(text) ? asciiWords(text) : tokenise(normaliseCharacters(text))
 }
 
-/** Returns `text` as one word without punctuation, e.g. `wutang` for `Wu-Tang`. Undefined unless that gives exactly one word. */
+/**
+ * Returns `text` as one word without punctuation, e.g. `wutang` for `Wu-Tang`. Undefined unless that gives
+ * exactly one word.
+ */
 export function joinIntoOneWord(text: string): string | undefined {
   const words = queryWordsOf(text.replace(/[^\p{L}\p{N}\p{M}]/gu, ''))
   return words.length === 1 ? words[0] : undefined
 }
 
 /**
- * Returns all searchable words of a name or path: first its words in order, including duplicates, then its word parts, its
- * compounds, and any words that the protocol tokenises differently.
+ * Returns all searchable words of a name or path: first its words in order, including duplicates, then its
+ * word parts, its compounds, and any words that the protocol tokenises differently.
  */
 export function wordsOf(text: string): string[] {
   if (ONLY_ASCII.test(text)) {
@@ -133,7 +154,10 @@ function tokenise(text: string): string[] {
   return runs.flatMap(run => (STARTS_UNSPACED.test(run) ? bigramsOf(run) : run))
 }
 
-/** Removes invisible characters and replaces look-alike characters with their most commonly typed form. Preserves case. */
+/**
+ * Removes invisible characters and replaces look-alike characters with their most commonly typed form.
+ * Preserves case.
+ */
 export function normaliseCharacters(text: string): string {
   if (ONLY_ASCII.test(text)) return text
   const plain = text

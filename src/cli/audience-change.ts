@@ -1,5 +1,6 @@
 /**
- * `share --to` for a path that is already shared: prompts for confirmation, then replaces the share's audience.
+ * `share --to` for a path that is already shared: prompts for confirmation, then replaces the share's
+ * audience.
  */
 import { realpath } from 'node:fs/promises'
 import { isMissing } from '../adapters/files/common/disk-error.ts'
@@ -48,8 +49,8 @@ export async function changeAudience(
   else await confirm(context, summary)
   if (flags.withSecrets === true) context.out.warn(t`--with-secrets has no effect on an existing share`)
 
-  // Share options such as `withPrivate` are disabled before the audience changes and enabled afterwards, so that neither the old
-  // nor the new audience sees more than intended.
+  // Share options such as `withPrivate` are disabled before the audience changes and enabled afterwards, so
+  // that neither the old nor the new audience sees more than intended.
   const { withPrivate, includeReceived, tags, text } = flags
   const apply = async (value: boolean): Promise<Share | undefined> => {
     const options = Object.entries({ withPrivate, includeReceived, tags, text }).filter(
@@ -63,7 +64,10 @@ export async function changeAudience(
   return (await apply(true)) ?? changed
 }
 
-/** Describes the peers that are in `audience` and might not be in `other`. Returns an empty string if there are none. */
+/**
+ * Describes the peers that are in `audience` and might not be in `other`. Returns an empty string if there
+ * are none.
+ */
 function onlyIn(audience: Audience, other: Audience, known: AudienceChange['known']): string {
   if (other === 'all' || audience === other) return ''
   if (audience === 'all') return t('everyone else')

@@ -1,6 +1,6 @@
 /**
- * The log file of a node without a terminal. Adds a timestamp to each line and bounds disk use by rotating to a single older
- * file.
+ * The log file of a node without a terminal. Adds a timestamp to each line and bounds disk use by rotating to
+ * a single older file.
  */
 
 import { appendFileSync, statSync } from 'node:fs'
@@ -8,8 +8,8 @@ import { renameFileSync } from '../adapters/os/rename.ts'
 import type { OutputStream } from './process-context.ts'
 
 /**
- * The size limit of the log file, and of its rotated predecessor: weeks of output from a quiet node, or an hour at the most
- * verbose level.
+ * The size limit of the log file, and of its rotated predecessor: weeks of output from a quiet node, or an
+ * hour at the most verbose level.
  */
 export const MAX_LOG_BYTES = 5 * 1024 * 1024
 

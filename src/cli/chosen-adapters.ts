@@ -8,7 +8,9 @@ import { t } from './language/language.ts'
 
 const LOOPBACK = /^(127\.|::1$)/
 
-/** @throws CliError `usage` if no adapter has a chosen name; `conflict` if the node also uses another adapter */
+/**
+ * @throws CliError `usage` if no adapter has a chosen name; `conflict` if the node also uses another adapter
+ */
 export async function checkAdapters(flags: Pick<StartFlags, 'interface'>, client: ApiClient): Promise<void> {
   const chosen = flags.interface
   if (!Array.isArray(chosen)) return

@@ -1,5 +1,6 @@
 /**
- * Watches the `--config` file while a node runs. Applies the settings that can change live, and logs those that need a restart.
+ * Watches the `--config` file while a node runs. Applies the settings that can change live, and logs those
+ * that need a restart.
  */
 import { unwatchFile, watchFile } from 'node:fs'
 import { isDeepStrictEqual } from 'node:util'
@@ -72,7 +73,10 @@ async function apply(
   await Promise.all(work.map(each => each.catch(error => log(out, 'warn', (error as Error).message))))
 }
 
-/** Writes to the node's log regardless of its level, because the user has just edited the file and is waiting for the result. */
+/**
+ * Writes to the node's log regardless of its level, because the user has just edited the file and is waiting
+ * for the result.
+ */
 function log(out: Context['out'], level: 'info' | 'warn', message: string): void {
   pino({}, { write: line => out.log(line) })[level](message)
 }

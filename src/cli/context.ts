@@ -31,13 +31,19 @@ export interface CommonFlags {
   verbose?: boolean
 }
 
-/** A command handler, called with its arguments and then its flags. Resolves to the exit code, or undefined for success. */
+/**
+ * A command handler, called with its arguments and then its flags. Resolves to the exit code, or undefined
+ * for success.
+ */
 export type CommandAction<Args extends unknown[]> = (
   context: Context,
   ...args: Args
 ) => Promise<number | undefined> | Promise<void>
 
-/** Wraps an action as a commander handler. Set `stream` if the command prints a stream that ends in `done` or `error`. */
+/**
+ * Wraps an action as a commander handler. Set `stream` if the command prints a stream that ends in `done` or
+ * `error`.
+ */
 export type ActionRunner = <Args extends unknown[]>(
   action: CommandAction<Args>,
   options?: { stream?: boolean }
@@ -60,7 +66,8 @@ export function contextOf(proc: ProcessContext, flags: CommonFlags): Context {
     verbose: booleanSetting(flags.verbose, 'P2PNODE_VERBOSE'),
     dataFolder
   })
-  // The suggested command includes `--config`, because the node would listen and share differently without it.
+  // The suggested command includes `--config`, because the node would listen and share differently without
+  // it.
   const start = (): string =>
     `${commandLineFor(proc, dataFolder, 'start')}${flags.config === undefined ? '' : ` --config ${shellQuote(flags.config, proc)}`}`
   const client = () => openClient(dataFolder, signal, proc.terminal, start())

@@ -8,7 +8,10 @@ import type { NodeApi } from '../node/api/api.ts'
 
 /** V8 reads these flags at each collection, so they apply to a running process. */
 const HUB_FLAGS = ['--semi-space-growth-factor=1', '--optimize-for-size']
-/** A node with more neighbours than this is a hub, which only a public node becomes. `HUB_FLAGS` raise CPU time by up to a third. */
+/**
+ * A node with more neighbours than this is a hub, which only a public node becomes. `HUB_FLAGS` raise CPU
+ * time by up to a third.
+ */
 const HUB_NEIGHBOURS = 32
 const HUB_GROWTH_PERCENT = 20
 /** The default heap growth limit. A lower one costs a download 10% more CPU time. */
@@ -16,7 +19,10 @@ const GROWTH_PERCENT = 80
 /** Heap growth is limited more tightly while a share with at least this many files is being scanned. */
 const LARGE_SHARE_FILES = 2_000
 
-/** Tunes the V8 heap flags until `signal` aborts. The flags are process-wide, so the library leaves them to its host program. */
+/**
+ * Tunes the V8 heap flags until `signal` aborts. The flags are process-wide, so the library leaves them to
+ * its host program.
+ */
 export async function tuneHeap(node: NodeApi, signal: AbortSignal): Promise<void> {
   const whileScanning = new Map<string, Disposable>()
   const onShare = (id: string, isScanning: boolean): void => {

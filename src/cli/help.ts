@@ -65,13 +65,15 @@ function topicText(word = ''): string | undefined {
   return HELP_TOPICS.has(word) ? `${HELP_TOPICS.get(word)}\n` : undefined
 }
 
-/** Returns the named subcommand, or `parent` itself if it has no subcommands, so that extra words are ignored. */
+/**
+ * Returns the named subcommand, or `parent` itself if it has no subcommands, so that extra words are ignored.
+ */
 function subcommand(parent: Command, name: string): Command {
   if (parent.commands.length === 0) return parent
   const found = parent.commands.find(each => [each.name(), ...each.aliases()].includes(name))
   if (found !== undefined) return found
-  // Parses the unknown name with a dummy command, because commander suggests a spelling only while parsing, and parsing with
-  // `parent` would run its default subcommand.
+  // Parses the unknown name with a dummy command, because commander suggests a spelling only while parsing,
+  // and parsing with `parent` would run its default subcommand.
   const names = new Command().configureOutput({ outputError: text => parent.error(text.trim()) })
   for (const each of parent.createHelp().visibleCommands(parent)) names.command(each.name())
   names.helpCommand(false).helpOption(false).parse(['--', name], { from: 'user' })

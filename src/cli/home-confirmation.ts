@@ -1,5 +1,6 @@
 /**
- * Prompts for confirmation before sharing the home folder or one of its ancestors, because most users intend to share less.
+ * Prompts for confirmation before sharing the home folder or one of its ancestors, because most users intend
+ * to share less.
  */
 
 import { containsHomeFolder, findPathContainingHome } from '../adapters/system/home-folder.ts'
@@ -43,8 +44,8 @@ export async function confirmHomeShare(
 }
 
 /**
- * Prompts for confirmation before the `send` or `put` command, which select files differently from `share`, transfers the home
- * folder.
+ * Prompts for confirmation before the `send` or `put` command, which select files differently from `share`,
+ * transfers the home folder.
  *
  * @returns whether a path contains the home folder and the user has agreed
  * @throws the same errors as `confirmHomeShare`

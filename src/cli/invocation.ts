@@ -1,5 +1,6 @@
 /**
- * Works out how to invoke this program from the user's shell, so that suggested commands can be run exactly as printed.
+ * Works out how to invoke this program from the user's shell, so that suggested commands can be run exactly
+ * as printed.
  */
 import { existsSync, readFileSync, realpathSync } from 'node:fs'
 import { delimiter, isAbsolute, join, relative, sep } from 'node:path'
@@ -14,8 +15,8 @@ export const PROGRAM_PATH = fileURLToPath(new URL('../../bin/p2pnode', import.me
 
 const COMMAND = new RegExp(`p2pnode(?= (?:${COMMAND_NAME_PATTERN}|--help))`, 'g')
 /**
- * Matches the text before a suggested command on its line: a lead-in such as `run ` or `: `, or another command followed by a
- * conjunction.
+ * Matches the text before a suggested command on its line: a lead-in such as `run ` or `: `, or another
+ * command followed by a conjunction.
  */
 const INTRODUCTION = /(?:: |[`(]|^ +|\b(?:run|ejecuta) |(?:: |[`(]|run )p2pnode .*(?:[,;]| or| and| then) )$/
 /** Matches words earlier in the clause which show that a command is meant for another user or machine. */
@@ -24,14 +25,20 @@ const FOR_OTHER_USER =
 
 type ShellContext = Pick<ProcessContext, 'env' | 'cwd' | 'platform' | 'home'>
 
-/** Returns the launcher script of a portable archive, which uses the bundled Node. Undefined outside an archive. */
+/**
+ * Returns the launcher script of a portable archive, which uses the bundled Node. Undefined outside an
+ * archive.
+ */
 export function portableLauncherPath(program = PROGRAM_PATH): string | undefined {
   const [node, script] = process.platform === 'win32' ? ['node.exe', 'p2pnode.cmd'] : ['node', 'p2pnode']
   const root = join(program, '..', '..')
   return existsSync(join(root, node)) ? join(root, '..', script) : undefined
 }
 
-/** Returns `p2pnode` if it is in PATH, `npx p2pnode` in a project that has it installed, or else the program's path. */
+/**
+ * Returns `p2pnode` if it is in PATH, `npx p2pnode` in a project that has it installed, or else the program's
+ * path.
+ */
 export function programInvocation(shell: ShellContext, program = PROGRAM_PATH): string {
   const { env, cwd, platform } = shell
   // The Dockerfile sets P2PNODE_IMAGE, and Docker sets HOSTNAME.
@@ -41,7 +48,8 @@ export function programInvocation(shell: ShellContext, program = PROGRAM_PATH): 
   const inPath = shellPathFolders(env)
     .map(folder => join(folder, isWindows ? 'p2pnode.cmd' : 'p2pnode'))
     .find(existsSync)
-  // When this program runs from a portable release archive, the `p2pnode` in PATH may be an older installation.
+  // When this program runs from a portable release archive, the `p2pnode` in PATH may be an older
+  // installation.
   if (inPath !== undefined && (script === undefined || realpathSync(inPath) === script)) return 'p2pnode'
   const project = /^(.*)[\\/]node_modules[\\/]/.exec(program)?.[1]
   if (project !== undefined) {

@@ -1,5 +1,6 @@
 /**
- * Tells a terminal whether a node that has just started has joined the network through its bootstrap addresses.
+ * Tells a terminal whether a node that has just started has joined the network through its bootstrap
+ * addresses.
  */
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Status } from '../node/api/api.ts'
@@ -12,7 +13,10 @@ const POLL_MS = 100
 /** The number of polls after which the node is reported as not joined. */
 const MAX_POLLS = 40
 
-/** Prints one line within a few seconds. Prints nothing without bootstrap addresses, in a pipe, or after `signal` aborts. */
+/**
+ * Prints one line within a few seconds. Prints nothing without bootstrap addresses, in a pipe, or after
+ * `signal` aborts.
+ */
 export async function reportJoin(
   { out, proc }: Pick<Context, 'out' | 'proc'>,
   bootstrap: readonly string[],

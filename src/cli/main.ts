@@ -1,5 +1,6 @@
 /**
- * The p2pnode entry point: parses the command line, runs the command and returns an exit code from docs/reference/scripting.md.
+ * The p2pnode entry point: parses the command line, runs the command and returns an exit code from
+ * docs/reference/scripting.md.
  */
 import { setImmediate } from 'node:timers/promises'
 import { debuglog } from 'node:util'
@@ -16,8 +17,8 @@ import { currentProcessContext, type ProcessContext } from './process-context.ts
 import { buildProgram } from './program.ts'
 
 /**
- * A second signal forces an exit only if it arrives this long after the first, in ms. The terminal and a parent process may both
- * deliver the first one.
+ * A second signal forces an exit only if it arrives this long after the first, in ms. The terminal and a
+ * parent process may both deliver the first one.
  */
 const SECOND_SIGNAL_AFTER_MS = 1_000
 
@@ -33,8 +34,8 @@ export async function main(argv: readonly string[]): Promise<number> {
     interrupt.abort()
   }
   process.on('SIGINT', onSignal).on('SIGTERM', onSignal)
-  // SIGHUP means that the terminal closed. `nohup` makes a process ignore the signal, but Node undoes that, so `nohup` is assumed
-  // if neither output is a terminal.
+  // SIGHUP means that the terminal closed. `nohup` makes a process ignore the signal, but Node undoes that,
+  // so `nohup` is assumed if neither output is a terminal.
   process.on('SIGHUP', () => {
     if (process.stdout.isTTY || process.stderr.isTTY) onSignal()
   })
@@ -67,7 +68,9 @@ export async function main(argv: readonly string[]): Promise<number> {
   return isOutputCut ? EXIT_CODES.disk : code
 }
 
-/** Resolves when everything that was written to stdout has left the process, or its error has been emitted. */
+/**
+ * Resolves when everything that was written to stdout has left the process, or its error has been emitted.
+ */
 async function outputSettled(): Promise<void> {
   if (process.stdout.writableLength > 0) await new Promise(resolve => process.stdout.write('', resolve))
   await setImmediate()

@@ -1,6 +1,6 @@
 /**
- * Decides whether a command uses member catalogs (the stored file lists of a group's offline members), and formats those members
- * for output.
+ * Decides whether a command uses member catalogs (the stored file lists of a group's offline members), and
+ * formats those members for output.
  */
 import type { OfflineMember } from '../node/api/search-shapes.ts'
 import { peerName } from '../typed/peer-name.ts'
@@ -9,7 +9,10 @@ import { t } from './language/language.ts'
 import { presenceText } from './render/presence.ts'
 import { escapeForTerminal } from './render/safe-text.ts'
 
-/** Whether to use stored member catalogs. They are the default for text output to a terminal, if the running node supports them. */
+/**
+ * Whether to use stored member catalogs. They are the default for text output to a terminal, if the running
+ * node supports them.
+ */
 export async function usesMemberCatalogs(
   { client, out, proc }: Context,
   route: 'GET /search' | 'GET /browse/:peer',

@@ -36,10 +36,14 @@ export class Output {
     this.verbose = verbose
   }
 
-  /** Prints a result as one line of JSON, or else as `text()`, which must return sanitised text with its line endings. */
+  /**
+   * Prints a result as one line of JSON, or else as `text()`, which must return sanitised text with its line
+   * endings.
+   */
   result(value: unknown, text: () => string): void {
     const { stdout } = this.#proc
-    // Suggested commands are adapted to the user's shell only on a terminal, so that scripts read the same text on every machine.
+    // Suggested commands are adapted to the user's shell only on a terminal, so that scripts read the same
+    // text on every machine.
     stdout.write(
       this.json ? jsonLine(value) : stdout.isTTY ? this.rewriteCommandHints(text(), namesIn(value)) : text()
     )
@@ -60,7 +64,10 @@ export class Output {
     if (this.json) this.#proc.stdout.write(jsonLine(value))
   }
 
-  /** Prints a note to stderr, except with `--json` or `--quiet`. `text` must be sanitised and have no final newline. */
+  /**
+   * Prints a note to stderr, except with `--json` or `--quiet`. `text` must be sanitised and have no final
+   * newline.
+   */
   note(text: string): void {
     if (!this.json && !this.quiet) this.#writeStderr(`${text}\n`)
   }

@@ -1,6 +1,6 @@
 /**
- * Provides a node for commands that work without a running one: the data folder's node, or a temporary node for the duration of
- * the command.
+ * Provides a node for commands that work without a running one: the data folder's node, or a temporary node
+ * for the duration of the command.
  */
 
 import { existsSync } from 'node:fs'
@@ -26,7 +26,10 @@ import { t } from './language/language.ts'
 import { isNodeStoppedError, runningNode } from './node-process.ts'
 import { unrefTimersOf } from './stop-timers.ts'
 
-/** How long another process may lock the data folder without responding, while its node starts or stops, in ms. */
+/**
+ * How long another process may lock the data folder without responding, while its node starts or stops, in
+ * ms.
+ */
 const HANDOVER_MS = 10_000
 const RETRY_MS = 100
 
@@ -85,8 +88,8 @@ export function addCommandNodeOptions(command: Command): Command {
 }
 
 /**
- * Runs `work` on the data folder's node. If that node belongs to another CLI command and stops when that command ends, this
- * command takes over the data folder and runs `work` again, so `work` must be resumable.
+ * Runs `work` on the data folder's node. If that node belongs to another CLI command and stops when that
+ * command ends, this command takes over the data folder and runs `work` again, so `work` must be resumable.
  *
  * @param saves - where `work` saves files; the downloads folder if `output` is undefined
  * @throws CliError for an invalid flag, on interruption (`interrupted`), or if no node can be started
@@ -114,7 +117,8 @@ export async function withNode<T>(
 }
 
 /**
- * Returns a node that runs for as long as the `send` command needs it, because a transfer code cannot move to another node.
+ * Returns a node that runs for as long as the `send` command needs it, because a transfer code cannot move to
+ * another node.
  *
  * @throws the same errors as `withNode`
  */
@@ -134,15 +138,18 @@ async function lastingNode(context: Context, flags: CommandNodeFlags): Promise<C
     return await start(context, { ...options, ...setup.overrides, data: folder.path }, folder)
   }
   const node = await nodeOfDataFolder(context, flags)
-  // A node that another CLI command started stops with that command, so `send` starts a second node. It cannot do so in a group,
-  // because the second node's throwaway identity would have no membership ticket.
+  // A node that another CLI command started stops with that command, so `send` starts a second node. It
+  // cannot do so in a group, because the second node's throwaway identity would have no membership ticket.
   if (node.owner === 'other-command' && !(await isInGroup(context, node.client)))
     return await startSecondNode(context, flags, node.client)
   if (node.owner !== 'this-command') await applyFlags(context, flags, node.client)
   return node
 }
 
-/** Returns the DHT addresses specified for this command. They also apply when an already running node does the work. */
+/**
+ * Returns the DHT addresses specified for this command. They also apply when an already running node does the
+ * work.
+ */
 export function rendezvousOptionsOf(
   { dataFolder, proc }: Context,
   flags: CommandNodeFlags
@@ -168,8 +175,8 @@ async function isInGroup({ dataFolder }: Context, client: ApiClient): Promise<bo
 }
 
 /**
- * Returns the setup for a node in the open network, with its own identity and no shares. Its data folder is persistent, so that a
- * download can resume. Undefined if the user's node is already in the open network.
+ * Returns the setup for a node in the open network, with its own identity and no shares. Its data folder is
+ * persistent, so that a download can resume. Undefined if the user's node is already in the open network.
  */
 async function outsideSetup(
   context: Context,
@@ -202,8 +209,8 @@ async function outsideSetup(
 }
 
 /**
- * Refuses to save a download from outside the group into a share, because the user's main node learns that the downloaded files
- * are private only once they are complete.
+ * Refuses to save a download from outside the group into a share, because the user's main node learns that
+ * the downloaded files are private only once they are complete.
  */
 async function refuseShared(main: ApiClient, output: string): Promise<void> {
   const share = await enclosingShare(main, output)
@@ -222,8 +229,8 @@ function secondNodeOptions(listen: string[] | undefined, taken: readonly string[
 }
 
 /**
- * Returns the running node, or else starts a regular node that stops with the command. Unlike a temporary node, it serves its
- * shares and responds to aggregate queries.
+ * Returns the running node, or else starts a regular node that stops with the command. Unlike a temporary
+ * node, it serves its shares and responds to aggregate queries.
  */
 export async function connectOrStartFullNode(context: Context, flags: StartFlags): Promise<CommandNode> {
   const node = await nodeOfDataFolder(context, flags, {})
@@ -310,7 +317,10 @@ async function startSecondNode(
   return await start(context, secondOptions, folder)
 }
 
-/** Returns a node's own addresses and those of the peers it has dialed directly. Both are empty if the node has just stopped. */
+/**
+ * Returns a node's own addresses and those of the peers it has dialed directly. Both are empty if the node
+ * has just stopped.
+ */
 async function addressesOf(node: ApiClient): Promise<{ own: string[]; dialed: string[] }> {
   try {
     const { addresses } = await node.request('GET /status')

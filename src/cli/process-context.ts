@@ -41,7 +41,10 @@ export interface ProcessContext {
   signal: AbortSignal
   /** Called with the row number of each search hit as it is printed. */
   onHit?: (row: number) => void
-  /** Whether the command continues after stdout fails, e.g. on a closed pipe or a full disk. Set by commands that run a node. */
+  /**
+   * Whether the command continues after stdout fails, e.g. on a closed pipe or a full disk. Set by commands
+   * that run a node.
+   */
   outlivesOutput?: boolean
 }
 
@@ -68,8 +71,8 @@ export function currentProcessContext(signal: AbortSignal): ProcessContext {
 }
 
 /**
- * Identifies the terminal by the device behind a standard stream. Windows has no such device, but Windows Terminal gives each tab
- * an id.
+ * Identifies the terminal by the device behind a standard stream. Windows has no such device, but Windows
+ * Terminal gives each tab an id.
  */
 function terminalName(env: ProcessContext['env']): string | undefined {
   const stream = [0, 1, 2].find(isatty)
@@ -85,7 +88,10 @@ function workingFolder(): string {
   }
 }
 
-/** Returns the home folder, or '' if there is none, e.g. in a container that runs an unknown user id without HOME. */
+/**
+ * Returns the home folder, or '' if there is none, e.g. in a container that runs an unknown user id without
+ * HOME.
+ */
 function homeFolder(): string {
   try {
     return homedir()

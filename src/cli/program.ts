@@ -132,7 +132,10 @@ function throwUsageErrors(command: Command, path: string): void {
   for (const inner of command.commands) throwUsageErrors(inner, `${path} ${inner.name()}`)
 }
 
-/** Converts a commander error to a CliError, without commander's prefix and with the offending flag or argument as `field`. */
+/**
+ * Converts a commander error to a CliError, without commander's prefix and with the offending flag or
+ * argument as `field`.
+ */
 function usageError(error: CommanderError, command: Command, path: string): CliError {
   const message = usageMessage(error, command)
   const word = /^unknown (?:command|option) '(.*)'$/m.exec(message)?.[1]

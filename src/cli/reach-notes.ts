@@ -8,7 +8,10 @@ import { t } from './language/language.ts'
 import type { Output } from './output.ts'
 import { escapeForTerminal } from './render/safe-text.ts'
 
-/** The minimum size of a relayed download that gets a note. By default a relay forwards only 64 MiB a day per IPv4 address or IPv6 /48. */
+/**
+ * The minimum size of a relayed download that gets a note. By default a relay forwards only 64 MiB a day per
+ * IPv4 address or IPv6 /48.
+ */
 const LARGE_BYTES = 16 * 1024 * 1024
 
 /** Warns if the share link that the user is about to hand out does not work from other networks. */
@@ -33,17 +36,24 @@ export async function warnIfLanOnly(
     )
 }
 
-/** Returns a warning if a bootstrap node is unreachable, because a sender then cannot be found from other networks. */
+/**
+ * Returns a warning if a bootstrap node is unreachable, because a sender then cannot be found from other
+ * networks.
+ */
 export async function bootstrapWarning(node: ApiClient): Promise<string | undefined> {
   const { unreachedBootstrap, advice } = (await node.request('GET /status')).reach
   if (unreachedBootstrap === undefined) return undefined
-  // For an unreachable WebSocket address, the status's `advice` names the cause, such as a proxy that requires a password.
+  // For an unreachable WebSocket address, the status's `advice` names the cause, such as a proxy that
+  // requires a password.
   if (advice && unreachedBootstrap.some(address => /\/wss?(\/|$)/.test(address)))
     return escapeForTerminal(advice)
   return t`cannot reach the bootstrap address ${escapeForTerminal(unreachedBootstrap.join(', '))} yet, so a receiver on another network may not find you; check that the address is correct, the node is running, and its firewall allows connections`
 }
 
-/** Prints a note if a large download has only relayed sources. Returns true once the check is done and need not be repeated. */
+/**
+ * Prints a note if a large download has only relayed sources. Returns true once the check is done and need
+ * not be repeated.
+ */
 export async function noteRelayedDownload(
   node: ApiClient,
   out: Output,

@@ -12,7 +12,8 @@ import { t } from './language/language.ts'
 import { escapeForTerminal } from './render/safe-text.ts'
 
 /**
- * Returns the kind of secret that a path appears to hold, if any. Undefined for an unreadable path; the node reports that error.
+ * Returns the kind of secret that a path appears to hold, if any. Undefined for an unreadable path; the node
+ * reports that error.
  */
 export async function detectSecretKind(path: string): Promise<string | undefined> {
   const stats = await stat(path).catch(() => undefined)

@@ -13,7 +13,10 @@ import { escapeForTerminal } from './render/safe-text.ts'
 /** How long an interrupted command waits for the list of shares, ms. */
 const LAST_REQUEST_MS = 2_000
 
-/** Returns the response, or undefined if the node is too old for the request, is temporary, or denies the account permission. */
+/**
+ * Returns the response, or undefined if the node is too old for the request, is temporary, or denies the
+ * account permission.
+ */
 export async function undefinedIfUnavailable<T>(response: Promise<T>): Promise<T | undefined> {
   try {
     return await response
@@ -23,7 +26,10 @@ export async function undefinedIfUnavailable<T>(response: Promise<T>): Promise<T
   }
 }
 
-/** Warns about unencrypted replicas, created with `put`, whose content overlaps these shares. Returns whether there are any. */
+/**
+ * Warns about unencrypted replicas, created with `put`, whose content overlaps these shares. Returns whether
+ * there are any.
+ */
 export async function warnOfUnencryptedReplicas(
   { out }: Context,
   node: ApiClient,
@@ -55,7 +61,10 @@ export function warnIfWithdrawalPending({ out }: Context, { isStillListed }: Sha
     )
 }
 
-/** Warns after Ctrl-C that `paths` are still shared. Opens a new API client, because Ctrl-C has aborted the original one. */
+/**
+ * Warns after Ctrl-C that `paths` are still shared. Opens a new API client, because Ctrl-C has aborted the
+ * original one.
+ */
 export async function warnStillShared({ out, dataFolder }: Context, paths: readonly string[]): Promise<void> {
   try {
     const node = await openClient(dataFolder, AbortSignal.timeout(LAST_REQUEST_MS))

@@ -1,6 +1,6 @@
 /**
- * Lets a command exit as soon as its node has stopped. While libp2p stops, it starts debounce timers of one second, which it never
- * clears and does not expose.
+ * Lets a command exit as soon as its node has stopped. While libp2p stops, it starts debounce timers of one
+ * second, which it never clears and does not expose.
  */
 import { createHook } from 'node:async_hooks'
 

@@ -1,5 +1,6 @@
 /**
- * Detects and replaces a running node that is older than this program, or whose installation was moved or deleted.
+ * Detects and replaces a running node that is older than this program, or whose installation was moved or
+ * deleted.
  */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
@@ -26,7 +27,10 @@ export interface OlderNode {
   isOrphan: boolean
 }
 
-/** Describes the running node if it needs a restart. Undefined if no node is running, it is up to date, or it is temporary. */
+/**
+ * Describes the running node if it needs a restart. Undefined if no node is running, it is up to date, or it
+ * is temporary.
+ */
 export async function findOlderNode(context: Context): Promise<OlderNode | undefined> {
   const version = (await (await runningNode(context))?.request('GET /status'))?.version
   const { temporary, program } = (await readApiFile(context.dataFolder)) ?? {}
@@ -87,7 +91,10 @@ export async function upgradeNode(context: Context, isConfirmed: boolean): Promi
   await (isService ? service.start() : spawnNode(context, flags, variables))
 }
 
-/** Reconstructs the node's flags from its settings. Version 0.2.0 reports every setting that can be saved, even if a flag set it. */
+/**
+ * Reconstructs the node's flags from its settings. Version 0.2.0 reports every setting that can be saved,
+ * even if a flag set it.
+ */
 async function reportedFlags(node: ApiClient): Promise<string[]> {
   if (!(await node.supports('GET /settings'))) return flagsInStatus(await node.request('GET /status'))
   const { settings } = await node.request('GET /settings')
@@ -99,7 +106,8 @@ async function reportedFlags(node: ApiClient): Promise<string[]> {
 }
 
 /**
- * Reconstructs a running node's `start` flags from its status response, because p2pnode 0.1.0 reports its settings nowhere else.
+ * Reconstructs a running node's `start` flags from its status response, because p2pnode 0.1.0 reports its
+ * settings nowhere else.
  */
 function flagsInStatus({ nickname, downloads, rates }: Status): string[] {
   return Object.entries({
@@ -114,7 +122,8 @@ function flagsInStatus({ nickname, downloads, rates }: Status): string[] {
 async function launchDetails(context: Context): Promise<{ args: string[] | undefined; isService: boolean }> {
   const service = new LoginService(context)
   const entry = await service.entryForDataFolder()
-  // On Windows, a node that starts at login is an ordinary background process, which no service manager controls.
+  // On Windows, a node that starts at login is an ordinary background process, which no service manager
+  // controls.
   const isService =
     entry !== undefined && context.proc.platform !== 'win32' && (await service.manager.state()).running
   return { args: isService ? entry.args : (await readApiFile(context.dataFolder))?.args, isService }

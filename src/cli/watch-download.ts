@@ -1,5 +1,6 @@
 /**
- * Shows one download of the `get` command: its progress, then its result or what becomes of it after a failure.
+ * Shows one download of the `get` command: its progress, then its result or what becomes of it after a
+ * failure.
  */
 import { basename } from 'node:path'
 import { debuglog } from 'node:util'

@@ -27,8 +27,8 @@ import { CliError, type ErrorReport } from './errors.ts'
 import { type ApiDescription, downgradeCall, type HttpCall, routeOf } from './older-node.ts'
 
 /**
- * `node:http` is not imported, because an `import` would evaluate all of the module's exports and so load `fetch`, which takes
- * longer than the rest of a command.
+ * `node:http` is not imported, because an `import` would evaluate all of the module's exports and so load
+ * `fetch`, which takes longer than the rest of a command.
  */
 const { request } = process.getBuiltinModule('node:http')
 
@@ -88,7 +88,10 @@ export class ApiClient {
       : route?.parameters?.some(each => each.name === parameter) === true
   }
 
-  /** Fetches the node's OpenAPI document if the node may be too old for the operation; otherwise returns undefined. */
+  /**
+   * Fetches the node's OpenAPI document if the node may be too old for the operation; otherwise returns
+   * undefined.
+   */
   async #fetchApiDescriptionIfOlder(name: string): Promise<ApiDescription | undefined> {
     const { version } = this.#access
     if (UNIVERSAL.has(name) || (version !== undefined && !isOlderVersion(version))) return undefined
@@ -96,7 +99,9 @@ export class ApiClient {
     return this.#description
   }
 
-  /** @throws CliError the node's error, `conflict` if the node is too old for the request, or `not-running` */
+  /**
+   * @throws CliError the node's error, `conflict` if the node is too old for the request, or `not-running`
+   */
   async request<Name extends OperationsWith<'output'>>(
     name: Name,
     ...[call]: CallArguments<OperationInput<Name>>
@@ -105,7 +110,10 @@ export class ApiClient {
     return JSON.parse(await this.#readBodyText(response))
   }
 
-  /** @throws CliError the node's error, before or during the stream, or `not-running` if the connection is lost */
+  /**
+   * @throws CliError the node's error, before or during the stream, or `not-running` if the connection is
+   * lost
+   */
   async *events<Name extends OperationsWith<'events'>>(
     name: Name,
     ...call: CallArguments<OperationInput<Name>>
@@ -159,8 +167,8 @@ export class ApiClient {
   }
 
   /**
-   * Creates the HTTP request. Over TLS, only the node's own certificate is trusted. The host name is not checked, because the
-   * certificate may not name loopback.
+   * Creates the HTTP request. Over TLS, only the node's own certificate is trusted. The host name is not
+   * checked, because the certificate may not name loopback.
    */
   async #createRequest(url: URL, options: RequestOptions): Promise<ClientRequest> {
     if (url.protocol === 'http:') return request(url, options)
@@ -201,7 +209,8 @@ export class ApiClient {
     try {
       outgoing.end(text)
       const [response] = (await once(outgoing, 'response')) as [IncomingMessage]
-      // Aborting after the response has started also emits an error on the request; the response's own error reports it.
+      // Aborting after the response has started also emits an error on the request; the response's own error
+      // reports it.
       outgoing.on('error', () => undefined)
       if ((response.statusCode ?? 500) < 400) return response
       throw errorOf(await this.#readBodyText(response), response.statusCode)

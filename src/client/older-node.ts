@@ -1,5 +1,6 @@
 /**
- * Checks a request against the OpenAPI document of an older running node, which might silently ignore unknown fields.
+ * Checks a request against the OpenAPI document of an older running node, which might silently ignore unknown
+ * fields.
  */
 import { splitOperation, type UrlParts } from '../base/operation-url.ts'
 import type { OperationName } from '../node/api/operations.ts'
@@ -25,8 +26,8 @@ export interface ApiDescription {
 }
 
 /**
- * Request fields that the CLI adds automatically, and omits if an older node does not support them. Any other unsupported field
- * is an error.
+ * Request fields that the CLI adds automatically, and omits if an older node does not support them. Any other
+ * unsupported field is an error.
  */
 const DISPENSABLE: Partial<Record<OperationName, readonly string[]>> = {
   'GET /search': ['folders', 'group', 'rows'],

@@ -14,13 +14,16 @@ import { ContentError } from './errors.ts'
 const SHA2_256 = 0x12
 
 /**
- * The canonical form has one byte each for version, codec, hash function and digest length, then the digest, all in base32 after
- * a `b`.
+ * The canonical form has one byte each for version, codec, hash function and digest length, then the digest,
+ * all in base32 after a `b`.
  */
 const CID_PREFIX_BYTES = 4
 const CANONICAL_CHARS = 59
 
-/** The maximum length of a cid string. It has 59 characters in base32, and more in some other bases, such as hexadecimal. */
+/**
+ * The maximum length of a cid string. It has 59 characters in base32, and more in some other bases, such as
+ * hexadecimal.
+ */
 const MAX_CID_CHARS = 128
 
 export type Codec = 'raw' | 'dag-pb'
@@ -53,7 +56,9 @@ export function toCid(codec: Codec, digest: Uint8Array): CID {
   return CID.createV1(CODES[codec], multihash.create(SHA2_256, digest))
 }
 
-/** Formats a cid without allocating multiformats objects, because a folder needs a cid for each of its files. */
+/**
+ * Formats a cid without allocating multiformats objects, because a folder needs a cid for each of its files.
+ */
 export function cidText(codec: Codec, digest: Uint8Array): string {
   const bytes = new Uint8Array(CID_PREFIX_BYTES + digest.length)
   bytes.set([1, CODES[codec], SHA2_256, digest.length])
@@ -62,8 +67,8 @@ export function cidText(codec: Codec, digest: Uint8Array): string {
 }
 
 /**
- * Parses a cid in base32, base36 or base58btc. A CIDv0 (`Qm…`) identifies a dag-pb node by the same hash and is converted to
- * CIDv1.
+ * Parses a cid in base32, base36 or base58btc. A CIDv0 (`Qm…`) identifies a dag-pb node by the same hash and
+ * is converted to CIDv1.
  *
  * @throws ContentError `bad-cid` for anything but sha2-256 of a raw leaf or dag-pb node
  */

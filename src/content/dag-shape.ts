@@ -1,8 +1,9 @@
 /**
- * Computes the shape of the balanced DAG of IPFS profile unixfs-v1-2025. A file's size alone determines the number of nodes on
- * each level and the leaves that each node covers.
+ * Computes the shape of the balanced DAG of IPFS profile unixfs-v1-2025. A file's size alone determines the
+ * number of nodes on each level and the leaves that each node covers.
  *
- * The leaves are level 0. Every node but the last of its level has MAX_NODE_LINKS links; all leaves have the same depth.
+ * The leaves are level 0. Every node but the last of its level has MAX_NODE_LINKS links; all leaves have the
+ * same depth.
  */
 import { BLOCK_BYTES, MAX_FILE_BLOCKS, MAX_NODE_LINKS } from '../wire/limits.ts'
 
@@ -43,7 +44,9 @@ export function nodesOnLevel(blocks: number, level: number): number {
   return Math.ceil(blocks / MAX_NODE_LINKS ** level)
 }
 
-/** Returns the number of file bytes covered by each link of node `index` on `level`, which must be at least 1. */
+/**
+ * Returns the number of file bytes covered by each link of node `index` on `level`, which must be at least 1.
+ */
 export function linkSizes(size: number, level: number, index: number): number[] {
   const below = MAX_NODE_LINKS ** (level - 1) * BLOCK_BYTES
   const first = index * MAX_NODE_LINKS

@@ -1,8 +1,9 @@
 /**
- * Encodes and decodes folder nodes: dag-pb with a UnixFS message that specifies the folder type, and links that carry the names.
+ * Encodes and decodes folder nodes: dag-pb with a UnixFS message that specifies the folder type, and links
+ * that carry the names.
  *
- * Encoding follows IPFS profile unixfs-v1-2025 exactly. Decoding also accepts nodes from other implementations, and skips their
- * modes and times.
+ * Encoding follows IPFS profile unixfs-v1-2025 exactly. Decoding also accepts nodes from other
+ * implementations, and skips their modes and times.
  */
 
 import type * as dagPb from '@ipld/dag-pb'
@@ -26,7 +27,10 @@ export interface DirectoryLink {
   name: string
   codec: Codec
   digest: Uint8Array
-  /** The total size of the linked node and its descendants, in bytes (dag-pb's Tsize). Unverified until those nodes are received. */
+  /**
+   * The total size of the linked node and its descendants, in bytes (dag-pb's Tsize). Unverified until those
+   * nodes are received.
+   */
   dagSize: number
 }
 
@@ -83,14 +87,15 @@ export function isDirectoryNode(bytes: Uint8Array): boolean {
     const { type } = readUnixfs(decodeDagPb(bytes).Data)
     return type === TYPE_DIRECTORY || type === TYPE_HAMT_SHARD
   } catch {
-    // The bytes are not a valid DAG node. The caller gets the reason when it decodes them as another type of node.
+    // The bytes are not a valid DAG node. The caller gets the reason when it decodes them as another type of
+    // node.
     return false
   }
 }
 
 /**
- * Encodes a dag-pb node, links first. Handwritten for speed: @ipld/dag-pb takes 80 µs for a shard of three links and this takes 5
- * µs, and a folder of 100,000 names has 30,000 shards.
+ * Encodes a dag-pb node, links first. Handwritten for speed: @ipld/dag-pb takes 80 µs for a shard of three
+ * links and this takes 5 µs, and a folder of 100,000 names has 30,000 shards.
  */
 function encode(data: Uint8Array, links: readonly DirectoryLink[]): Uint8Array {
   const named = links.map(({ name, codec, digest, dagSize }) => ({

@@ -1,6 +1,6 @@
 /**
- * Verifies a folder's nodes as they arrive from an untrusted peer: breadth first from the root cid, each against the hash in its
- * parent.
+ * Verifies a folder's nodes as they arrive from an untrusted peer: breadth first from the root cid, each
+ * against the hash in its parent.
  */
 import { equals } from 'multiformats/bytes'
 import { MAX_DIRECTORY_ENTRIES, MAX_DIRECTORY_NODE_BYTES } from '../wire/limits.ts'
@@ -9,7 +9,10 @@ import { type DirectoryLink, decodeDirectoryNode } from './directory-node.ts'
 import { ContentError, type InvalidNodeReason } from './errors.ts'
 import { InvalidDagNodeError } from './inner-node.ts'
 
-/** The maximum depth of nested shards. A million names need 3 levels; far deeper trees result from deliberately colliding names. */
+/**
+ * The maximum depth of nested shards. A million names need 3 levels; far deeper trees result from
+ * deliberately colliding names.
+ */
 const MAX_SHARD_DEPTH = 16
 
 export class DirectoryVerifier {
@@ -37,8 +40,8 @@ export class DirectoryVerifier {
   /**
    * Verifies and adds the next node.
    *
-   * @throws ContentError `bad-node`, with flaw `not-a-folder` if the node matches its hash but is not a folder; see InvalidNodeReason for
-   *   which flaws are the sender's fault
+   * @throws ContentError `bad-node`, with flaw `not-a-folder` if the node matches its hash but is not a
+   *   folder; see InvalidNodeReason for which flaws are the sender's fault
    */
   add(bytes: Uint8Array): void {
     try {

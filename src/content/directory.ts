@@ -1,8 +1,9 @@
 /**
  * Builds a UnixFS folder: one node with all names or, if that would be too large, a tree of shards.
  *
- * A folder is built from the cids of its entries, so a folder tree is built bottom-up. The result matches Kubo with profile
- * `unixfs-v1-2025`: https://specs.ipfs.tech/ipips/ipip-0499/ and https://specs.ipfs.tech/unixfs/#dag-pb-hamtdirectory
+ * A folder is built from the cids of its entries, so a folder tree is built bottom-up. The result matches
+ * Kubo with profile `unixfs-v1-2025`: https://specs.ipfs.tech/ipips/ipip-0499/ and
+ * https://specs.ipfs.tech/unixfs/#dag-pb-hamtdirectory
  */
 import { MAX_DIRECTORY_NODE_BYTES } from '../wire/limits.ts'
 import { cidText, sha256 } from './cid.ts'
@@ -31,7 +32,9 @@ export interface Directory {
 
 export type BuiltDirectory = Omit<Directory, 'nodes'>
 
-/** Decides whether a folder is sharded, given the total `encodedLinkSize` of its files and of its subfolders. */
+/**
+ * Decides whether a folder is sharded, given the total `encodedLinkSize` of its files and of its subfolders.
+ */
 export type ShardRule = (fileBytes: number, folderBytes: number) => boolean
 
 /** The IPIP-499 rule: shards a folder if a single node with all names would exceed 256 KiB. */
@@ -39,8 +42,8 @@ export const isSharded: ShardRule = (fileBytes, folderBytes) =>
   EMPTY_NODE_BYTES + fileBytes + folderBytes > SHARD_ABOVE_BYTES
 
 /**
- * The folder sharding rule of p2pnode 0.1.0, which counted subfolder links only once the folder's DAG node exceeded the size that
- * peers accept.
+ * The folder sharding rule of p2pnode 0.1.0, which counted subfolder links only once the folder's DAG node
+ * exceeded the size that peers accept.
  */
 export const isShardedLegacy: ShardRule = (fileBytes, folderBytes) =>
   isSharded(fileBytes, 0) || EMPTY_NODE_BYTES + fileBytes + folderBytes > MAX_DIRECTORY_NODE_BYTES
@@ -52,7 +55,10 @@ export interface DirectorySource {
   entry(name: string): DirectoryEntry
 }
 
-/** Builds one folder, and re-encodes its nodes on demand. The methods are generators that yield periodically during long work. */
+/**
+ * Builds one folder, and re-encodes its nodes on demand. The methods are generators that yield periodically
+ * during long work.
+ */
 export class DirectoryBuilder {
   #shards: ShardTree | undefined;
 
@@ -67,7 +73,9 @@ export class DirectoryBuilder {
     return { cid: cidText('dag-pb', digest), digest, dagSize }
   }
 
-  /** Encodes the shard at the path `slots`, or the root node if `slots` is empty. The folder must be built. */
+  /**
+   * Encodes the shard at the path `slots`, or the root node if `slots` is empty. The folder must be built.
+   */
   *node(source: DirectorySource, slots: readonly number[]): Generator<void, Uint8Array | undefined> {
     if (this.#shards !== undefined) return this.#shards.node(slots, source.entry)
     return slots.length === 0 ? (yield* this.#encodeUnshardedNode(source)).node : undefined

@@ -4,8 +4,8 @@
 import type { Reason } from '../base/reasons.ts'
 
 /**
- * The reason an inner DAG node was rejected. `wrong-hash`, `too-long` and `unexpected` are the sender's fault. With any other
- * flaw the node matches its cid, so no other peer can send a valid one.
+ * The reason an inner DAG node was rejected. `wrong-hash`, `too-long` and `unexpected` are the sender's
+ * fault. With any other flaw the node matches its cid, so no other peer can send a valid one.
  */
 export type InvalidNodeReason =
   | 'wrong-hash'
@@ -26,7 +26,9 @@ export type ContentFault =
   | { code: 'missing-key' }
   | { code: 'bad-node'; root: string; flaw: InvalidNodeReason; detail: string }
   | { code: 'bad-block'; root: string; block: number }
-  /** The file has changed since it was hashed: its size or timestamps differ, or another file has replaced it. */
+  /**
+   * The file has changed since it was hashed: its size or timestamps differ, or another file has replaced it.
+   */
   | { code: 'changed'; name: string }
   | { code: 'vanished'; name: string }
 

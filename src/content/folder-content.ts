@@ -1,5 +1,6 @@
 /**
- * Defines albums, and when one folder contains or equals another. Every comparison of two folders' files uses this module. Pure.
+ * Defines albums, and when one folder contains or equals another. Every comparison of two folders' files uses
+ * this module. Pure.
  */
 import { createHash } from 'node:crypto'
 import { albumOf, baseNameOf, folderOf, isArtworkName, isAudio } from '../base/hit-folders.ts'
@@ -65,7 +66,10 @@ export class FolderContent {
     return digestOf(this.counted.map(locationOf))
   }
 
-  /** Whether every file of `other` is here, with the same cid and path. Between two albums, paths do not count. */
+  /**
+   * Whether every file of `other` is here, with the same cid and path. Between two albums, paths do not
+   * count.
+   */
   contains(other: FolderContent): boolean {
     if (this.isAlbum && other.isAlbum) return other.#cids.isSubsetOf(this.#cids)
     if (other.isAlbum) return other.counted.every(file => this.#locations.has(locationOf(file)))
@@ -92,7 +96,10 @@ export class FolderContent {
   }
 }
 
-/** Whether two albums of one signature have different content at one path. Their names then matter, as with labelled recordings. */
+/**
+ * Whether two albums of one signature have different content at one path. Their names then matter, as with
+ * labelled recordings.
+ */
 export function haveSwappedFiles(equal: readonly FolderContent[]): boolean {
   const cids = new Map<string, string>()
   for (const { path, cid } of equal.flatMap(({ isAlbum, counted }) => (isAlbum ? counted : []))) {

@@ -1,8 +1,8 @@
 /**
  * Encodes and decodes a file's inner nodes: dag-pb with a UnixFS message that holds only sizes, no file data.
  *
- * The UnixFS message has few protobuf fields and is encoded manually, so that there is one canonical encoding and all others are
- * rejected. https://specs.ipfs.tech/unixfs/#dag-pb-node
+ * The UnixFS message has few protobuf fields and is encoded manually, so that there is one canonical encoding
+ * and all others are rejected. https://specs.ipfs.tech/unixfs/#dag-pb-node
  */
 
 import * as dagPb from '@ipld/dag-pb'
@@ -32,8 +32,8 @@ export interface NodeLink {
 }
 
 /**
- * The final bytes of an unsharded folder node: a `Data` field with only type 1. A file's DAG node ends with sizes, which never
- * encode to these bytes.
+ * The final bytes of an unsharded folder node: a `Data` field with only type 1. A file's DAG node ends with
+ * sizes, which never encode to these bytes.
  */
 const FOLDER_END = [0x0a, 0x02, 0x08, 0x01]
 
@@ -149,7 +149,10 @@ function readVarint(input: { data: Uint8Array; at: number }): number {
   }
 }
 
-/** Returns the size in bytes of the file whose root is this node, as committed to by its hash. @throws InvalidDagNodeError */
+/**
+ * Returns the size in bytes of the file whose root is this node, as committed to by its hash.
+ * @throws InvalidDagNodeError
+ */
 export function fileSizeOf(bytes: Uint8Array): number {
   return decodeInnerNode(bytes).reduce((sum, link) => sum + link.size, 0)
 }

@@ -19,9 +19,15 @@ export interface Link {
   name?: string
   /** The size that the link claims, in bytes. */
   size?: number
-  /** Set if the content is shared only with an audience. The downloader then does not query other peers for it. */
+  /**
+   * Set if the content is shared only with an audience. The downloader then does not query other peers for
+   * it.
+   */
   restricted?: true
-  /** For a shared folder, the share's id at the peer in `addresses` and the path within the share (empty for its root). */
+  /**
+   * For a shared folder, the share's id at the peer in `addresses` and the path within the share (empty for
+   * its root).
+   */
   folder?: { share: string; path: string }
   /** Multiaddrs of peers that may have the content. This module does not parse them. */
   addresses: string[]
@@ -43,8 +49,8 @@ export function formatLink(link: Link): string {
 }
 
 /**
- * Formats the `path` and `share` parameters. The share id is last and has a fixed length, so that a truncated link cannot refer
- * to another folder.
+ * Formats the `path` and `share` parameters. The share id is last and has a fixed length, so that a truncated
+ * link cannot refer to another folder.
  */
 export function formatFolderParameters(
   { folder }: Pick<Link, 'folder'>,

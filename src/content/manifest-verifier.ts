@@ -1,6 +1,6 @@
 /**
- * Verifies a file's inner nodes as they arrive from an untrusted peer: breadth first from the root cid, each against the hash in
- * its parent and against the only DAG shape possible for the file's size.
+ * Verifies a file's inner nodes as they arrive from an untrusted peer: breadth first from the root cid, each
+ * against the hash in its parent and against the only DAG shape possible for the file's size.
  */
 import { equals } from 'multiformats/bytes'
 import { BLOCK_BYTES, HASH_BYTES, MAX_DIRECTORY_NODE_BYTES, MAX_INNER_NODE_BYTES } from '../wire/limits.ts'
@@ -13,11 +13,17 @@ import { buildManifest, type Manifest } from './manifest.ts'
 
 export class ManifestVerifier {
   readonly #root: string
-  /** The DAG level being received, where 1 is directly above the leaves. Provisional until the root node arrives. */
+  /**
+   * The DAG level being received, where 1 is directly above the leaves. Provisional until the root node
+   * arrives.
+   */
   #level = 0
   /** The file size in bytes, from the root node. */
   #size: number | null = null
-  /** The expected hashes of the current level, of which `#next` have been received. On level 0 they are the leaf hashes. */
+  /**
+   * The expected hashes of the current level, of which `#next` have been received. On level 0 they are the
+   * leaf hashes.
+   */
   #expected: PackedDigests
   #next = 0
   /** The hashes of the level below, collected from the DAG links received so far. */
@@ -38,7 +44,10 @@ export class ManifestVerifier {
     return this.#level === 0
   }
 
-  /** The file size in bytes. Null until the root node arrives, and for a raw root, whose size only the leaf can prove. */
+  /**
+   * The file size in bytes. Null until the root node arrives, and for a raw root, whose size only the leaf
+   * can prove.
+   */
   get size(): number | null {
     return this.#size
   }
@@ -46,8 +55,8 @@ export class ManifestVerifier {
   /**
    * Verifies and adds the next node.
    *
-   * @throws ContentError `bad-node`; see InvalidNodeReason for which flaws are the sender's fault. After such a flaw, the correct node can
-   *   still be added from another peer
+   * @throws ContentError `bad-node`; see InvalidNodeReason for which flaws are the sender's fault. After such
+   *   a flaw, the correct node can still be added from another peer
    */
   add(bytes: Uint8Array): void {
     try {
@@ -62,7 +71,8 @@ export class ManifestVerifier {
   /**
    * Returns the manifest, with which blocks can be verified.
    *
-   * @param size - the file size in bytes, for a raw root only: a claimed size, or preferably the length of the verified leaf
+   * @param size - the file size in bytes, for a raw root only: a claimed size, or preferably the length of
+   * the verified leaf
    * @throws Error if nodes are missing, or if `size` is missing for a raw root
    */
   manifest(size?: number): Manifest {
@@ -78,7 +88,8 @@ export class ManifestVerifier {
     if (bytes.length > MAX_DIRECTORY_NODE_BYTES) fail('too-long', `${bytes.length} bytes`)
     if (!equals(sha256(bytes), this.#expected.at(this.#next)))
       fail('wrong-hash', 'its hash does not match the requested hash')
-    // A caller that has only a cid may request a folder as a file, and folder nodes may be larger than file nodes.
+    // A caller that has only a cid may request a folder as a file, and folder nodes may be larger than file
+    // nodes.
     if (bytes.length > MAX_INNER_NODE_BYTES && !isDirectoryNode(bytes))
       fail('too-long', `${bytes.length} bytes`)
     const links = decodeInnerNode(bytes)
@@ -89,7 +100,9 @@ export class ManifestVerifier {
     if (this.#next === this.#expected.count) this.#endLevel()
   }
 
-  /** Derives the file size, and from it the number of levels, from the root's link sizes. Returns the size. */
+  /**
+   * Derives the file size, and from it the number of levels, from the root's link sizes. Returns the size.
+   */
   #readRoot(links: NodeLink[]): number {
     const size = links.reduce((sum, link) => sum + link.size, 0)
     if (size > MAX_FILE_BYTES) fail('too-many-blocks', `${size} bytes`)
@@ -115,8 +128,8 @@ export class ManifestVerifier {
     const expected = this.#below
     if (this.#level === 1) {
       const manifest = buildManifest(expected.bytes(), this.#size as number)
-      // Rebuilds the file's DAG from its leaf hashes. If the received DAG nodes have wrong Tsize values or a non-canonical
-      // encoding, which the earlier checks miss, the rebuilt root has a different cid.
+      // Rebuilds the file's DAG from its leaf hashes. If the received DAG nodes have wrong Tsize values or a
+      // non-canonical encoding, which the earlier checks miss, the rebuilt root has a different cid.
       if (manifest.root !== this.#root) fail('not-this-profile', `its leaves hash to ${manifest.root}`)
       this.#manifest = manifest
     }
@@ -127,7 +140,10 @@ export class ManifestVerifier {
   }
 }
 
-/** A packed array of digests that grows as they are received, rather than being allocated for a size that a peer claims. */
+/**
+ * A packed array of digests that grows as they are received, rather than being allocated for a size that a
+ * peer claims.
+ */
 class PackedDigests {
   #bytes = new Uint8Array(HASH_BYTES)
   count = 0

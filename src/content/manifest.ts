@@ -1,6 +1,6 @@
 /**
- * A manifest holds the data needed to identify a file and verify any of its blocks. The leaf hashes and the size determine it
- * fully; the inner nodes are computed from them.
+ * A manifest holds the data needed to identify a file and verify any of its blocks. The leaf hashes and the
+ * size determine it fully; the inner nodes are computed from them.
  */
 import { equals } from 'multiformats/bytes'
 import { BLOCK_BYTES, HASH_BYTES, MAX_NODE_LINKS } from '../wire/limits.ts'
@@ -20,8 +20,8 @@ export interface Manifest {
   /** Returns the sha2-256 digest of leaf `index`, as a view rather than a copy. */
   digest(index: number): Uint8Array
   /**
-   * The inner nodes, breadth first from the root; empty if the root is the only leaf. Re-encoded on each access, at 53 bytes per
-   * block.
+   * The inner nodes, breadth first from the root; empty if the root is the only leaf. Re-encoded on each
+   * access, at 53 bytes per block.
    */
   readonly innerNodes: Uint8Array[]
 }
@@ -29,8 +29,8 @@ export interface Manifest {
 /**
  * Builds the manifest of a file.
  *
- * @param digests - the sha2-256 of each leaf, in order, packed (32 bytes each) or as a list. A packed array is retained, not
- *   copied
+ * @param digests - the sha2-256 of each leaf, in order, packed (32 bytes each) or as a list. A packed array
+ *   is retained, not copied
  * @param size - the file size, in bytes
  * @throws RangeError if the number of digests does not match the size
  */
@@ -67,8 +67,8 @@ class TreeManifest implements Manifest {
 }
 
 /**
- * A single-block manifest. To save memory it stores only the cid, which contains the digest, because a folder download holds one
- * manifest per file.
+ * A single-block manifest. To save memory it stores only the cid, which contains the digest, because a folder
+ * download holds one manifest per file.
  */
 class LeafManifest implements Manifest {
   readonly root: string
@@ -115,8 +115,8 @@ export function verifyBlock(
 }
 
 /**
- * Returns the total size of all nodes of a file of `size` bytes, including the leaves. This is the Tsize of a folder's link to
- * the file.
+ * Returns the total size of all nodes of a file of `size` bytes, including the leaves. This is the Tsize of a
+ * folder's link to the file.
  */
 export function fileDagSize(size: number): number {
   const blocks = blockCount(size)
@@ -163,8 +163,8 @@ function nodeDagSizes(
 const NO_DIGEST = new Uint8Array(HASH_BYTES)
 
 function hasBlockLength(manifest: Manifest, index: number, length: number): boolean {
-  // The claimed size of a single-block file is unverified, so any length up to BLOCK_BYTES passes here. The block's hash is
-  // checked separately.
+  // The claimed size of a single-block file is unverified, so any length up to BLOCK_BYTES passes here. The
+  // block's hash is checked separately.
   if (manifest.blocks === 1) return index === 0 && length <= BLOCK_BYTES
   return length === blockLength(manifest, index)
 }
@@ -188,8 +188,8 @@ function encodeLevels(digests: Uint8Array, size: number): Uint8Array[] {
 }
 
 /**
- * Encodes a file's inner nodes, root first. Yields after each node, so that a large file need not block the event loop: a node
- * takes about 5 ms, and there is one per GiB.
+ * Encodes a file's inner nodes, root first. Yields after each node, so that a large file need not block the
+ * event loop: a node takes about 5 ms, and there is one per GiB.
  *
  * @param digests - the sha2-256 of each leaf, packed
  */

@@ -1,12 +1,15 @@
 /**
- * Decides which new folders are listed individually, and which folder stands for the others. This affects only how folders are
- * presented, never whether they are equal. Pure.
+ * Decides which new folders are listed individually, and which folder stands for the others. This affects
+ * only how folders are presented, never whether they are equal. Pure.
  */
 import { typeByName } from '../base/file-types.ts'
 import { albumOf, folderOf, isAudio } from '../base/hit-folders.ts'
 import { type FolderFile, isAlbumFile } from './folder-content.ts'
 
-/** Folders in which projects keep their pictures and sounds. Lower case only, because `Static` may be an album's title. */
+/**
+ * Folders in which projects keep their pictures and sounds. Lower case only, because `Static` may be an
+ * album's title.
+ */
 const PROJECT_FOLDER =
   /\/(?:assets|static|res|resources|src|dist|build|node_modules|tests?|img|icons|sprites|textures|sounds|sfx|figures|plots)(?:\/|$)/
 /** Sidecar files, which have no image type. */
@@ -17,7 +20,8 @@ export type MediaKind = 'album' | 'photos'
 type TypedFile = Omit<FolderFile, 'cid'>
 
 /**
- * Returns whether a folder is presented as an album or as a photo folder. Such an album may also have videos and bonus folders.
+ * Returns whether a folder is presented as an album or as a photo folder. Such an album may also have videos
+ * and bonus folders.
  *
  * @param path - starts with the share's name
  */

@@ -9,23 +9,26 @@ const FALLBACK_NAME = 'unnamed'
 const MAX_EXTENSION_CHARS = 16
 
 /**
- * Characters that Windows forbids (`/` is forbidden everywhere), control characters, line separators, and invisible characters:
- * bidirectional marks, zero-width spaces and blank letters.
+ * Characters that Windows forbids (`/` is forbidden everywhere), control characters, line separators, and
+ * invisible characters: bidirectional marks, zero-width spaces and blank letters.
  */
 const FORBIDDEN =
   /[<>:"\/\\\|?*\p{Cc}\p{Cs}\p{Zl}\p{Zp}\ufff9-\ufffb[\p{Default_Ignorable_Code_Point}--[\u200c\u200d\ufe0e\ufe0f]]]/gv
 /**
- * Joiners and variation selectors in positions where they have no visible effect. Persian, Indic scripts and emoji need them
- * after their own characters, and keycaps such as 1\ufe0f\u20e3 after a digit.
+ * Joiners and variation selectors in positions where they have no visible effect. Persian, Indic scripts and
+ * emoji need them after their own characters, and keycaps such as 1\ufe0f\u20e3 after a digit.
  */
 const REDUNDANT_JOINERS =
   /(?<![\p{Extended_Pictographic}\p{Emoji_Modifier}\p{M}[\p{L}--[\p{Script=Latin}\p{Script=Greek}\p{Script=Cyrillic}]]])(?!\ufe0f\u20e3)[\u200c\u200d\ufe0e\ufe0f]+/gv
-/** Windows device names, with any extension, and a leading dash, which a command such as `rm *` would treat as an option. */
+/**
+ * Windows device names, with any extension, and a leading dash, which a command such as `rm *` would treat as
+ * an option.
+ */
 const RESERVED = /^(?:-|(?:con|prn|aux|nul|com[0-9¹²³]|lpt[0-9¹²³]|conin\$|conout\$|clock\$)(?= *(?:\.|$)))/i
 
 /**
- * Returns a file name, without folders, that is valid on Windows, macOS and Linux, has at most 255 bytes of UTF-8 with its
- * extension preserved, and cannot disguise its type. Valid names are only normalised to NFC.
+ * Returns a file name, without folders, that is valid on Windows, macOS and Linux, has at most 255 bytes of
+ * UTF-8 with its extension preserved, and cannot disguise its type. Valid names are only normalised to NFC.
  * https://learn.microsoft.com/windows/win32/fileio/naming-a-file
  *
  * @param maxBytes - a smaller maximum length, for callers that append a suffix
@@ -45,8 +48,8 @@ export function numberedName(name: string, number: number): string {
 }
 
 /**
- * Splits a name into its stem and its extension, including the dot. A leading dot does not start an extension; `.tar.gz` and the
- * like count as one.
+ * Splits a name into its stem and its extension, including the dot. A leading dot does not start an
+ * extension; `.tar.gz` and the like count as one.
  */
 export function splitName(name: string): [stem: string, extension: string] {
   const match = /^(.+?)((?:\.tar)?\.[^. ]+)$/.exec(name)
@@ -54,7 +57,10 @@ export function splitName(name: string): [stem: string, extension: string] {
   return [match[1] as string, match[2] as string]
 }
 
-/** Trims whitespace and trailing dots. Windows silently drops trailing dots and spaces, so two names could refer to one file. */
+/**
+ * Trims whitespace and trailing dots. Windows silently drops trailing dots and spaces, so two names could
+ * refer to one file.
+ */
 function trimEnds(name: string): string {
   return name.replace(/^\s+/u, '').replace(/[\s.]+$/u, '')
 }

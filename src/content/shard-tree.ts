@@ -1,5 +1,6 @@
 /**
- * The shards of a large folder (a UnixFS HAMT). Holds names and digests only: a node is encoded when it is needed.
+ * The shards of a large folder (a UnixFS HAMT). Holds names and digests only: a node is encoded when it is
+ * needed.
  */
 import { murmur364 } from '@multiformats/murmur3'
 import { sha256 } from './cid.ts'
@@ -10,7 +11,10 @@ export const LINKS_PER_YIELD = 250
 const HASH_LEVELS = 8
 const PREFIXES = Array.from({ length: 256 }, (_, slot) => slot.toString(16).toUpperCase().padStart(2, '0'))
 
-/** A HAMT node. Uses strings because typed arrays take several times the memory, and 100,000 names need 30,000 shards. */
+/**
+ * A HAMT node. Uses strings because typed arrays take several times the memory, and 100,000 names need 30,000
+ * shards.
+ */
 interface Shard {
   /** The used slots in ascending order, one character each. */
   slots: string
@@ -93,7 +97,10 @@ function digestOf({ digest }: Shard): Uint8Array {
   return Buffer.from(digest as string, 'latin1')
 }
 
-/** Inserts a name. Names that collide in a slot move to a child shard, which is indexed by the next byte of their hashes. */
+/**
+ * Inserts a name. Names that collide in a slot move to a child shard, which is indexed by the next byte of
+ * their hashes.
+ */
 function insert(shard: Shard, name: string, level: number, above?: Uint8Array): void {
   const hash = hashAt(name, level, above)
   const slot = hash[level % HASH_LEVELS] as number
@@ -115,8 +122,8 @@ function insert(shard: Shard, name: string, level: number, above?: Uint8Array): 
 }
 
 /**
- * Returns the hash that selects a name's slot at HAMT depth `level`. Each level uses one byte; when the bytes run out, the name
- * is hashed again with a counter appended.
+ * Returns the hash that selects a name's slot at HAMT depth `level`. Each level uses one byte; when the bytes
+ * run out, the name is hashed again with a counter appended.
  *
  * @param above - the hash for the level above, if known
  */

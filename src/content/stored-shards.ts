@@ -1,5 +1,6 @@
 /**
- * Edits the stored shards of a large folder (a UnixFS HAMT) in place. Reads only the shards on the path to a changed name.
+ * Edits the stored shards of a large folder (a UnixFS HAMT) in place. Reads only the shards on the path to a
+ * changed name.
  */
 import { cidText, sha256 } from './cid.ts'
 import { type DirectoryLink, decodeDirectoryNode, encodeShard } from './directory-node.ts'
@@ -47,7 +48,10 @@ export function shardAt(nodes: readonly Uint8Array[], slots: readonly number[]):
   return node === undefined ? [] : [node]
 }
 
-/** Applies changes to the shard at `path`. A non-root shard that is left with one name is replaced by that name. */
+/**
+ * Applies changes to the shard at `path`. A non-root shard that is left with one name is replaced by that
+ * name.
+ */
 function edit(
   store: ShardStore,
   path: string,

@@ -10,7 +10,10 @@ import type { Manifest } from './manifest.ts'
 /** The sha2-256 of BLOCK_BYTES zeros. */
 const ZERO_DIGEST = Buffer.from('30e14955ebf1352266dc2ff8067e68104607e750abb9d3b36582b8af909fcb58', 'hex')
 
-/** Returns the blocks of zeros. A shorter last block needs hashing, so it is checked only in a file that has others. */
+/**
+ * Returns the blocks of zeros. A shorter last block needs hashing, so it is checked only in a file that has
+ * others.
+ */
 export function zeroBlocksOf(manifest: Manifest): Bitset {
   const zeros = new Bitset(manifest.blocks)
   for (let block = 0; block < manifest.blocks; block++)

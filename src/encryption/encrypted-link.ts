@@ -1,6 +1,6 @@
 /**
- * Links to encrypted files: `p2pe:<cid>+key=…+check=…+p=…+size=…+name=…`. Programs that cannot decrypt do not recognise the
- * scheme, so they reject the link instead of saving unreadable ciphertext.
+ * Links to encrypted files: `p2pe:<cid>+key=…+check=…+p=…+size=…+name=…`. Programs that cannot decrypt do not
+ * recognise the scheme, so they reject the link instead of saving unreadable ciphertext.
  */
 
 import { ContentError, formatPlainLink, type Link, parsePastedLink, sha256 } from '../content/index.ts'

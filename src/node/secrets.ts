@@ -1,12 +1,15 @@
 /**
- * Keeps transfer codes, invitations and the keys of `p2pe:` links out of text that other users or nodes can read.
+ * Keeps transfer codes, invitations and the keys of `p2pe:` links out of text that other users or nodes can
+ * read.
  */
 import { codeParts, codesIn, nearestCodeWord } from '../typed/code-text.ts'
 import { withoutInvitations } from '../typed/invitation-text.ts'
 import { parseQueryOrTarget, resemblesSecret, type Target } from '../typed/parse-target.ts'
 import { badInputError } from './api/errors.ts'
 
-/** These patterns also match inside URLs, and never match a quote or backslash, so redacted JSON stays valid. */
+/**
+ * These patterns also match inside URLs, and never match a quote or backslash, so redacted JSON stays valid.
+ */
 const KEY = /(key(?:=|%3D))[\w-]{20,}/gi
 const WORD = '(?:[-_.,+ \\u2010-\\u2015]|%20)+(?:yo-yo|[a-z]+)'
 const CODE_SHAPE = new RegExp(`(?<!\\\\u?\\d{0,3})(\\d{4}(?:${WORD}){3})(${WORD})?`, 'gi')
@@ -17,8 +20,8 @@ export function withoutSecrets(text: string): string {
     .replace(KEY, `$1${REDACTED_TEXT}`)
     .replace(CODE_SHAPE, (found, code: string, next = '') => {
       if (codesIn(code).length === 0) return found
-      // An Internet code is longer than a local transfer code, so the word after the match may be secret too, whatever separates
-      // it.
+      // An Internet code is longer than a local transfer code, so the word after the match may be secret too,
+      // whatever separates it.
       const isCodeWord =
         /^[-_\u2010-\u2015]/.test(next) || nearestCodeWord(codeParts(next).join('')) !== undefined
       return isCodeWord ? REDACTED_TEXT : REDACTED_TEXT + next

@@ -18,8 +18,8 @@ export function dataPath(folder: string, name: StateName): string {
 }
 
 /**
- * Returns an entry's path and the paths of its companion files: a list's journal, and SQLite's WAL, shared-memory and journal
- * files.
+ * Returns an entry's path and the paths of its companion files: a list's journal, and SQLite's WAL,
+ * shared-memory and journal files.
  */
 export function withSidecarFiles(path: string): string[] {
   return ['', '.journal', '-wal', '-shm', '-journal'].map(suffix => path + suffix)

@@ -10,8 +10,8 @@ import { ignoreDoubleClicks } from './ui/double-click.ts'
 import { loadLanguage } from './words/ui-strings.ts'
 import './style/page.css'
 
-// Unregister service workers that another program left on this port, because they would intercept this page's requests. Workers
-// of other sites behind the same proxy are left alone.
+// Unregister service workers that another program left on this port, because they would intercept this page's
+// requests. Workers of other sites behind the same proxy are left alone.
 void navigator.serviceWorker
   ?.getRegistrations()
   .then(all =>

@@ -11,8 +11,8 @@ export class DirectPathBackoff {
   #dueAt = Number.POSITIVE_INFINITY
 
   /**
-   * Schedules the next attempt at a direct connection; call when an attempt has ended. The first backoff equals the interval at
-   * which the peer accepts attempts from one IP address.
+   * Schedules the next attempt at a direct connection; call when an attempt has ended. The first backoff
+   * equals the interval at which the peer accepts attempts from one IP address.
    */
   onAttempt(now: number): void {
     this.#dueAt = now + backoffMs(this.#attempts++, SAME_IP_DIAL_INTERVAL_MS, MAX_BACKOFF_MS)

@@ -1,11 +1,12 @@
 /**
- * Shares a limited resource among networks (IPv4 addresses or IPv6 /48s). One network may use all free slots, because schools and
- * carriers put many honest nodes behind one address. When no slot is free, the network that holds the most loses one.
+ * Shares a limited resource among networks (IPv4 addresses or IPv6 /48s). One network may use all free slots,
+ * because schools and carriers put many honest nodes behind one address. When no slot is free, the network
+ * that holds the most loses one.
  */
 
 /**
- * Returns the slot holder to evict so that the `newcomer` network gets a slot: an empty list if a slot is free, or undefined if
- * the newcomer is refused.
+ * Returns the slot holder to evict so that the `newcomer` network gets a slot: an empty list if a slot is
+ * free, or undefined if the newcomer is refused.
  *
  * @param holders - oldest first
  */
@@ -18,7 +19,7 @@ export function fairEvictions<Holder>(
   if (holders.length < max) return []
   const byNetwork = Map.groupBy(holders, networkOf)
   const most = byNetwork.values().reduce((a, b) => (b.length > a.length ? b : a), [])
-  // Evict only from a network with at least two more slots than the newcomer. Otherwise two networks would take one slot from
-  // each other forever.
+  // Evict only from a network with at least two more slots than the newcomer. Otherwise two networks would
+  // take one slot from each other forever.
   return most.length > (byNetwork.get(newcomer)?.length ?? 0) + 1 ? most.slice(-1) : undefined
 }

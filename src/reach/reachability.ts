@@ -1,6 +1,6 @@
 /**
- * Tracks whether one public IP address of this node can be dialled. An inbound connection proves that it can. One failed
- * dial-back proves nothing, because the testing peer may be at fault.
+ * Tracks whether one public IP address of this node can be dialled. An inbound connection proves that it can.
+ * One failed dial-back proves nothing, because the testing peer may be at fault.
  */
 
 import { backoffMs } from '../base/backoff.ts'
@@ -9,7 +9,10 @@ import { SAME_IP_DIAL_INTERVAL_MS } from './dial-back-limits.ts'
 
 /** How long an inbound connection counts as proof of reachability, in ms. */
 const PROOF_MS = 30 * 60_000
-/** The minimum interval between dial-back requests to one peer, just above that peer's own limit per address, in ms. */
+/**
+ * The minimum interval between dial-back requests to one peer, just above that peer's own limit per address,
+ * in ms.
+ */
 const SAME_TESTER_MS = SAME_IP_DIAL_INTERVAL_MS + 1_000
 /** The backoff between tests of an unreachable address doubles from the minimum to the maximum, in ms. */
 const MIN_BACKOFF_MS = 5_000

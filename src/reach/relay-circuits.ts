@@ -1,6 +1,6 @@
 /**
- * Limits the number of concurrent circuits on a relay. Peers do not close circuits after use, so idle ones are evicted for new
- * ones.
+ * Limits the number of concurrent circuits on a relay. Peers do not close circuits after use, so idle ones
+ * are evicted for new ones.
  */
 import type { PeerKey } from '../base/ports.ts'
 import { fairEvictions } from './fair-share.ts'
@@ -9,11 +9,14 @@ export const MAX_CIRCUITS = 512
 /** The maximum number of circuits to one peer. High enough for a school class to download from one peer. */
 export const MAX_CIRCUITS_TO_PEER = 128
 export const MAX_CIRCUITS_FROM_PEER = 16
-/** The idle time after which a circuit can be evicted. Longer than a download waits for a direct path before it uses its circuit. */
+/**
+ * The idle time after which a circuit can be evicted. Longer than a download waits for a direct path before
+ * it uses its circuit.
+ */
 const IDLE_MS = 5_000
 /**
- * The idle time required for eviction if the circuit's subnet has fewer circuits than the new dialler's subnet. Longer than the
- * gap between a queued download's requests.
+ * The idle time required for eviction if the circuit's subnet has fewer circuits than the new dialler's
+ * subnet. Longer than the gap between a queued download's requests.
  */
 const UNUSED_MS = 20_000
 
@@ -55,8 +58,8 @@ export function circuitsToEvict<Open extends Circuit>(
 }
 
 /**
- * Returns the longest-idle circuit that may be evicted. If its network holds fewer circuits than the `newcomer` network, it must
- * have been idle for longer.
+ * Returns the longest-idle circuit that may be evicted. If its network holds fewer circuits than the
+ * `newcomer` network, it must have been idle for longer.
  */
 function idlest<Open extends Circuit>(
   rivals: readonly Open[],

@@ -1,14 +1,17 @@
 /**
  * The daily quota of bytes that this node relays for other peers. Pure.
  *
- * Usage is counted per network (an IPv4 address or an IPv6 /48), because a new PeerId costs nothing. A circuit without quota
- * still gets enough for a search and a few messages.
+ * Usage is counted per network (an IPv4 address or an IPv6 /48), because a new PeerId costs nothing. A
+ * circuit without quota still gets enough for a search and a few messages.
  */
 import { PeerRateLimiters } from '../base/peer-token-buckets.ts'
 import { TokenBucket } from '../base/token-bucket.ts'
 
 const DAY_S = 24 * 60 * 60
-/** One network (an IPv4 address or an IPv6 /48) gets this fraction of the daily total, but at least `MIN_NETWORK_BYTES`. */
+/**
+ * One network (an IPv4 address or an IPv6 /48) gets this fraction of the daily total, but at least
+ * `MIN_NETWORK_BYTES`.
+ */
 const NETWORK_SHARE = 1 / 16
 const MIN_NETWORK_BYTES = 64 * 1024 * 1024
 /** The maximum number of networks tracked. The least recently active one is evicted. */

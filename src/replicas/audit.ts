@@ -1,14 +1,14 @@
 /**
- * Decides when replicas are audited, and how much an audit reads. An audit has two steps: the holder rehashes its entire replica,
- * which detects damage, and the auditor verifies random blocks against the cid, which detects a holder that only claims to have
- * it.
+ * Decides when replicas are audited, and how much an audit reads. An audit has two steps: the holder rehashes
+ * its entire replica, which detects damage, and the auditor verifies random blocks against the cid, which
+ * detects a holder that only claims to have it.
  */
 import { BLOCK_BYTES } from '../wire/limits.ts'
 import type { Holder, ReplicatedFile } from './replicated-file.ts'
 
 /**
- * The cost allowed for auditing one replica holder per audit interval (`checkMs`). The values are estimates, small for a home
- * server's disk and connection.
+ * The cost allowed for auditing one replica holder per audit interval (`checkMs`). The values are estimates,
+ * small for a home server's disk and connection.
  */
 const BUDGET = { rehashedBytes: 4 * 1024 ** 3, sentBytes: 32 * BLOCK_BYTES, copies: 1_000 }
 
@@ -18,8 +18,8 @@ const MISSED_AUDITS = 4
 /** An audit in progress. */
 export interface Audit {
   /**
-   * The start time, which becomes `checkedAt` if the audit passes. Null for an audit without a rehash, which does not show that
-   * the entire replica was intact.
+   * The start time, which becomes `checkedAt` if the audit passes. Null for an audit without a rehash, which
+   * does not show that the entire replica was intact.
    */
   begunAt: number | null
   step: 'request-rehash' | 'await-rehash' | 'prove'
@@ -33,7 +33,10 @@ export interface BlockRef {
   block: number
 }
 
-/** The size of an audit's sample. Sampling ends when this many bytes are verified or this many requests are made. */
+/**
+ * The size of an audit's sample. Sampling ends when this many bytes are verified or this many requests are
+ * made.
+ */
 export interface AuditSample {
   bytes: number
   requests: number
@@ -53,7 +56,10 @@ export interface RemoteReplica {
   holder: Holder
 }
 
-/** Returns the interval between audits of each replica at one holder: `checkMs`, stretched to stay within the budget. */
+/**
+ * Returns the interval between audits of each replica at one holder: `checkMs`, stretched to stay within the
+ * budget.
+ */
 export function auditIntervalMs(held: readonly RemoteReplica[], checkMs: number): number {
   let rehashed = 0
   let sent = 0
@@ -78,7 +84,10 @@ export function isAuditDue(
   return audit === undefined && (verdict === undefined || (hasAll && Math.abs(now - auditedAt) >= intervalMs))
 }
 
-/** Returns the replicas that a holder should rehash on its own, because their authors are offline or never request an audit. */
+/**
+ * Returns the replicas that a holder should rehash on its own, because their authors are offline or never
+ * request an audit.
+ */
 export function replicasDueForRehash<File extends ReplicatedFile>(
   replicas: readonly File[],
   now: number,

@@ -1,5 +1,6 @@
 /**
- * Detects replica holders that never finish downloading. Their replicas would otherwise be counted, but never audited.
+ * Detects replica holders that never finish downloading. Their replicas would otherwise be counted, but never
+ * audited.
  */
 import type { PeerKey } from '../base/ports.ts'
 import { BLOCK_BYTES } from '../wire/limits.ts'
@@ -11,8 +12,9 @@ export class HolderStallDetector {
   #progress = new Map<PeerKey, { progress: number; files: number; at: number }>()
 
   /**
-   * Returns the holders that have received neither a block nor a complete file for twice the timeout after which an honest holder
-   * gives up. Progress is summed over all files, because a holder fetches only a few at a time.
+   * Returns the holders that have received neither a block nor a complete file for twice the timeout after
+   * which an honest holder gives up. Progress is summed over all files, because a holder fetches only a few
+   * at a time.
    */
   stalledHolders(
     files: readonly ReplicatedFile[],

@@ -1,6 +1,6 @@
 /**
- * Chooses the replica holders of a file by rendezvous hashing. All nodes that know the same candidates compute the same ranking,
- * and when one holder leaves, the other holders keep their replicas.
+ * Chooses the replica holders of a file by rendezvous hashing. All nodes that know the same candidates
+ * compute the same ranking, and when one holder leaves, the other holders keep their replicas.
  *
  * Thaler and Ravishankar, "Using Name-Based Mappings to Increase Hit Rates" (1998).
  */
@@ -10,7 +10,10 @@ import type { ReplicaOrder } from '../wire/replica-message.ts'
 
 export interface HolderCandidate {
   peer: PeerKey
-  /** The /24 or /48 subnet of an untrusted peer. Undefined for LAN peers and for peers that the user has specified. */
+  /**
+   * The /24 or /48 subnet of an untrusted peer. Undefined for LAN peers and for peers that the user has
+   * specified.
+   */
   group: string | undefined
 }
 
@@ -27,8 +30,8 @@ export function inPlacementOrder<Peer extends { peer: PeerKey }>(
 }
 
 /**
- * Returns the candidates to send replica offers to, best first. At most one untrusted peer is chosen per subnet, because PeerIds
- * are free to create and subnets are not.
+ * Returns the candidates to send replica offers to, best first. At most one untrusted peer is chosen per
+ * subnet, because PeerIds are free to create and subnets are not.
  *
  * @param taken - the subnets of the existing holders
  */

@@ -1,6 +1,6 @@
 /**
- * One node's view of a replicated file. The author and every holder each keep such a view, and correct it by polling the other
- * nodes. What one peer reports about another is only a reason to poll that peer.
+ * One node's view of a replicated file. The author and every holder each keep such a view, and correct it by
+ * polling the other nodes. What one peer reports about another is only a reason to poll that peer.
  *
  *   holder   fetching ──all received──▶ complete ──silent for an hour──▶ offline ──responds──▶ complete
  *                └──────────────reports that it has no replica──────────────┴──▶ forgotten
@@ -18,7 +18,10 @@ export interface Holder {
   since: number
   /** The start time of the last audit that this replica passed. */
   checkedAt: number | null
-  /** How long the holder has not responded to polls. Time in which this node was asleep does not count, nor do clock changes. */
+  /**
+   * How long the holder has not responded to polls. Time in which this node was asleep does not count, nor do
+   * clock changes.
+   */
   awayMs: number
   hasAll: boolean
   /** The number of bytes that the holder has received. */
@@ -31,11 +34,16 @@ export interface Holder {
   badBlock?: BlockRef | undefined
   /** When the last audit ended, whatever its verdict. */
   auditedAt?: number | undefined
-  /** Whether audits can only verify sample blocks, because the holder does not rehash its replica on request. */
+  /**
+   * Whether audits can only verify sample blocks, because the holder does not rehash its replica on request.
+   */
   isSampledOnly?: boolean | undefined
 
   // The remaining fields are not persisted.
-  /** This node's uptime at the last poll, in ms. Undefined before the first poll, when the holder's state is not yet trusted. */
+  /**
+   * This node's uptime at the last poll, in ms. Undefined before the first poll, when the holder's state is
+   * not yet trusted.
+   */
   polledAt?: number | undefined
   audit?: Audit | undefined
   /** Whether the holder has an older version of the replica order than this node. */
@@ -48,8 +56,8 @@ export interface Holder {
 export interface OwnReplica {
   hasAll: boolean
   /**
-   * Whether the replica may have been complete before. Its remaining blocks may exist nowhere else, so a failed fetch must not
-   * delete them.
+   * Whether the replica may have been complete before. Its remaining blocks may exist nowhere else, so a
+   * failed fetch must not delete them.
    */
   isRepair?: boolean | undefined
   /** The time at which the replica last passed a rehash. */
@@ -71,7 +79,10 @@ export interface ReplicatedFile {
   /** This node's replica. Undefined on the author's node. */
   copy?: OwnReplica | undefined
   holders: Holder[]
-  /** How long the file's author has not responded, in ms, counted like `Holder.awayMs`. Always 0 on the author's node. */
+  /**
+   * How long the file's author has not responded, in ms, counted like `Holder.awayMs`. Always 0 on the
+   * author's node.
+   */
   authorAwayMs: number
   /** The time of the last contact from the author, in ms since the epoch. */
   authorHeardAt: number
@@ -97,7 +108,8 @@ export interface RepairPlan {
 /**
  * Returns the repairs that a file needs, and whether `self` is responsible for them.
  *
- * @param isLeaving - whether this node is leaving; its replica then no longer counts, and it must arrange a replacement
+ * @param isLeaving - whether this node is leaving; its replica then no longer counts, and it must arrange a
+ * replacement
  */
 export function repairPlanOf(
   file: ReplicatedFile,
@@ -183,7 +195,8 @@ export function recordMissedPoll(
   const holder = file.holders.find(each => each.peer === peer)
   if (holder === undefined) return
   holder.awayMs += elapsedMs
-  // A holder releases reserved space if no data arrives, so an offline holder's incomplete replica will be gone when it returns.
+  // A holder releases reserved space if no data arrives, so an offline holder's incomplete replica will be
+  // gone when it returns.
   const canForget = !holder.hasAll || holder.awayMs > FORGET_AFTER_REPAIRS * repairAfterMs
   if (holder.awayMs >= repairAfterMs && canForget) file.holders = file.holders.filter(each => each !== holder)
 }
@@ -200,8 +213,9 @@ export function expiryReasonOf(
 }
 
 /**
- * Whether this node's replica may be surplus: its lease has expired, and the requested number of other holders report complete
- * replicas. Each of those holders must prove that it has the file before this replica is deleted.
+ * Whether this node's replica may be surplus: its lease has expired, and the requested number of other
+ * holders report complete replicas. Each of those holders must prove that it has the file before this replica
+ * is deleted.
  */
 export function isReplicaSurplus({ copy, order, holders }: ReplicatedFile, now: number): boolean {
   if (copy === undefined || !copy.hasAll || copy.leaseUntil > now) return false

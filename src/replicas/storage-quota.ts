@@ -4,7 +4,10 @@
 import type { PeerKey } from '../base/ports.ts'
 import type { ReplicaRefusal } from '../wire/replica-message.ts'
 
-/** An untrusted author, and each subnet that untrusted offers come from, may use the quota divided by this number. */
+/**
+ * An untrusted author, and each subnet that untrusted offers come from, may use the quota divided by this
+ * number.
+ */
 const UNTRUSTED_QUOTA_DIVISOR = 10
 /** The maximum number of replicas stored for other nodes. */
 export const MAX_REPLICAS_HELD = 10_000
@@ -12,7 +15,10 @@ export const MAX_REPLICAS_HELD = 10_000
 export interface StorageQuota {
   /** The size of the quota, in bytes. */
   size: number
-  /** Whether untrusted peers may use the quota too. Otherwise, only LAN peers and peers that the user has specified may. */
+  /**
+   * Whether untrusted peers may use the quota too. Otherwise, only LAN peers and peers that the user has
+   * specified may.
+   */
   forAll: boolean
 }
 
@@ -21,13 +27,16 @@ export interface StorageClaim {
   author: PeerKey
   /** The size in bytes. */
   size: number
-  /** The subnet that the replica offer came from. Undefined for LAN peers and for peers that the user has specified. */
+  /**
+   * The subnet that the replica offer came from. Undefined for LAN peers and for peers that the user has
+   * specified.
+   */
   group: string | undefined
 }
 
 /**
- * Checks whether there is capacity for another replica. If the caller accepts the offer, it must record the claim before the next
- * check.
+ * Checks whether there is capacity for another replica. If the caller accepts the offer, it must record the
+ * claim before the next check.
  *
  * @param claims - the stored and the reserved replicas
  * @param freeBytes - the free disk space that remains once all reserved replicas have arrived

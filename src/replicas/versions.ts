@@ -1,6 +1,6 @@
 /**
- * The versions of a path that was replicated with the `put` command. They are derived from the signed replica orders alone, so
- * the holders agree with an author that has recovered its list of orders.
+ * The versions of a path that was replicated with the `put` command. They are derived from the signed replica
+ * orders alone, so the holders agree with an author that has recovered its list of orders.
  */
 import { MAX_PUT_ORIGINS, MAX_PUT_ORIGINS_BYTES } from '../wire/limits.ts'
 import type { PutOrigin } from '../wire/replica-order.ts'
@@ -32,7 +32,10 @@ export function versionsOf(
   return order.origins.map(({ pathId, name, putAt }) => ({ name, putAt, isOld: putAt < newest(pathId) }))
 }
 
-/** Adds or renews an origin (a source path). Returns undefined if the origins would exceed the limits of a replica order. */
+/**
+ * Adds or renews an origin (a source path). Returns undefined if the origins would exceed the limits of a
+ * replica order.
+ */
 export function withPutOrigin(origins: readonly PutOrigin[], origin: PutOrigin): PutOrigin[] | undefined {
   const all = [...origins.filter(({ pathId }) => pathId !== origin.pathId), origin]
   const bytes = all.reduce((sum, { name }) => sum + ORIGIN_BYTES + Buffer.byteLength(name), 0)

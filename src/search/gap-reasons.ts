@@ -1,5 +1,6 @@
 /**
- * The reasons why a search may have missed matches. Keep this module small: the command line and the web interface import it too.
+ * The reasons why a search may have missed matches. Keep this module small: the command line and the web
+ * interface import it too.
  */
 
 /** The reasons, in the order in which they are reported. */

@@ -44,26 +44,35 @@ export class NeighbourRateLimiter {
     this.#window = strikeWindow(perSecond, now)
   }
 
-  /** Charges a received query. Returns whether to process it, drop it, or give the sender a strike for far exceeding the rate. */
+  /**
+   * Charges a received query. Returns whether to process it, drop it, or give the sender a strike for far
+   * exceeding the rate.
+   */
   receive(cost: number, now: number): 'carry' | 'drop' | 'strike' {
     if (this.#window.record(cost, now)) return 'strike'
     return this.#received.take(cost, now) ? 'carry' : 'drop'
   }
 
-  /** Charges an unsolicited message; `cost` is its number of hits, or 1. Returns true if the total warrants a strike. */
+  /**
+   * Charges an unsolicited message; `cost` is its number of hits, or 1. Returns true if the total warrants a
+   * strike.
+   */
   receiveUnsolicited(cost: number, now: number): boolean {
     return this.#window.record(cost, now)
   }
 
-  /** Refunds the budget that a received query did not use. The sender learns the amount from this node's report. */
+  /**
+   * Refunds the budget that a received query did not use. The sender learns the amount from this node's
+   * report.
+   */
   refundReceived(cost: number, now: number): void {
     this.#received.refund(cost, now)
     this.#window.refund(cost)
   }
 
   /**
-   * Returns the maximum cost of a query sent now, or 0 if none can be sent. Forwarded queries leave a reserve for this node's
-   * own.
+   * Returns the maximum cost of a query sent now, or 0 if none can be sent. Forwarded queries leave a reserve
+   * for this node's own.
    */
   availableSendTokens(own: boolean, now: number): number {
     const reserve = own ? 0 : OWN_QUERY_RESERVE * SENDER_RATE_FRACTION * this.#rate.burst
@@ -80,7 +89,10 @@ export class NeighbourRateLimiter {
   }
 }
 
-/** Creates the counter that gives a peer a strike if it exceeds STRIKE_RATE_MULTIPLIER times its allowed rate, `perSecond`. */
+/**
+ * Creates the counter that gives a peer a strike if it exceeds STRIKE_RATE_MULTIPLIER times its allowed rate,
+ * `perSecond`.
+ */
 export function strikeWindow(perSecond: number, now: number): StrikeWindow {
   return new StrikeWindow(
     (STRIKE_RATE_MULTIPLIER * perSecond * STRIKE_WINDOW_MS) / 1_000,

@@ -1,5 +1,6 @@
 /**
- * The code with which a receiver fetches a transfer, e.g. `4821-apricot-fox-violin`. An Internet code has a second address word.
+ * The code with which a receiver fetches a transfer, e.g. `4821-apricot-fox-violin`. An Internet code has a
+ * second address word.
  */
 
 import type { Random } from '../base/ports.ts'
@@ -15,7 +16,10 @@ const WORDS = codeGenerationWords()
 export const EXAMPLE_CODE = '4821-apricot-fox-violin'
 
 export interface SendCode {
-  /** The public part of a transfer code, e.g. `4821-apricot`, by which the sender is looked up. Untrusted peers may know it. */
+  /**
+   * The public part of a transfer code, e.g. `4821-apricot`, by which the sender is looked up. Untrusted
+   * peers may know it.
+   */
   address: string
   /** The password of the key exchange, e.g. `fox-violin`. It never leaves this node. */
   secret: string
@@ -46,7 +50,8 @@ export function formatCode({ address, secret }: SendCode): string {
 }
 
 /**
- * Parses a typed transfer code. Tolerates capitals, other separators, digits of other scripts and one typo per word.
+ * Parses a typed transfer code. Tolerates capitals, other separators, digits of other scripts and one typo
+ * per word.
  * @throws CodeError
  */
 export function parseSendCode(text: string): SendCode {
@@ -61,7 +66,10 @@ export function parseSendCode(text: string): SendCode {
   return { address: [number, ...words].join('-'), secret: secret.join('-') }
 }
 
-/** Returns the DHT topic under which an Internet code is announced, or undefined for a LAN code. It does not reveal `addressCid`. */
+/**
+ * Returns the DHT topic under which an Internet code is announced, or undefined for a LAN code. It does not
+ * reveal `addressCid`.
+ */
 export function dhtTopicOf({ address }: Pick<SendCode, 'address'>): Uint8Array | undefined {
   return address.split('-').length === 3
     ? sha256(Buffer.from(`p2pnode/rendezvous/1 send ${address}`))
@@ -69,8 +77,8 @@ export function dhtTopicOf({ address }: Pick<SendCode, 'address'>): Uint8Array |
 }
 
 /**
- * Returns the cid that represents a transfer code's public address on the network. It is the hash of a synthetic text, not of
- * shared content.
+ * Returns the cid that represents a transfer code's public address on the network. It is the hash of a
+ * synthetic text, not of shared content.
  */
 export function addressCid({ address }: Pick<SendCode, 'address'>): string {
   return cidText('raw', sha256(Buffer.from(`p2pnode/send/1 ${address}`)))

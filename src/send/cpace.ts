@@ -1,9 +1,9 @@
 /**
- * CPace, a balanced password-authenticated key exchange: draft-irtf-cfrg-cpace-21, suite CPACE-RISTR255-SHA512, with an
- * initiator, a responder, and the key confirmation that the draft suggests.
+ * CPace, a balanced password-authenticated key exchange: draft-irtf-cfrg-cpace-21, suite
+ * CPACE-RISTR255-SHA512, with an initiator, a responder, and the key confirmation that the draft suggests.
  *
- * An attacker who interacts with either party can test one password per run, and learns nothing that allows testing others
- * offline.
+ * An attacker who interacts with either party can test one password per run, and learns nothing that allows
+ * testing others offline.
  */
 import { createHmac, hash, timingSafeEqual } from 'node:crypto'
 import { ristretto255, ristretto255_hasher } from '@noble/curves/ed25519.js'
@@ -48,7 +48,10 @@ export function publicShareOf(scalar: Uint8Array, inputs: CpaceInputs): Uint8Arr
   return generator(inputs).multiply(toNumber(scalar)).toBytes()
 }
 
-/** Derives the intermediate session key. @throws CpaceError if `theirs` is not a valid point, or is the neutral element */
+/**
+ * Derives the intermediate session key.
+ * @throws CpaceError if `theirs` is not a valid point, or is the neutral element
+ */
 export function sessionKey(
   scalar: Uint8Array,
   theirs: Uint8Array,
@@ -71,7 +74,10 @@ export function isSameTag(a: Uint8Array, b: Uint8Array): boolean {
   return a.length === b.length && timingSafeEqual(a, b)
 }
 
-/** Derives the generator from the password. The discrete logarithm between the generators of two passwords is unknown. */
+/**
+ * Derives the generator from the password. The discrete logarithm between the generators of two passwords is
+ * unknown.
+ */
 export function generator({ prs, ci, sid }: CpaceInputs): typeof ristretto255.Point.BASE {
   const padding = Math.max(
     0,
@@ -82,7 +88,9 @@ export function generator({ prs, ci, sid }: CpaceInputs): typeof ristretto255.Po
   )
 }
 
-/** Multiplies an encoded point by a scalar. @throws CpaceError if the point is invalid or the neutral element */
+/**
+ * Multiplies an encoded point by a scalar. @throws CpaceError if the point is invalid or the neutral element
+ */
 export function multiplyVerified(scalar: Uint8Array, encoded: Uint8Array): Uint8Array {
   let point: typeof ristretto255.Point.BASE
   try {

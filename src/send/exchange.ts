@@ -1,12 +1,14 @@
 /**
- * The exchange by which a receiver (the initiator) and the sender prove to each other that they know the same code.
+ * The exchange by which a receiver (the initiator) and the sender prove to each other that they know the same
+ * code.
  *
  *   initiator ── sid, share ──▶ sender    an attempt is reserved
  *             ◀── share ───────           the attempt is released if no tag arrives
  *             ── tag ─────────▶           a wrong tag uses up the attempt; five invalidate the code
  *             ◀── tag ─────────           the initiator trusts nothing before this tag
  *
- * The initiator sends its tag first, so a peer without the code receives nothing against which it could test a guess.
+ * The initiator sends its tag first, so a peer without the code receives nothing against which it could test
+ * a guess.
  */
 import type { PeerKey, Random } from '../base/ports.ts'
 import { type BucketRate, TokenBucket } from '../base/token-bucket.ts'
@@ -20,15 +22,19 @@ import {
   sessionKey
 } from './cpace.ts'
 
-/** The rate limit for key exchange requests from all peers together. Each takes a few milliseconds of CPU time. */
+/**
+ * The rate limit for key exchange requests from all peers together. Each takes a few milliseconds of CPU
+ * time.
+ */
 const REQUEST_RATE: Readonly<BucketRate> = { perSecond: 2, burst: 20 }
 
 /** The maximum number of receivers of a reusable transfer code. */
 export const MAX_RECEIVERS = 1_000
 
 /**
- * Why a key exchange is refused. `wrong`: wrong secret; `busy`: no attempt is available now; `used`: another peer has redeemed
- * the code; `over`: the code has expired or been invalidated; `no-invitation`: the peer wants an invitation, but the code carries files.
+ * Why a key exchange is refused. `wrong`: wrong secret; `busy`: no attempt is available now; `used`: another
+ * peer has redeemed the code; `over`: the code has expired or been invalidated; `no-invitation`: the peer
+ * wants an invitation, but the code carries files.
  */
 export type ExchangeRefusal = 'wrong' | 'busy' | 'used' | 'over' | 'no-invitation'
 
@@ -57,7 +63,10 @@ export class ExchangeInitiator {
     this.request = { sid, share: publicShareOf(this.#scalar, inputs(secret, sid)) }
   }
 
-  /** Takes the sender's key share, and returns the initiator's confirmation tag. @throws CpaceError if the share is invalid */
+  /**
+   * Takes the sender's key share, and returns the initiator's confirmation tag.
+   * @throws CpaceError if the share is invalid
+   */
   prove(share: Uint8Array): Uint8Array {
     const { sid } = this.request
     const [initiator, sender] = parties(this.#parties, this.request.share, share)
@@ -93,7 +102,8 @@ export class ExchangeResponder {
   readonly #options: ExchangeResponderOptions
   readonly #rate: TokenBucket
   /**
-   * The key exchanges that are waiting for the initiator's confirmation tag. Each reserves one of the code's limited attempts.
+   * The key exchanges that are waiting for the initiator's confirmation tag. Each reserves one of the code's
+   * limited attempts.
    */
   readonly #runs = new Map<PeerKey, Run>()
   readonly #receivers = new Set<PeerKey>()
@@ -113,8 +123,8 @@ export class ExchangeResponder {
   }
 
   /**
-   * Handles a key exchange request: reserves one of the limited attempts at the transfer code's secret, and returns the sender's
-   * key share.
+   * Handles a key exchange request: reserves one of the limited attempts at the transfer code's secret, and
+   * returns the sender's key share.
    * @throws CpaceError if the initiator's share is invalid
    */
   onRequest(initiator: PeerKey, { sid, share }: ExchangeRequest, now: number): Uint8Array | ExchangeRefusal {
@@ -137,8 +147,8 @@ export class ExchangeResponder {
   }
 
   /**
-   * Verifies the initiator's confirmation tag. If it is correct, grants the peer access to the transfer and returns the sender's
-   * tag.
+   * Verifies the initiator's confirmation tag. If it is correct, grants the peer access to the transfer and
+   * returns the sender's tag.
    *
    * @param refusal - the response to a correct tag instead, which leaves the code unused
    */
@@ -157,8 +167,8 @@ export class ExchangeResponder {
   }
 
   /**
-   * Releases the attempt at the transfer code that was reserved for the peer, if any, because its confirmation tag will not
-   * arrive.
+   * Releases the attempt at the transfer code that was reserved for the peer, if any, because its
+   * confirmation tag will not arrive.
    */
   onAbort(initiator: PeerKey): void {
     this.#runs.delete(initiator)
@@ -175,8 +185,8 @@ function inputs(secret: string, sid: Uint8Array) {
 }
 
 /**
- * Builds the public CPace values of the initiator and the sender, binding each role and PeerId into the associated data. A man in
- * the middle fails, because its PeerId differs from both.
+ * Builds the public CPace values of the initiator and the sender, binding each role and PeerId into the
+ * associated data. A man in the middle fails, because its PeerId differs from both.
  */
 function parties(
   { initiator, sender }: ExchangeParties,

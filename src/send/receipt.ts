@@ -35,8 +35,8 @@ export function classifyReceipt(
   if (!all) return 'receiving'
   if (bytes !== context.size) return 'partial'
   if (outcome === 'saved') return 'arrived'
-  // A receiver whose delivery receipt has no `outcome` sets `all` whenever its download ends without an error, even if it skipped
-  // files.
+  // A receiver whose delivery receipt has no `outcome` sets `all` whenever its download ends without an
+  // error, even if it skipped files.
   if (!context.hasStarted) return 'unverified'
   return context.hasEmptyFolders ? 'no-empty-folders' : 'arrived'
 }

@@ -1,8 +1,9 @@
 /**
- * Models churn in its steady state: how long each node has been online, and which departed nodes other nodes still remember.
+ * Models churn in its steady state: how long each node has been online, and which departed nodes other nodes
+ * still remember.
  *
- * Session lengths are exponentially distributed. Every contact is checked each quarter of an hour, so with one-hour sessions 12 %
- * of a node's contacts are dead.
+ * Session lengths are exponentially distributed. Every contact is checked each quarter of an hour, so with
+ * one-hour sessions 12 % of a node's contacts are dead.
  */
 import { refreshIntervalMs } from '../search/word-index/index.ts'
 import { uniform } from './hashed-random.ts'
@@ -19,7 +20,9 @@ export interface ChurnOptions {
 
 export class Churn {
   readonly #options: ChurnOptions
-  /** The number of departed nodes that some node may still remember. They are numbered from `nodes` upwards. */
+  /**
+   * The number of departed nodes that some node may still remember. They are numbered from `nodes` upwards.
+   */
   readonly departed: number
   /** The interval between publications of a word: half the median session length, within its limits. */
   readonly refreshMs: number

@@ -1,6 +1,6 @@
 /**
- * The simulated index stage of one search: drives the node's real lookup code, and simulates the responses of the queried
- * servers.
+ * The simulated index stage of one search: drives the node's real lookup code, and simulates the responses of
+ * the queried servers.
  */
 import type { ParsedQuery } from '../catalog/index.ts'
 import type { LookupHandlers } from '../search/index.ts'

@@ -1,6 +1,7 @@
 /**
- * The positions of nodes and words in the index key space. It uses the first 64 bits of the real keys, which is enough to
- * distinguish a million nodes. Departed nodes are included, because other nodes still remember them.
+ * The positions of nodes and words in the index key space. It uses the first 64 bits of the real keys, which
+ * is enough to distinguish a million nodes. Departed nodes are included, because other nodes still remember
+ * them.
  */
 import { hash } from 'node:crypto'
 import { binarySearchFirst } from '../base/binary-search-first.ts'
@@ -9,8 +10,8 @@ import { wordKey } from '../search/word-index/index.ts'
 import { wordFromId } from './simulated-file-names.ts'
 
 /**
- * The length of a key prefix in bits, chosen to fit in one 32-bit integer. In a network of a million nodes, nearest neighbours
- * share about 20 bits.
+ * The length of a key prefix in bits, chosen to fit in one 32-bit integer. In a network of a million nodes,
+ * nearest neighbours share about 20 bits.
  */
 export const PREFIX_BITS = 32
 

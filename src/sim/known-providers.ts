@@ -1,10 +1,10 @@
 /**
- * Computes which providers each node has cached in the steady state, by applying the catalog's rules to the whole network instead
- * of simulating each exchange of catalog heads. A test compares the result with real catalogs that exchange heads and pages until
- * they converge.
+ * Computes which providers each node has cached in the steady state, by applying the catalog's rules to the
+ * whole network instead of simulating each exchange of catalog heads. A test compares the result with real
+ * catalogs that exchange heads and pages until they converge.
  *
- * The nearest providers are cached first, each completely or not at all. A node also knows the heads of the largest uncached
- * providers.
+ * The nearest providers are cached first, each completely or not at all. A node also knows the heads of the
+ * largest uncached providers.
  */
 import { CACHE_LIMITS, type CacheLimits } from '../catalog/index.ts'
 import { MAX_HEAD_HOPS } from '../wire/limits.ts'
@@ -79,10 +79,14 @@ export class KnownProviders {
     )
   }
 
-  /** Returns the providers that `node` knows of: its neighbours, the cached providers, and the largest of the others. */
+  /**
+   * Returns the providers that `node` knows of: its neighbours, the cached providers, and the largest of the
+   * others.
+   */
   headsAt(node: number): SimulatedHead[] {
     const { graph } = this.#options
-    // In a large network the traversal stops once the cache is full, and the remaining providers count as distant.
+    // In a large network the traversal stops once the cache is full, and the remaining providers count as
+    // distant.
     const minFree = this.#providers().length > this.limits.maxUncachedHeads ? 1 : 0
     const nearby = new Map(this.#findNearbyProviders(node, minFree).map(head => [head.provider, head]))
     const near = [...nearby.values()].filter(({ isCached, hops }) => isCached || hops === 1)
@@ -123,8 +127,8 @@ export class KnownProviders {
   }
 
   /**
-   * Returns providers by hop count, up to `MAX_HEAD_HOPS` or until the cache has space for fewer than `minFree` entries.
-   * Providers at equal distance are shuffled differently for each node.
+   * Returns providers by hop count, up to `MAX_HEAD_HOPS` or until the cache has space for fewer than
+   * `minFree` entries. Providers at equal distance are shuffled differently for each node.
    */
   #findNearbyProviders(node: number, minFree = 0): SimulatedHead[] {
     const { graph, seed, entriesOf } = this.#options

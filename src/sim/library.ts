@@ -1,12 +1,13 @@
 /**
- * The simulated shared files: their words, and the nodes that have them. Only numbers are stored; names are generated on demand.
+ * The simulated shared files: their words, and the nodes that have them. Only numbers are stored; names are
+ * generated on demand.
  *
- * The probability that a file has r copies falls as r^-2.3, so about 70 % of the files exist once, and at most 5 % of the nodes
- * have any one file. A quarter of the nodes share nothing; the library sizes of the others are log-normal. A name has five words,
- * whose frequencies follow the Zipf-Mandelbrot law.
+ * The probability that a file has r copies falls as r^-2.3, so about 70 % of the files exist once, and at
+ * most 5 % of the nodes have any one file. A quarter of the nodes share nothing; the library sizes of the
+ * others are log-normal. A name has five words, whose frequencies follow the Zipf-Mandelbrot law.
  *
- * For heavy-tailed libraries only a uniform sample is stored, from which query targets are drawn. The other files that match a
- * query are generated on demand, each with a single copy.
+ * For heavy-tailed libraries only a uniform sample is stored, from which query targets are drawn. The other
+ * files that match a query are generated on demand, each with a single copy.
  */
 import { binarySearchFirst } from '../base/binary-search-first.ts'
 import type { Random } from '../base/ports.ts'
@@ -29,14 +30,19 @@ const FREE_RIDERS = 0.25
 const LIBRARY_SIZE_SPREAD = 1.2
 /** The probability of the word with 0-based rank i is proportional to 1 / (i + WORD_OFFSET). */
 const WORD_OFFSET = 51
-/** The log-normal parameters of heavy-tailed libraries. They are assumptions, because no measured distribution is published. */
+/**
+ * The log-normal parameters of heavy-tailed libraries. They are assumptions, because no measured distribution
+ * is published.
+ */
 const HEAVY = { median: 3_000, spread: 2, most: 1_000_000 }
 /** The average number of files per node that are stored as the sample of a heavy-tailed library. */
 const SAMPLE_PER_NODE = 30
 
 export class SimLibrary {
   readonly nodes: number
-  /** The number of distinct files that the simulator holds in memory, excluding those generated for queries. */
+  /**
+   * The number of distinct files that the simulator holds in memory, excluding those generated for queries.
+   */
   readonly files: number
   /** The sampling factor: how many file copies in the simulated network each copy in memory represents. */
   readonly scale: number
@@ -50,7 +56,10 @@ export class SimLibrary {
   readonly #cumulativeSizes: Float64Array
   readonly #isHeavy: boolean
   readonly #seed: number
-  /** The files generated for queries, numbered from `files` upwards. `#generatedFor` maps a query's words to their numbers. */
+  /**
+   * The files generated for queries, numbered from `files` upwards. `#generatedFor` maps a query's words to
+   * their numbers.
+   */
   readonly #generated: Array<{ words: Uint32Array; holders: Uint32Array }> = []
   readonly #generatedFor = new Map<string, number[]>()
 
@@ -138,7 +147,8 @@ export class SimLibrary {
       unstored
     )
     const files: number[] = []
-    // Draw a Poisson-distributed number of files with mean `expected`, by summing exponentially distributed gaps.
+    // Draw a Poisson-distributed number of files with mean `expected`, by summing exponentially distributed
+    // gaps.
     const gap = (): number => -Math.log(1 - random.next())
     for (let at = gap(); at < expected; at += gap()) {
       const others = drawWords(1, this.#cumulativeWordWeights, random).filter(word => !words.includes(word))
@@ -153,7 +163,10 @@ export class SimLibrary {
   }
 }
 
-/** Assigns copies of successive files to nodes until there are `wanted` copies. `file[i]` has a copy at `node[i]`. */
+/**
+ * Assigns copies of successive files to nodes until there are `wanted` copies. `file[i]` has a copy at
+ * `node[i]`.
+ */
 function assignCopies(wanted: number, cumulativeSizes: Float64Array, maxCopies: number, random: Random) {
   const file = new Uint32Array(wanted + maxCopies)
   const node = new Uint32Array(wanted + maxCopies)
@@ -163,7 +176,8 @@ function assignCopies(wanted: number, cumulativeSizes: Float64Array, maxCopies: 
   while (length < wanted) {
     const copies = drawFrom(copiesUpTo, random) + 1
     const holders = new Set<number>()
-    // The largest libraries are drawn repeatedly, so a popular file may end up with fewer copies than intended.
+    // The largest libraries are drawn repeatedly, so a popular file may end up with fewer copies than
+    // intended.
     for (let tries = 0; holders.size < copies && tries < 4 * copies; tries++) {
       holders.add(drawFrom(cumulativeSizes, random))
     }

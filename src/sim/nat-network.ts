@@ -1,6 +1,6 @@
 /**
- * The links and relay reservations of a network with NAT. Nodes join one by one, and public nodes admit them by the real node's
- * rules.
+ * The links and relay reservations of a network with NAT. Nodes join one by one, and public nodes admit them
+ * by the real node's rules.
  */
 import type { Random } from '../base/ports.ts'
 import { sample } from '../base/random.ts'
@@ -11,8 +11,8 @@ import type { Routers } from './routers.ts'
 import { Graph, MIN_DEGREE } from './topology.ts'
 
 /**
- * The number of public nodes that a node tries before it gives up. A real node keeps trying, but gets a slot only when another
- * node leaves.
+ * The number of public nodes that a node tries before it gives up. A real node keeps trying, but gets a slot
+ * only when another node leaves.
  */
 const MAX_TRIES = 4 * MIN_DEGREE
 

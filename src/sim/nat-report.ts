@@ -13,7 +13,10 @@ import type { World } from './world.ts'
 const NAME_WORDS = 3
 const NOT_FETCHED: FetchResult = { path: 'none', isConfirmed: false, needsDht: false }
 
-/** Simulates downloading the target of a successful search, or else its first real result. Undefined if the query has no target. */
+/**
+ * Simulates downloading the target of a successful search, or else its first real result. Undefined if the
+ * query has no target.
+ */
 export function simulateFetch(
   world: World,
   routes: Routes,

@@ -9,7 +9,10 @@ export interface WorldOptions {
   nodes: number
   seed: number
   topology: TopologyName
-  /** The average number of files that a node shares, or `heavy` for heavy-tailed libraries of up to a million files. */
+  /**
+   * The average number of files that a node shares, or `heavy` for heavy-tailed libraries of up to a million
+   * files.
+   */
   filesPerNode: number | 'heavy'
   /** The mean session length of a node, in ms, or Infinity if no node leaves. */
   sessionMs: number

@@ -1,6 +1,6 @@
 /**
- * Computes which words of its files a node publishes, by applying the publisher's rules directly. A test compares it with the
- * real publisher.
+ * Computes which words of its files a node publishes, by applying the publisher's rules directly. A test
+ * compares it with the real publisher.
  */
 import {
   MAX_ENTRIES_TO_ALLOW_PUBLISHING,
@@ -20,8 +20,8 @@ type Publications = ReadonlyMap<number, ReadonlySet<number>>
 export class PublishedRecords {
   readonly #library: SimLibrary
   /**
-   * The files published under each word, for nodes that share enough to approach a publishing limit; 'all' if a node reaches no
-   * limit.
+   * The files published under each word, for nodes that share enough to approach a publishing limit; 'all' if
+   * a node reaches no limit.
    */
   readonly #large = new Map<number, Publications | 'all'>()
 
@@ -37,8 +37,8 @@ export class PublishedRecords {
 
   has(node: number, word: number, file: number): boolean {
     if (this.#library.fileCountOf(node) > MAX_ENTRIES_TO_ALLOW_PUBLISHING) return false
-    // For a sampled library, only the probability of publication is known. It is slightly understated, because it assumes that no
-    // word occurs in two file names.
+    // For a sampled library, only the probability of publication is known. It is slightly understated,
+    // because it assumes that no word occurs in two file names.
     if (this.#library.scale > 1) {
       const words = WORDS_PER_FILE * Math.min(MAX_PUBLISHED_ITEMS, this.#library.fileCountOf(node))
       return (
@@ -65,7 +65,10 @@ function fits(library: SimLibrary, files: Uint32Array): boolean {
   return counts.size <= MAX_PUBLISHED_KEYS && counts.values().every(count => count <= MAX_ITEMS_PER_KEY)
 }
 
-/** Selects the rarest word of every file first, then the second rarest, and so on, because the limits may not allow all words. */
+/**
+ * Selects the rarest word of every file first, then the second rarest, and so on, because the limits may not
+ * allow all words.
+ */
 function publicationsOf(library: SimLibrary, all: Uint32Array): Publications {
   const files = all.subarray(0, MAX_PUBLISHED_ITEMS)
   const counts = new Map<string, number>()

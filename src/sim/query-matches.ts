@@ -1,6 +1,6 @@
 /**
- * The matches of one query in the entire network, computed once. Every queried node reads its own matches from here, so this one
- * shared store backs the catalogs of all virtual nodes.
+ * The matches of one query in the entire network, computed once. Every queried node reads its own matches
+ * from here, so this one shared store backs the catalogs of all virtual nodes.
  */
 import type { EntryStore, ProviderEntry } from '../catalog/index.ts'
 import type { Entry } from '../wire/entry.ts'

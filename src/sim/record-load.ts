@@ -1,5 +1,6 @@
 /**
- * The load on each index server when few nodes are servers: the records of every word, on the servers nearest to it.
+ * The load on each index server when few nodes are servers: the records of every word, on the servers nearest
+ * to it.
  *
  * Records under two-word keys are not counted, nor those left on servers that are no longer the nearest.
  */
@@ -60,7 +61,10 @@ export function computeServerLoads(
   return loads
 }
 
-/** Returns how many records of this size fit in an index server's store, under both its count and its byte limit. */
+/**
+ * Returns how many records of this size fit in an index server's store, under both its count and its byte
+ * limit.
+ */
 function capacityFor(item: Entry): number {
   const store = new MemoryRecordStore<number, number, Entry>({
     idOf: ({ cid }) => cid,

@@ -11,7 +11,10 @@ export interface SimReport {
   nodes: number
   seed: number
   topology: string
-  /** The mean number of files per node, or `heavy`, and the file counts of the median and the largest non-empty library. */
+  /**
+   * The mean number of files per node, or `heavy`, and the file counts of the median and the largest
+   * non-empty library.
+   */
   libraries: { filesPerNode: number | 'heavy'; median: number; largest: number }
   /** The number of searches that ran concurrently. */
   together: number
@@ -48,14 +51,20 @@ export interface PublicNodeLoad {
   max: number
 }
 
-/** The download outcomes, as fractions of all queries of a class. `none` includes the files that were not found. */
+/**
+ * The download outcomes, as fractions of all queries of a class. `none` includes the files that were not
+ * found.
+ */
 export interface FetchReport extends Record<ConnectionPath, number> {
   /** The fraction of queries whose file can be fetched, directly or through a relay. */
   fetchable: number
   fetchableInterval: [low: number, high: number]
   /** The fraction of queries for which a provider confirmed during the search that it has the file. */
   confirmed: number
-  /** The fraction of queries whose file can be fetched although no index server returned an address for a reachable provider. */
+  /**
+   * The fraction of queries whose file can be fetched although no index server returned an address for a
+   * reachable provider.
+   */
   needsDht: number
 }
 
@@ -74,17 +83,22 @@ export interface QueryClassReport {
   class: QueryClass
   queries: number
   /**
-   * The fraction of queries that found their target or enough other real results. For queries that match nothing, it is the
-   * fraction that showed nothing. Null if there were no queries.
+   * The fraction of queries that found their target or enough other real results. For queries that match
+   * nothing, it is the fraction that showed nothing. Null if there were no queries.
    */
   success: number | null
   /** The 95 % confidence interval of `success` (Wilson score). */
   successInterval: [low: number, high: number] | null
   /** The fraction of queries that found their target file. Null if no query had a target. */
   targetFound: number | null
-  /** The expected `targetFound` of a perfect search. It can be below 1, because the matches of some queries do not fit on one page. */
+  /**
+   * The expected `targetFound` of a perfect search. It can be below 1, because the matches of some queries do
+   * not fit on one page.
+   */
   targetFoundAtBest: number | null
-  /** The number of queries whose matches fit on one page, and the fraction of them that showed their target. */
+  /**
+   * The number of queries whose matches fit on one page, and the fraction of them that showed their target.
+   */
   withinPage: { queries: number; targetFound: number | null }
   /** The fraction of queries that showed every match, or a full page of matches. */
   allFound: number | null

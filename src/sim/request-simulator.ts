@@ -1,21 +1,22 @@
 /**
- * Models the cost and the duration of the searching node's requests to peers, which may have to be dialled first.
+ * Models the cost and the duration of the searching node's requests to peers, which may have to be dialled
+ * first.
  */
 import type { Routes } from './routes.ts'
 import type { MessageKind, VirtualNetwork } from './virtual-network.ts'
 import type { World } from './world.ts'
 
 /**
- * The round trips and bytes needed to set up a TCP, TLS and yamux connection, and to open a stream. Measured between two bare
- * hosts over a 120 ms link; the request and its response then take one more round trip.
+ * The round trips and bytes needed to set up a TCP, TLS and yamux connection, and to open a stream. Measured
+ * between two bare hosts over a 120 ms link; the request and its response then take one more round trip.
  */
 const DIAL_ROUND_TRIPS = 3.5
 const DIAL_BYTES = 6_500
 const STREAM_ROUND_TRIPS = 1
 const STREAM_BYTES = 390
 /**
- * The estimated round trips to set up a relayed connection, each spanning the links to and from the relay: the relay's hop and
- * stop streams, one exchange on each, then a dial without the TCP handshake.
+ * The estimated round trips to set up a relayed connection, each spanning the links to and from the relay:
+ * the relay's hop and stop streams, one exchange on each, then a dial without the TCP handshake.
  */
 const CIRCUIT_ROUND_TRIPS = STREAM_ROUND_TRIPS + 1 + (DIAL_ROUND_TRIPS - 1)
 /** The bytes sent in a failed dial. */
@@ -48,7 +49,11 @@ export class RequestSimulator {
     return { isWarm, rttMs: isWarm ? 2 * this.world.latencyMs(this.requester, peer) : null }
   }
 
-  /** Sends a request. @param onArrived - called when it reaches the peer. @returns false if the peer cannot be reached */
+  /**
+   * Sends a request.
+   * @param onArrived - called when it reaches the peer.
+   * @returns false if the peer cannot be reached
+   */
   send(kind: MessageKind, peer: number, bytes: number, onArrived: () => void): boolean {
     const isRelayed = this.routes?.needsRelay(peer) === true
     const relay = isRelayed ? (this.#circuits.get(peer) ?? this.routes?.knownRelay(peer)) : undefined

@@ -1,5 +1,6 @@
 /**
- * Which virtual nodes are behind NAT, and behind what kind of router. The mix is an assumption, not a measurement.
+ * Which virtual nodes are behind NAT, and behind what kind of router. The mix is an assumption, not a
+ * measurement.
  */
 import { hash32, uniform } from './hashed-random.ts'
 
@@ -7,7 +8,10 @@ export type RouterType = 'none' | 'mapping' | 'punchable' | 'symmetric'
 
 /** The fraction of each router type among the nodes behind NAT. */
 export const ROUTER_MIX = { mapping: 0.2, punchable: 0.65, symmetric: 0.15 } as const
-/** The fraction of NAT nodes without a port mapping that share a school's or carrier's address, and the mean size of such a group. */
+/**
+ * The fraction of NAT nodes without a port mapping that share a school's or carrier's address, and the mean
+ * size of such a group.
+ */
 export const SHARED_IP_MODEL = { share: 0.25, guests: 40 } as const
 
 export class Routers {
@@ -23,8 +27,8 @@ export class Routers {
   }
 
   /**
-   * Whether a node is public. NAT nodes are spread evenly over the node numbers, so that their fraction is exact and node 0 is
-   * public.
+   * Whether a node is public. NAT nodes are spread evenly over the node numbers, so that their fraction is
+   * exact and node 0 is public.
    */
   isPublic(node: number): boolean {
     return Math.floor((node + 1) * this.#nat) === Math.floor(node * this.#nat)

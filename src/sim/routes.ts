@@ -1,8 +1,9 @@
 /**
- * Tracks the addresses that one searching node knows for providers behind NAT, and whether they are still valid.
+ * Tracks the addresses that one searching node knows for providers behind NAT, and whether they are still
+ * valid.
  *
- * An index record has the relay addresses that its provider had when it last published the word. As in the real node, the DHT is
- * queried only for a peer without any known address, so it does not replace stale ones.
+ * An index record has the relay addresses that its provider had when it last published the word. As in the
+ * real node, the DHT is queried only for a peer without any known address, so it does not replace stale ones.
  */
 import { DEFAULT_RELAY_BYTES } from '../reach/limits.ts'
 import { RelayQuota } from '../reach/relay-quota.ts'
@@ -12,7 +13,10 @@ import type { World } from './world.ts'
 
 export type ConnectionPath = 'direct' | 'relayed' | 'none'
 
-/** Interval at which libp2p's DHT looks up the node's own id, which gives the nearest servers its current addresses. */
+/**
+ * Interval at which libp2p's DHT looks up the node's own id, which gives the nearest servers its current
+ * addresses.
+ */
 const DHT_SELF_QUERY_MS = 5 * 60_000
 
 export class Routes {
@@ -51,8 +55,8 @@ export class Routes {
   }
 
   /**
-   * Returns the path by which a download of `bytes` reaches the provider. It also tries the relays to which the searching node is
-   * connected.
+   * Returns the path by which a download of `bytes` reaches the provider. It also tries the relays to which
+   * the searching node is connected.
    */
   pathTo(provider: number, bytes: number): ConnectionPath {
     if (!this.needsRelay(provider)) return 'direct'

@@ -1,6 +1,6 @@
 /**
- * Computes the steady-state routing table of index servers for each node. A bucket holds all servers in its range if there are
- * few, and otherwise a random 64. A test compares it with the real node's table.
+ * Computes the steady-state routing table of index servers for each node. A bucket holds all servers in its
+ * range if there are few, and otherwise a random 64. A test compares it with the real node's table.
  */
 import { PEERS_PER_BUCKET } from '../search/word-index/index.ts'
 import type { Churn } from './churn.ts'
@@ -22,8 +22,8 @@ export class RoutingTables {
   nearest(node: number, key: number, count: number): number[] {
     const own = this.#keySpace.prefixOf(node)
     const shared = commonPrefixBits(own, this.#keySpace.keyPrefix(key))
-    // The nearest servers share at least one more bit with the key than the node does. Next come those that share as many bits,
-    // from all deeper buckets, and then, bucket by bucket, those that share fewer.
+    // The nearest servers share at least one more bit with the key than the node does. Next come those that
+    // share as many bits, from all deeper buckets, and then, bucket by bucket, those that share fewer.
     const found = this.bucket(node, shared)
     if (found.length < count) {
       for (let bits = shared + 1; bits < PREFIX_BITS; bits++) found.push(...this.bucket(node, bits))

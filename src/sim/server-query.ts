@@ -20,7 +20,10 @@ export interface ServerResponse {
   hits: IndexHit[]
   full: boolean
   closer: number[]
-  /** The providers whose addresses are included, with the age of the addresses. Only filled if NAT is modelled. */
+  /**
+   * The providers whose addresses are included, with the age of the addresses. Only filled if NAT is
+   * modelled.
+   */
   addresses?: [provider: number, ageMs: number][]
 }
 

@@ -1,10 +1,11 @@
 /**
- * Computes which records an index server stores in the steady state. They are derived on demand for the keys of one query,
- * instead of being stored for all keys.
+ * Computes which records an index server stores in the steady state. They are derived on demand for the keys
+ * of one query, instead of being stored for all keys.
  *
- * A provider last published a word some time ago to the servers that were then nearest to it, and one interval earlier to the
- * nearest servers of that time. Records on servers that have since left are lost, and servers that joined later have none, even
- * if they are nearer. The handover of records to nearer new servers is not modelled, so the real index retains slightly more.
+ * A provider last published a word some time ago to the servers that were then nearest to it, and one
+ * interval earlier to the nearest servers of that time. Records on servers that have since left are lost, and
+ * servers that joined later have none, even if they are nearer. The handover of records to nearer new servers
+ * is not modelled, so the real index retains slightly more.
  */
 import {
   type FoundItem,
@@ -23,14 +24,20 @@ import type { World } from './world.ts'
 
 /** The number of servers around a key that may have stored its records. */
 const NEAR_SERVERS = 4 * HOLDERS_PER_KEY
-/** The number of most recent peers whose addresses a server remembers: the limit of the libp2p adapter's `IndexContacts`. */
+/**
+ * The number of most recent peers whose addresses a server remembers: the limit of the libp2p adapter's
+ * `IndexContacts`.
+ */
 const REMEMBERED_ADDRESSES = 8_192
 
 interface KeyStats {
   words: readonly number[]
   /** The online servers around the key, nearest first. */
   near: number[]
-  /** The number of records published under the key. If there are too many, each index server accepts only some. */
+  /**
+   * The number of records published under the key. If there are too many, each index server accepts only
+   * some.
+   */
   offered: number
 }
 
@@ -62,8 +69,8 @@ export class SimIndexRecords {
   }
 
   /**
-   * Returns an index server's record load. It is computed only if NAT is modelled, because a server's total record limit is never
-   * approached if every node is a server.
+   * Returns an index server's record load. It is computed only if NAT is modelled, because a server's total
+   * record limit is never approached if every node is a server.
    */
   loadOf(server: number): ServerLoad {
     if (this.#world.nat === undefined) return NO_LOAD
@@ -74,15 +81,15 @@ export class SimIndexRecords {
   }
 
   /**
-   * Returns the age of the addresses that a server returns with a provider's record. Undefined if it has none, or has evicted
-   * them.
+   * Returns the age of the addresses that a server returns with a provider's record. Undefined if it has
+   * none, or has evicted them.
    */
   addressAgeMs(server: number, provider: number, keyWords: readonly number[]): number | undefined {
     const key = this.#keySpace.keyOf(keyWords)
     const ageMs = this.#holdersOf(key, this.#statsOf(key, keyWords), provider).get(server)
     if (ageMs === undefined) return undefined
-    // Estimate how many providers have contacted the server since this one did, given that each renews its records once per
-    // refresh interval.
+    // Estimate how many providers have contacted the server since this one did, given that each renews its
+    // records once per refresh interval.
     const newer = this.loadOf(server).providers * Math.min(1, ageMs / this.#churn.refreshMs)
     return newer < REMEMBERED_ADDRESSES ? ageMs : undefined
   }
@@ -115,7 +122,8 @@ export class SimIndexRecords {
     const first = Math.floor(uniform(this.#seed, key, file) * holders.length)
     for (let i = 0; i < holders.length && providers.length < HOLDER_LIMITS.providersPerCid; i++) {
       const provider = holders[(first + i) % holders.length] as number
-      // Whether a server has capacity depends on when the record arrives, which is the same time at all index servers.
+      // Whether a server has capacity depends on when the record arrives, which is the same time at all index
+      // servers.
       if (accepted < 1 && uniform(this.#seed ^ ~file, key, provider) >= accepted) continue
       if (
         this.#isPublishedUnder(provider, key, stats, file) &&
@@ -130,7 +138,8 @@ export class SimIndexRecords {
   #isPublishedUnder(provider: number, key: number, { words, offered }: KeyStats, file: number): boolean {
     if (!words.every(word => this.#published.has(provider, word, file))) return false
     if (words.length === 1) return this.#isAccepted(provider, key, offered, file)
-    // A file is published under a two-word key only if the index servers of both words refused records of its provider.
+    // A file is published under a two-word key only if the index servers of both words refused records of its
+    // provider.
     return words.every(word => {
       const name = `${word} ${provider}`
       if (!this.#refusals.has(name)) this.#refusals.set(name, this.#wasRefused(provider, word))
@@ -143,8 +152,8 @@ export class SimIndexRecords {
   }
 
   /**
-   * Whether the index servers of a word refused any file of a provider, which then publishes all its files with that word under
-   * two-word keys.
+   * Whether the index servers of a word refused any file of a provider, which then publishes all its files
+   * with that word under two-word keys.
    */
   #wasRefused(provider: number, word: number): boolean {
     const key = this.#keySpace.keyOf([word])
@@ -156,7 +165,10 @@ export class SimIndexRecords {
       .some(file => library.wordsOf(file).includes(word) && !this.#isAccepted(provider, key, offered, file))
   }
 
-  /** Returns the servers that store a provider's records under a key, with the time since each last received them. */
+  /**
+   * Returns the servers that store a provider's records under a key, with the time since each last received
+   * them.
+   */
   #holdersOf(key: number, { near }: KeyStats, provider: number): ReadonlyMap<number, number> {
     const name = `${key} ${provider}`
     let holders = this.#holders.get(name)
@@ -168,8 +180,8 @@ export class SimIndexRecords {
   }
 
   /**
-   * Yields the index servers that received a provider's recent publications of a key and are still online. A server displaced by
-   * a nearer server keeps its records until they expire.
+   * Yields the index servers that received a provider's recent publications of a key and are still online. A
+   * server displaced by a nearer server keeps its records until they expire.
    */
   *#survivingHolders(
     key: number,

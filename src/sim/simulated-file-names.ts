@@ -9,11 +9,17 @@ import type { PeerKey } from '../base/ports.ts'
 import type { Entry } from '../wire/entry.ts'
 import { hash32 } from './hashed-random.ts'
 
-/** The prefix of an Ed25519 PeerId: an identity multihash of 36 bytes, the first four of which encode the key type and length. */
+/**
+ * The prefix of an Ed25519 PeerId: an identity multihash of 36 bytes, the first four of which encode the key
+ * type and length.
+ */
 const PEER_PREFIX = [0x00, 0x24, 0x08, 0x01, 0x12, 0x20]
 const RAW_CODEC = 0x55
 const SHA2_256 = 0x12
-/** The letters of generated words. Three syllables give enough words for the library, and never form a stop word. */
+/**
+ * The letters of generated words. Three syllables give enough words for the library, and never form a stop
+ * word.
+ */
 const CONSONANTS = 'bdfghklmnprstvwz'
 const VOWELS = 'aeiou'
 const SYLLABLES = CONSONANTS.length * VOWELS.length

@@ -1,5 +1,6 @@
 /**
- * Runs a simulation: the same queries with every strategy, in one virtual network. The same options give the same report.
+ * Runs a simulation: the same queries with every strategy, in one virtual network. The same options give the
+ * same report.
  */
 import { DEFAULT_LIMIT, TARGET_RESULT_COUNT } from '../search/index.ts'
 import { natReport, simulateFetch } from './nat-report.ts'
@@ -24,11 +25,14 @@ export interface SimulationOptions extends Partial<WorldOptions> {
   /** The number of queries per class. */
   queries: number
   /**
-   * The number of queries per class for flood strategies. The default is small, because a flood costs as much as thousands of
-   * other searches.
+   * The number of queries per class for flood strategies. The default is small, because a flood costs as much
+   * as thousands of other searches.
    */
   floodQueries?: number | undefined
-  /** The number of concurrent searches, which start a second apart and share the links' rate limits. Default: 1. */
+  /**
+   * The number of concurrent searches, which start a second apart and share the links' rate limits.
+   * Default: 1.
+   */
   together?: number | undefined
 }
 
@@ -42,8 +46,8 @@ export interface SimProgress {
 /** The number of top results that a user is assumed to read. */
 const SHOWN_ROWS = 10
 /**
- * The default number of flood queries per class, for a ttl of up to `FEW_HOPS`. Floods with a higher ttl reach every node and
- * always cost the same, so fewer samples are needed.
+ * The default number of flood queries per class, for a ttl of up to `FEW_HOPS`. Floods with a higher ttl
+ * reach every node and always cost the same, so fewer samples are needed.
  */
 const FLOOD_QUERIES = 20
 const FEW_HOPS = 3

@@ -52,7 +52,9 @@ export const ALL_STRATEGIES: readonly Strategy[] = [
   floodStrategy(MAX_QUERY_HOPS)
 ]
 
-/** Returns the strategy with a name such as `auto`, `index` or `flood-4`, or undefined if the name is unknown. */
+/**
+ * Returns the strategy with a name such as `auto`, `index` or `flood-4`, or undefined if the name is unknown.
+ */
 export function strategyOf(name: string): Strategy | undefined {
   const named = [AUTO_STRATEGY, WIDE_STRATEGY, EXHAUSTIVE_STRATEGY, INDEX_ONLY_STRATEGY].find(
     strategy => strategy.name === name

@@ -25,8 +25,8 @@ export class Graph {
 export const MIN_DEGREE = 12
 const MAX_DEGREE = 32
 /**
- * The power-law degree distribution. The exponent was measured in Gnutella in 2001; the maximum is twice what a real node
- * accepts.
+ * The power-law degree distribution. The exponent was measured in Gnutella in 2001; the maximum is twice what
+ * a real node accepts.
  */
 const POWER_LAW = { exponent: 2.3, min: 4, max: 64 }
 
@@ -70,8 +70,8 @@ function complete(nodes: number): Graph {
 }
 
 /**
- * Builds a graph by randomly pairing the edge endpoints of all nodes. Self-loops and duplicates are skipped, so a few nodes get a
- * lower degree.
+ * Builds a graph by randomly pairing the edge endpoints of all nodes. Self-loops and duplicates are skipped,
+ * so a few nodes get a lower degree.
  */
 function withDegrees(degrees: readonly number[], random: Random): Graph {
   const ends = new Uint32Array(degrees.reduce((sum, degree) => sum + degree, 0))

@@ -1,6 +1,6 @@
 /**
- * Virtual time and the links between virtual nodes, for a group of concurrent queries. Each message is counted, and arrives after
- * the latency of its link. A node is created when its first message arrives.
+ * Virtual time and the links between virtual nodes, for a group of concurrent queries. Each message is
+ * counted, and arrives after the latency of its link. A node is created when its first message arrives.
  */
 import type { SearchAction } from '../search/index.ts'
 import type { SearchMessage } from '../wire/search-message.ts'
@@ -9,8 +9,8 @@ import { searchMessageBytes } from './message-bytes.ts'
 import type { World } from './world.ts'
 
 /**
- * The kinds of messages that are counted. `find` and `found` belong to the word index, `ask` and `answer` to the library
- * protocol. `receipt` is a frame with a receipt but no hits.
+ * The kinds of messages that are counted. `find` and `found` belong to the word index, `ask` and `answer` to
+ * the library protocol. `receipt` is a frame with a receipt but no hits.
  */
 export const MESSAGE_KINDS = [
   'query',
@@ -135,7 +135,10 @@ export class VirtualNetwork {
     else if (engine !== undefined) this.perform(to, engine.onMessage(from, message, this.now))
   }
 
-  /** Schedules a node's next tick. At most one is pending per node; a tick that fires early schedules the next one. */
+  /**
+   * Schedules a node's next tick. At most one is pending per node; a tick that fires early schedules the next
+   * one.
+   */
   #scheduleTick(node: number, state: NodeState): void {
     const due = state.engine?.nextDeadline
     if (due === undefined || state.tickAt <= due) return

@@ -1,6 +1,6 @@
 /**
- * Generates the queries: two or three words from the name of a file that exists once, a few times or often, or words that occur
- * together in no name.
+ * Generates the queries: two or three words from the name of a file that exists once, a few times or often,
+ * or words that occur together in no name.
  */
 import type { Random } from '../base/ports.ts'
 import { sample, seededRandom } from '../base/random.ts'
@@ -24,7 +24,8 @@ const POPULAR = { share: 1 / 50, min: 10, max: 100 }
 const SPARE_TRIES = 1_000
 
 /**
- * Draws `count` queries of one class, or fewer if the network lacks such files. The same virtual network gives the same queries.
+ * Draws `count` queries of one class, or fewer if the network lacks such files. The same virtual network
+ * gives the same queries.
  */
 export function sampleQueries(world: World, queryClass: QueryClass, count: number): SimQuery[] {
   const random = seededRandom(world.saltedSeed('queries') + QUERY_CLASSES.indexOf(queryClass))
@@ -54,7 +55,10 @@ function targetsOf({ library, options }: World, queryClass: QueryClass): number[
   return targets
 }
 
-/** Draws a query by an honest node for a target that another honest node has. Returns undefined if the draw is unsuitable. */
+/**
+ * Draws a query by an honest node for a target that another honest node has. Returns undefined if the draw is
+ * unsuitable.
+ */
 function withTarget(
   world: World,
   queryClass: QueryClass,

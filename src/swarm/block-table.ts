@@ -1,5 +1,6 @@
 /**
- * Tracks the blocks of one download: which are done, which are requested from which peers, and which to request next.
+ * Tracks the blocks of one download: which are done, which are requested from which peers, and which to
+ * request next.
  *
  *   missing ──request──▶ requested ──receive──▶ held ──finish──▶ done
  *      ▲                     │                    │
@@ -27,7 +28,10 @@ export class BlockTable {
   readonly size: number
   readonly #status: Uint8Array
   readonly #inFlight = new Map<number, InFlightBlock>()
-  /** The number of partial sources that have each block, capped at 255. Complete sources would add the same to every block. */
+  /**
+   * The number of partial sources that have each block, capped at 255. Complete sources would add the same to
+   * every block.
+   */
   #copies: Uint8Array | undefined
   /** Missing blocks that a source is sending to another downloader. */
   readonly #taken = new Set<number>()
@@ -79,7 +83,10 @@ export class BlockTable {
     return false
   }
 
-  /** Returns the number of partial sources that have a block. A block in flight to another downloader counts as at least 1. */
+  /**
+   * Returns the number of partial sources that have a block. A block in flight to another downloader counts
+   * as at least 1.
+   */
   availabilityOf(block: number): number {
     return this.#copies?.[block] || Number(this.#taken.has(block))
   }
@@ -88,7 +95,10 @@ export class BlockTable {
     if (!this.isDone(block)) this.#taken.add(block)
   }
 
-  /** Updates the availability count of a block that a partial source has obtained (`by` 1), or turns out not to have (-1). */
+  /**
+   * Updates the availability count of a block that a partial source has obtained (`by` 1), or turns out not
+   * to have (-1).
+   */
   adjustAvailability(block: number, by: 1 | -1): void {
     this.#copies ??= new Uint8Array(this.size)
     this.#copies[block] = Math.min(255, Math.max(0, (this.#copies[block] as number) + by))
@@ -122,8 +132,8 @@ export class BlockTable {
   }
 
   /**
-   * Removes the request to `peer`. The block becomes missing again if it is neither being verified nor requested from another
-   * peer.
+   * Removes the request to `peer`. The block becomes missing again if it is neither being verified nor
+   * requested from another peer.
    */
   release(block: number, peer: PeerKey): void {
     const entry = this.#inFlight.get(block)
@@ -152,18 +162,22 @@ export class BlockTable {
     return entry === undefined ? [] : [...entry.requestedFrom.keys()]
   }
 
-  /** Adds (`by` 1) or removes (-1) a partial source's blocks in the availability counts. Complete sources need not be counted. */
+  /**
+   * Adds (`by` 1) or removes (-1) a partial source's blocks in the availability counts. Complete sources need
+   * not be counted.
+   */
   adjustSourceAvailability(have: BlockAvailability, by: 1 | -1): void {
     if (have === 'all') return
     for (let i = 0; i < this.size; i++) if (have.has(i)) this.adjustAvailability(i, by)
   }
 
   /**
-   * Returns the rarest missing block that a source has, searching from `start` and wrapping around at the end.
+   * Returns the rarest missing block that a source has, searching from `start` and wrapping around at the
+   * end.
    *
-   * Ties go to the first block found, so sources that start at random positions stay apart and each reads its disk in order.
-   * Examines at most MAX_BLOCK_PICK_STEPS blocks; `next` is where the following search should start.
-   * Rarest first: Cohen, "Incentives Build Robustness in BitTorrent" (2003), on piece selection.
+   * Ties go to the first block found, so sources that start at random positions stay apart and each reads its
+   * disk in order. Examines at most MAX_BLOCK_PICK_STEPS blocks; `next` is where the following search should
+   * start. Rarest first: Cohen, "Incentives Build Robustness in BitTorrent" (2003), on piece selection.
    */
   pickRarest(have: BlockAvailability, start: number): { block: number | undefined; next: number } {
     const least = have === 'all' ? 0 : 1
@@ -195,7 +209,8 @@ export class BlockTable {
   /**
    * Returns the first missing block at or after `from` that a source has.
    *
-   * Examines at most MAX_BLOCK_PICK_STEPS blocks for a partial source; `next` is where the following search should start.
+   * Examines at most MAX_BLOCK_PICK_STEPS blocks for a partial source; `next` is where the following search
+   * should start.
    */
   pickFirst(have: BlockAvailability, from: number): { block: number | undefined; next: number } {
     const start = Math.max(from, this.#firstMissing)

@@ -9,13 +9,18 @@ export type SourceFault =
   | { code: 'closed'; reason: string }
   /** This node is not connected to the peer, and is not allowed to dial it. */
   | { code: 'not-dialled'; reason: string }
-  /** The peer is unreachable: it cannot be dialled directly, and no relay with remaining quota leads to it. */
+  /**
+   * The peer is unreachable: it cannot be dialled directly, and no relay with remaining quota leads to it.
+   */
   | {
       code: 'dial-timeout' | 'behind-router' | 'not-at-relay' | 'relay-used-up' | 'random-ports'
       reason: string
     }
 
-/** Thrown when a source is no longer usable. All its outstanding requests fail with the same error. Match on `fault.code`. */
+/**
+ * Thrown when a source is no longer usable. All its outstanding requests fail with the same error. Match on
+ * `fault.code`.
+ */
 export class SourceError extends Error {
   override readonly name = 'SourceError'
   readonly fault: SourceFault

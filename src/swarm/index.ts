@@ -1,4 +1,7 @@
-/** Transfer scheduling: which blocks a download requests from which source, and which peers an uploader serves. */
+/**
+ * Transfer scheduling: which blocks a download requests from which source, and which peers an uploader
+ * serves.
+ */
 export type { BlockAvailability } from './block-table.ts'
 export { SourceError } from './errors.ts'
 export type { BlockSource, ServedFile, SharedPath } from './ports.ts'

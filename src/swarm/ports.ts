@@ -19,11 +19,14 @@ export interface ServedFile extends FileAttributes {
   /** Some paths at which the requester can fetch the file, if it is in a share. */
   sharedPaths?: readonly SharedPath[] | undefined
   has(block: number): boolean
-  /** Returns the inner nodes of the file's hash tree from the root down, breadth first. Empty if the root is the only leaf. */
+  /**
+   * Returns the inner nodes of the file's hash tree from the root down, breadth first. Empty if the root is
+   * the only leaf.
+   */
   innerNodes(): Promise<Uint8Array[]>
   /**
-   * Returns the folder shard that `slots` leads to, or the root node if `slots` is empty. Undefined if there is no such shard.
-   * Only folders have this method.
+   * Returns the folder shard that `slots` leads to, or the root node if `slots` is empty. Undefined if there
+   * is no such shard. Only folders have this method.
    *
    * @throws ContentError `changed` when the folder no longer has this cid
    */
@@ -44,7 +47,10 @@ export interface ServedFile extends FileAttributes {
 
 /** Looks up the files that this node can serve: shares and running downloads. */
 export interface BlockSource {
-  /** Returns undefined both if `root` is unknown and if `requester` may not access it: the two cases must be indistinguishable. */
+  /**
+   * Returns undefined both if `root` is unknown and if `requester` may not access it: the two cases must be
+   * indistinguishable.
+   */
   find(root: string, requester: PeerKey): Promise<ServedFile | undefined>
 }
 

@@ -1,6 +1,6 @@
 /**
- * Measures the recent transfer rate: an exponential moving average that is bias-corrected, so it is accurate from the first
- * second.
+ * Measures the recent transfer rate: an exponential moving average that is bias-corrected, so it is accurate
+ * from the first second.
  */
 
 /** The time constant of the average: a byte's weight decays to 1/e after this time, in ms. */
@@ -8,7 +8,10 @@ const TIME_CONSTANT_MS = 2_000
 
 export class RateMeter {
   #sum = 0
-  /** The total weight of the time observed so far. Grows from 0 to 1, and keeps early estimates from being too low. */
+  /**
+   * The total weight of the time observed so far. Grows from 0 to 1, and keeps early estimates from being too
+   * low.
+   */
   #weight = 0
   #at: number
 
@@ -16,7 +19,10 @@ export class RateMeter {
     this.#at = now
   }
 
-  /** Excludes the time up to `now` from the average: with no requests outstanding, idle time says nothing about the rate. */
+  /**
+   * Excludes the time up to `now` from the average: with no requests outstanding, idle time says nothing
+   * about the rate.
+   */
   skipIdleTime(now: number): void {
     this.#at = Math.max(this.#at, now)
   }

@@ -66,7 +66,10 @@ export function hasBlock({ have }: SwarmSource, block: number): boolean {
   return have === 'all' || have.has(block)
 }
 
-/** Returns the inactivity timeout after which the source is dropped, in ms. It doubles with each earlier timeout. */
+/**
+ * Returns the inactivity timeout after which the source is dropped, in ms. It doubles with each earlier
+ * timeout.
+ */
 export function silenceTimeoutMs({ meter, roundTripMs }: SwarmSource, timeouts: number, now: number): number {
   const rate = meter.rate(now)
   const expectedMs = rate === 0 ? 0 : (SILENCE_TIMEOUT_BYTES / rate) * 1000
@@ -77,8 +80,8 @@ export function silenceTimeoutMs({ meter, roundTripMs }: SwarmSource, timeouts: 
 }
 
 /**
- * Returns the source's request window, in blocks: enough for one round trip plus SOURCE_QUEUE_TARGET_MS at its rate, and one more to arrive
- * meanwhile.
+ * Returns the source's request window, in blocks: enough for one round trip plus SOURCE_QUEUE_TARGET_MS at
+ * its rate, and one more to arrive meanwhile.
  */
 export function requestWindowOf({ meter, roundTripMs, blockBytes }: SwarmSource, now: number): number {
   const rate = meter.rate(now)
@@ -91,7 +94,10 @@ export function requestWindowOf({ meter, roundTripMs, blockBytes }: SwarmSource,
   return Math.min(maxWindow, blocks < 0.1 ? 1 : 1 + Math.ceil(blocks))
 }
 
-/** Estimates the time for the source to send `blocks` more blocks, in ms. Assumes an average connection if its rate is unknown. */
+/**
+ * Estimates the time for the source to send `blocks` more blocks, in ms. Assumes an average connection if its
+ * rate is unknown.
+ */
 export function etaMs({ meter, roundTripMs, blockBytes }: SwarmSource, blocks: number, now: number): number {
   const rate = meter.rate(now)
   return rate === 0 ? END_GAME_TIMEOUT_MS / 4 : roundTripMs + ((blocks * blockBytes) / rate) * 1000
@@ -107,7 +113,8 @@ export function requestedBlockEtaMs(
   if (source.meter.rate(now) === 0) {
     return now - requestedAt > END_GAME_TIMEOUT_MS ? Number.POSITIVE_INFINITY : 0
   }
-  // Treat a silent source as never delivering, because its average rate stays high for many seconds after its last data.
+  // Treat a silent source as never delivering, because its average rate stays high for many seconds after its
+  // last data.
   if (now - source.lastActiveAt > END_GAME_TIMEOUT_MS + etaMs(source, 1, now)) return Number.POSITIVE_INFINITY
   const position = [...source.requested].indexOf(block) + 1
   return Math.max(0, etaMs(source, position, now) - (position === 1 ? now - requestedAt : 0))

@@ -1,9 +1,9 @@
 /**
- * Schedules one download across its sources: which blocks to request from which peer, and which peers to drop as unresponsive or
- * faulty.
+ * Schedules one download across its sources: which blocks to request from which peer, and which peers to drop
+ * as unresponsive or faulty.
  *
- * Pure. The caller reports events with their times, and `tick` returns the actions to perform. There is no stream or disk I/O
- * here.
+ * Pure. The caller reports events with their times, and `tick` returns the actions to perform. There is no
+ * stream or disk I/O here.
  */
 import { Bitset } from '../base/bitset.ts'
 import { Counters } from '../base/counters.ts'
@@ -45,8 +45,8 @@ export type SwarmAction =
   | { kind: 'drop'; peer: PeerKey; reason: string }
 
 /**
- * What a download source is doing. It is `active` while it has outstanding requests. `position` is this node's 1-based position
- * in the source's upload queue.
+ * What a download source is doing. It is `active` while it has outstanding requests. `position` is this
+ * node's 1-based position in the source's upload queue.
  */
 export type SourceActivity =
   | { status: 'active' | 'waiting' }
@@ -68,7 +68,10 @@ export interface SwarmOptions {
   done?: Bitset
   /** Whether to request blocks in file order instead of rarest first. */
   sequential?: boolean
-  /** If set, the blocks are groups of a folder's small files, each of about this size. A source may lack any number of groups. */
+  /**
+   * If set, the blocks are groups of a folder's small files, each of about this size. A source may lack any
+   * number of groups.
+   */
   groupBytes?: number
   /** The order in which to request the blocks outside a crowd, while there is a single source. */
   order?: readonly number[]
@@ -77,8 +80,8 @@ export interface SwarmOptions {
 }
 
 /**
- * Identifies a reader that streams the file during the download. A read-ahead reader, e.g. for the next track, affects the order
- * of blocks but has no priority.
+ * Identifies a reader that streams the file during the download. A read-ahead reader, e.g. for the next
+ * track, affects the order of blocks but has no priority.
  */
 export type ReaderId = symbol | { isAhead: true }
 
@@ -98,8 +101,8 @@ export class Swarm {
   /** The block that each former source was sending, so that the source can resume there if it returns. */
   readonly #interrupted = new Map<PeerKey, number>()
   /**
-   * How often each peer has timed out. Its timeout doubles each time, or an overloaded source would have its requests cancelled
-   * again and again.
+   * How often each peer has timed out. Its timeout doubles each time, or an overloaded source would have its
+   * requests cancelled again and again.
    */
   readonly #timeouts = new Map<PeerKey, number>()
   readonly #actions: SwarmAction[] = []
@@ -127,7 +130,10 @@ export class Swarm {
     )
   }
 
-  /** Whether the download can progress: no block is missing, a block is in flight, or a source has a missing block. */
+  /**
+   * Whether the download can progress: no block is missing, a block is in flight, or a source has a missing
+   * block.
+   */
   get canProgress(): boolean {
     const isUnderway = this.#table.missingCount === 0 || this.#table.inFlight.size > 0
     return (
@@ -152,7 +158,10 @@ export class Swarm {
     return this.#table.inFlight.size + this.#readers.size > 0
   }
 
-  /** The source at which this file takes its turn among the files of its folder, and then uses the whole request window. */
+  /**
+   * The source at which this file takes its turn among the files of its folder, and then uses the whole
+   * request window.
+   */
   get orderedSource(): PeerKey | undefined {
     const takesTurn = this.#isInFolder && this.#readers.size === 0 && !this.hasRequestedAllBlocks
     return takesTurn ? this.#singleSource?.peer : undefined
@@ -163,7 +172,10 @@ export class Swarm {
     return source?.have === 'all' && another === undefined && !this.#isInCrowd ? source : undefined
   }
 
-  /** Returns the sources that have an unrequested block, plus the peers in `expected` that are not sources yet. */
+  /**
+   * Returns the sources that have an unrequested block, plus the peers in `expected` that are not sources
+   * yet.
+   */
   usefulPeers(expected: readonly PeerKey[]): PeerKey[] {
     if (this.hasRequestedAllBlocks) return []
 
@@ -186,7 +198,10 @@ export class Swarm {
     return [...this.#sources.values()].flatMap(source => (isAwaited(source) ? source.peer : []))
   }
 
-  /** Whether the source may refuse requests for blocks that other concurrent downloaders can supply, so that all of them finish sooner. */
+  /**
+   * Whether the source may refuse requests for blocks that other concurrent downloaders can supply, so that
+   * all of them finish sooner.
+   */
   maySourceRefuse(peer: PeerKey, now: number): boolean {
     const source = this.#sources.get(peer)
     if (source === undefined || this.#sequential || this.#readers.size > 0 || this.#table.size === 1)
@@ -252,7 +267,10 @@ export class Swarm {
     if (have.count === have.size) this.onHave(peer, 'all')
   }
 
-  /** Sets a streaming reader's position. Until `endReading`, the blocks from `block` onwards are fetched first. */
+  /**
+   * Sets a streaming reader's position. Until `endReading`, the blocks from `block` onwards are fetched
+   * first.
+   */
   setReaderPosition(reader: ReaderId, block: number): void {
     this.#readers.set(reader, block)
     if (typeof reader === 'symbol' && this.#table.isMissing(block)) this.#cancelQueuedRequests()
@@ -272,7 +290,10 @@ export class Swarm {
     if (source !== undefined) source.roundTripMs = ms
   }
 
-  /** Records received block data. `bytes` is 0 if the source is alive but serving another request from this node. */
+  /**
+   * Records received block data. `bytes` is 0 if the source is alive but serving another request from this
+   * node.
+   */
   onBytes(peer: PeerKey, bytes: number, now: number): void {
     const source = this.#sources.get(peer)
     if (source === undefined) return
@@ -290,7 +311,9 @@ export class Swarm {
     if (!this.#table.isDone(block)) this.#table.receive(block, peer)
   }
 
-  /** Records that a block was verified and written. Returns false if another source had already delivered it. */
+  /**
+   * Records that a block was verified and written. Returns false if another source had already delivered it.
+   */
   onBlockStored(peer: PeerKey, block: number, now: number): boolean {
     this.onBlockReceived(peer, block, now)
     if (this.#table.isDone(block)) {
@@ -319,7 +342,10 @@ export class Swarm {
     this.#table.reject(block)
   }
 
-  /** Handles a source's refusal to send `blocks`. With `busy`, `position` is this node's position in the source's queue. */
+  /**
+   * Handles a source's refusal to send `blocks`. With `busy`, `position` is this node's position in the
+   * source's queue.
+   */
   onRefused(
     peer: PeerKey,
     blocks: number[],
@@ -352,7 +378,8 @@ export class Swarm {
     source.refusals++
     if (this.#groupBytes !== undefined) return
 
-    // For a single-block file, drop the source at its first refusal, because there is no other block to request from it.
+    // For a single-block file, drop the source at its first refusal, because there is no other block to
+    // request from it.
     const shouldDrop = source.refusals >= MAX_REFUSALS || this.#table.size === 1
     if (shouldDrop || reason !== 'not-found') this.#dropSource(peer, reason)
   }
@@ -497,7 +524,9 @@ export class Swarm {
     return this.#order.at(-1)
   }
 
-  /** Returns the missing block, among those that the source has, that a streaming reader will reach soonest. */
+  /**
+   * Returns the missing block, among those that the source has, that a streaming reader will reach soonest.
+   */
   #pickForReaders(source: SwarmSource, isAhead: boolean): number | undefined {
     let best: number | undefined
     let bestDistance = Number.POSITIVE_INFINITY
@@ -519,7 +548,9 @@ export class Swarm {
     return [...this.#readers].flatMap(([reader, position]) => (typeof reader === 'symbol' ? position : []))
   }
 
-  /** Whether `block` is among the next `count` blocks of a streaming reader, not counting read-ahead readers. */
+  /**
+   * Whether `block` is among the next `count` blocks of a streaming reader, not counting read-ahead readers.
+   */
   #isNeededByReader(block: number, count: number): boolean {
     return (
       this.#readers.size > 0 &&
@@ -528,8 +559,8 @@ export class Swarm {
   }
 
   /**
-   * After a streaming reader seeks, cancels the requests queued at the sources, except for blocks just ahead of a reader's
-   * position.
+   * After a streaming reader seeks, cancels the requests queued at the sources, except for blocks just ahead
+   * of a reader's position.
    */
   #cancelQueuedRequests(): void {
     for (const source of this.#sources.values()) {
@@ -553,8 +584,8 @@ export class Swarm {
   }
 
   /**
-   * Among the blocks requested from other sources, returns the one that would arrive last, if `source` can deliver it in half the
-   * time.
+   * Among the blocks requested from other sources, returns the one that would arrive last, if `source` can
+   * deliver it in half the time.
    */
   #pickSlowestBlock(
     source: SwarmSource,

@@ -1,9 +1,10 @@
 /**
- * Makes a source prefer blocks that it has not sent to any peer yet (first copies). Concurrent downloaders can get the other
- * blocks from one another, so the source's uplink needs to carry each block only once (decision 29).
+ * Makes a source prefer blocks that it has not sent to any peer yet (first copies). Concurrent downloaders
+ * can get the other blocks from one another, so the source's uplink needs to carry each block only once
+ * (decision 29).
  *
- * While first copies are being sent, one repeated block at a time is admitted. That costs a saturated uplink little, and keeps it
- * busy when the receivers of the first copies are slow.
+ * While first copies are being sent, one repeated block at a time is admitted. That costs a saturated uplink
+ * little, and keeps it busy when the receivers of the first copies are slow.
  */
 import type { PeerKey } from '../base/ports.ts'
 import { setMostRecent } from '../base/set-most-recent.ts'
@@ -24,7 +25,8 @@ export class UnsentBlocksFirstPolicy {
    * Decides whether to send `block` to `peer`.
    *
    * @param mayRefuse - whether the peer has other sources
-   * @returns a function to call when the block has been sent or abandoned; undefined if the peer should request another block
+   * @returns a function to call when the block has been sent or abandoned; undefined if the peer should
+   * request another block
    */
   claim(peer: PeerKey, block: string, mayRefuse: boolean): ((isSent: boolean) => void) | undefined {
     const session = this.#sessions.get(peer) ?? { firstCopies: 0, repeats: 0, isOver: false }

@@ -1,7 +1,7 @@
 /**
- * Makes a slow uplink send the blocks of a file one at a time when it has many concurrent downloaders. A downloader can forward a
- * block only once it is complete, so eight blocks sharing the uplink would leave their receivers' uplinks idle eight times as
- * long (decision 29).
+ * Makes a slow uplink send the blocks of a file one at a time when it has many concurrent downloaders. A
+ * downloader can forward a block only once it is complete, so eight blocks sharing the uplink would leave
+ * their receivers' uplinks idle eight times as long (decision 29).
  */
 import type { PeerKey } from '../base/ports.ts'
 import { BLOCK_BYTES } from '../wire/limits.ts'
@@ -26,8 +26,8 @@ export class UploadBacklog {
   }
 
   /**
-   * Whether `peer` may be sent a block of the file `root` now. Blocks already being sent to `peer` count against the limit only
-   * while other peers' requests are being refused.
+   * Whether `peer` may be sent a block of the file `root` now. Blocks already being sent to `peer` count
+   * against the limit only while other peers' requests are being refused.
    */
   admits(peer: PeerKey, root: string, now: number): boolean {
     const isContended = now - this.#refusedAt < UPLINK_CONTENTION_TTL_MS

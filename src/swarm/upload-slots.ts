@@ -1,9 +1,9 @@
 /**
  * Decides which peers are served blocks and which wait: a fixed number of slots and one fair queue.
  *
- * A peer without a slot receives its queue position and retries later; the first peer in the queue gets the next free slot. While
- * peers are waiting, a slot is released when its time slice ends or when its peer has no outstanding requests, so neither a long
- * download nor a finished one delays a short one.
+ * A peer without a slot receives its queue position and retries later; the first peer in the queue gets the
+ * next free slot. While peers are waiting, a slot is released when its time slice ends or when its peer has
+ * no outstanding requests, so neither a long download nor a finished one delays a short one.
  */
 import type { PeerKey } from '../base/ports.ts'
 import {
@@ -17,7 +17,10 @@ import {
 
 export type SlotDecision =
   | { kind: 'go' }
-  /** No upload slot is free. `position` is the peer's 1-based position in the queue, or undefined if the queue is also full. */
+  /**
+   * No upload slot is free. `position` is the peer's 1-based position in the queue, or undefined if the queue
+   * is also full.
+   */
   | { kind: 'busy'; position: number | undefined }
 
 export class UploadSlots {
@@ -85,8 +88,8 @@ export class UploadSlots {
   }
 
   /**
-   * Whether a slot is available for the peer at this queue position. If none is free, reclaims the slot that has been idle
-   * longest.
+   * Whether a slot is available for the peer at this queue position. If none is free, reclaims the slot that
+   * has been idle longest.
    */
   #tryFreeSlot(position: number, now: number): boolean {
     const idle = [...this.#active]
@@ -98,7 +101,9 @@ export class UploadSlots {
     return true
   }
 
-  /** Returns the peer's 1-based position in the queue, or the position that it would get if it is not queued. */
+  /**
+   * Returns the peer's 1-based position in the queue, or the position that it would get if it is not queued.
+   */
   #queuePositionOf(peer: PeerKey): number {
     let position = 1
     for (const waiting of this.#queue.keys()) {

@@ -1,6 +1,9 @@
 import { inspect } from 'node:util'
 
-/** Rejects unknown options, because a misspelt one would silently change what a test measures. @throws RangeError */
+/**
+ * Rejects unknown options, because a misspelt one would silently change what a test measures.
+ * @throws RangeError
+ */
 export function checkOptions(subject: string, options: unknown, names: readonly string[]): void {
   if (
     typeof options === 'object' &&

@@ -1,5 +1,6 @@
 /**
- * Delays the packets of one link of a bridge: with the kernel's `netem`, or with VDE's `wirefilter` where the kernel has none.
+ * Delays the packets of one link of a bridge: with the kernel's `netem`, or with VDE's `wirefilter` where the
+ * kernel has none.
  */
 
 import { existsSync } from 'node:fs'
@@ -36,7 +37,9 @@ export async function delayLink(
   }
 }
 
-/** Routes the link through `wirefilter`: link - dedicated bridge - tap - vde_switch - wirefilter - tap - br0. */
+/**
+ * Routes the link through `wirefilter`: link - dedicated bridge - tap - vde_switch - wirefilter - tap - br0.
+ */
 async function throughWirefilter(
   namespace: string,
   link: string,
@@ -48,7 +51,8 @@ async function throughWirefilter(
   stack.defer(() => rm(folder, { recursive: true, force: true }))
   const ip = (...args: string[]) => run('ip', ['-n', namespace, ...args])
   const start = (...command: string[]): void => {
-    // `vde_switch` and `wirefilter` exit when their stdin closes, so they also exit if this process is killed.
+    // `vde_switch` and `wirefilter` exit when their stdin closes, so they also exit if this process is
+    // killed.
     const child = spawn('ip', ['netns', 'exec', namespace, ...command], {
       stdio: ['pipe', 'ignore', 'ignore']
     })

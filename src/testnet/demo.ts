@@ -1,6 +1,6 @@
 /**
- * `p2pnode demo`: real nodes show the four protocols: discovery, gossip, the flood and a download. Uses only operations available
- * to a user.
+ * `p2pnode demo`: real nodes show the four protocols: discovery, gossip, the flood and a download. Uses only
+ * operations available to a user.
  */
 import { createHash, randomBytes } from 'node:crypto'
 import { mkdir, readFile, writeFile } from 'node:fs/promises'
@@ -39,7 +39,10 @@ const topology: Topology = (nodes, rng) => (nodes === 5 ? FIVE_NODES : random(2)
 export const DEMO_NETWORK = { topology, seed: 7 }
 const SHORT_TTL = 2
 const FULL_TTL = 7
-/** The timeout for gossip to reach every node, in ms: a base value, plus an allowance per node for a busy machine. */
+/**
+ * The timeout for gossip to reach every node, in ms: a base value, plus an allowance per node for a busy
+ * machine.
+ */
 const GOSSIP_TIMEOUT_MS = 60_000
 const GOSSIP_TIMEOUT_PER_NODE_MS = 3_000
 const WORDS = ['harbour', 'meadow', 'thunder', 'lantern', 'granite', 'saffron', 'willow', 'comet']
@@ -95,7 +98,10 @@ async function runSteps(net: Testnet, report: Reporter, signal: AbortSignal): Pr
   report.step('verified', { sha256: sha256(song) })
 }
 
-/** Lets one node share its note, and reports when each other node learned of it. Then the other nodes share theirs. */
+/**
+ * Lets one node share its note, and reports when each other node learned of it. Then the other nodes share
+ * theirs.
+ */
 async function showGossip(net: Testnet, report: Reporter, signal: AbortSignal): Promise<void> {
   const author = net.node(Math.min(2, net.nodes.length - 2))
   const others = net.nodes.filter(node => node !== author)
@@ -177,8 +183,8 @@ async function showFlood(net: Testnet, origin: TestNode, report: Reporter): Prom
 }
 
 /**
- * Returns the nodes that should share the demo file: those that the downloader dialled. Test nodes dial only along the topology,
- * so the downloader could not fetch from any other node.
+ * Returns the nodes that should share the demo file: those that the downloader dialled. Test nodes dial only
+ * along the topology, so the downloader could not fetch from any other node.
  */
 export function nodesDialledBy(edges: readonly Edge[], downloader: number): number[] {
   return edges

@@ -18,7 +18,9 @@ export interface WaitOptions {
 }
 
 export interface EventuallyOptions extends WaitOptions {
-  /** A description of the expected condition, for the error message. Default: the source text of the check. */
+  /**
+   * A description of the expected condition, for the error message. Default: the source text of the check.
+   */
   what?: string | undefined
 }
 
@@ -29,8 +31,8 @@ const MIN_CHECK_MS = 1_000
 const POLL_MS = { least: 20, most: 200, partOfWaited: 0.05 }
 
 /**
- * Calls `check` until it neither throws nor returns false. A check that is running at the timeout may finish, unless it
- * takes longer than `within` itself.
+ * Calls `check` until it neither throws nor returns false. A check that is running at the timeout may finish,
+ * unless it takes longer than `within` itself.
  *
  * @returns the result of `check`
  * @throws Error that states what was expected and what the last check saw; `cause` is the error of that check
@@ -72,7 +74,10 @@ export async function eventually<T>(
   }
 }
 
-/** Runs one check with a timeout. The timer keeps the process alive, so that a check that never settles is reported. */
+/**
+ * Runs one check with a timeout. The timer keeps the process alive, so that a check that never settles is
+ * reported.
+ */
 async function runWithTimeout<T>(check: () => T | Promise<T>, ms: number, signal?: AbortSignal): Promise<T> {
   const timeout = Promise.withResolvers<never>()
   using _timer = setTimeout(() => timeout.reject(new Error(`the check did not finish in ${ms} ms`)), ms)

@@ -1,6 +1,7 @@
 /**
- * Emulates the Internet on one Linux machine: homes behind routers, and servers with public addresses. Each is in a network
- * namespace with no route to the real network. Has the same requirements as `Lan`, plus `nft` (Debian: nftables).
+ * Emulates the Internet on one Linux machine: homes behind routers, and servers with public addresses. Each
+ * is in a network namespace with no route to the real network. Has the same requirements as `Lan`, plus `nft`
+ * (Debian: nftables).
  */
 
 import { randomUUID } from 'node:crypto'
@@ -66,7 +67,9 @@ export class Internet implements AsyncDisposable {
   readonly #core: Lan
   readonly #lans: readonly Lan[]
   readonly #stack: AsyncDisposableStack
-  /** The last octet of the public address of each home network whose address has changed. The default is 1. */
+  /**
+   * The last octet of the public address of each home network whose address has changed. The default is 1.
+   */
   readonly #numbers = new Map<number, number>()
 
   private constructor(core: Lan, lans: readonly Lan[], stack: AsyncDisposableStack) {
@@ -117,7 +120,10 @@ export class Internet implements AsyncDisposable {
     await nft(this.#hubOf(home), `delete table inet filter\n${rules(kind)}`)
   }
 
-  /** Makes a router drop TCP packets to and from other homes: all of them, or only those for one port of its own machine. */
+  /**
+   * Makes a router drop TCP packets to and from other homes: all of them, or only those for one port of its
+   * own machine.
+   */
   async dropTcpWithHomes(home: number, port?: number): Promise<void> {
     const ports = port ?? '1-65535'
     await nft(

@@ -4,7 +4,10 @@
  */
 import { run } from '../adapters/os/programs.ts'
 
-/** The name prefix of all namespaces created by this module. It is followed by the pid of the creating process. */
+/**
+ * The name prefix of all namespaces created by this module. It is followed by the pid of the creating
+ * process.
+ */
 const PREFIX = 'p2pn-'
 
 /** Returns the reason why network namespaces cannot be used on this machine, or undefined if they can. */
@@ -78,7 +81,10 @@ export interface LanOptions {
   hosts: number
   /** Distinguishes the LANs of one process, 0 to 255. */
   number?: number
-  /** Returns a host's addresses in CIDR notation, e.g. `10.77.0.1/24`. Every host also has a link-local IPv6 address. */
+  /**
+   * Returns a host's addresses in CIDR notation, e.g. `10.77.0.1/24`. Every host also has a link-local IPv6
+   * address.
+   */
   addresses?(host: number): readonly string[]
 }
 
@@ -105,8 +111,8 @@ export class Lan implements AsyncDisposable {
     const lan = new Lan(hub, hosts)
     try {
       await run('ip', ['netns', 'add', hub])
-      // Disable multicast snooping. Without an IGMP querier, the bridge would drop multicast after a few minutes, unlike a real
-      // home LAN.
+      // Disable multicast snooping. Without an IGMP querier, the bridge would drop multicast after a few
+      // minutes, unlike a real home LAN.
       await run('ip', ['-n', hub, 'link', 'add', 'br0', 'type', 'bridge', 'mcast_snooping', '0'])
       await run('ip', ['-n', hub, 'link', 'set', 'br0', 'up'])
       for (const [i, { namespace }] of hosts.entries()) {

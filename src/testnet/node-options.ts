@@ -27,14 +27,20 @@ export function socketOptionOf(node: TestNodeOptions): string | undefined {
   return node.lan === false || node.lan === 'off' ? undefined : 'lan'
 }
 
-/** Raises a node's neighbour limit if its links need that. By default, a node opens fewer links than it accepts. */
+/**
+ * Raises a node's neighbour limit if its links need that. By default, a node opens fewer links than it
+ * accepts.
+ */
 export function neighbourLimitFor(index: number, edges: readonly Edge[]): TestNodeOptions {
   const links = edges.filter(edge => edge.includes(index))
   const limit = links.some(([, dialler]) => dialler === index) ? TARGET_NEIGHBOURS : MAX_NEIGHBOURS
   return links.length > limit ? { maxNeighbours: links.length + MAX_NEIGHBOURS } : {}
 }
 
-/** Derives the identity and the random choices of one run of a node. Other keys, codes and ids stay unpredictable. */
+/**
+ * Derives the identity and the random choices of one run of a node. Other keys, codes and ids stay
+ * unpredictable.
+ */
 export function seededRun(
   seed: number,
   index: number,
@@ -46,8 +52,8 @@ export function seededRun(
 }
 
 /**
- * Returns the `listen` option that gives a node its earlier address again. If several addresses are configured, they are returned
- * unchanged.
+ * Returns the `listen` option that gives a node its earlier address again. If several addresses are
+ * configured, they are returned unchanged.
  */
 export function sameListen(address: string, configured: string | readonly string[] | undefined): string[] {
   if (configured === undefined) return [address.replace(/\/p2p\/\w+$/, '')]

@@ -1,11 +1,14 @@
 /**
- * Checks the open-file limit before a large network starts, which would otherwise fail after minutes, with an obscure error.
+ * Checks the open-file limit before a large network starts, which would otherwise fail after minutes, with an
+ * obscure error.
  */
 
 /** A node keeps five files open, and more while it scans or downloads. */
 const FILES_PER_NODE = 6
 const FILES_PER_PROCESS = 100
-/** The usual lowest limit is 256. Reading the limit takes a moment, so networks that fit in it skip the check. */
+/**
+ * The usual lowest limit is 256. Reading the limit takes a moment, so networks that fit in it skip the check.
+ */
 const ALWAYS_AVAILABLE = 256
 
 /** @throws Error if this process cannot open the files of so many in-memory nodes */

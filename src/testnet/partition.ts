@@ -1,6 +1,6 @@
 /**
- * Splits a test network into groups. Each node blocks the peers of the other groups, which closes their connections and
- * refuses new ones in both directions, on every transport.
+ * Splits a test network into groups. Each node blocks the peers of the other groups, which closes their
+ * connections and refuses new ones in both directions, on every transport.
  */
 import type { TestNode } from './test-node.ts'
 

@@ -6,7 +6,10 @@ import { createRequire } from 'node:module'
 import { spawn } from '../adapters/os/programs.ts'
 import type { LanHost } from './namespaces.ts'
 
-/** The default number of DHT nodes. Detecting the NAT type requires comparing the addresses that several nodes observe. */
+/**
+ * The default number of DHT nodes. Detecting the NAT type requires comparing the addresses that several nodes
+ * observe.
+ */
 const NODES = 6
 
 /** A script that runs the DHT nodes until its standard input ends. */

@@ -18,10 +18,15 @@ import { type Printed, ProgramRun, type RunOptions } from './program-run.ts'
 import { remoteNode } from './remote-node.ts'
 import { type TestApi, type TestNode, testApi } from './test-node.ts'
 
-/** The timeout from spawn to `ready`. Generous, because a busy machine may start twenty nodes concurrently. */
+/**
+ * The timeout from spawn to `ready`. Generous, because a busy machine may start twenty nodes concurrently.
+ */
 const START_TIMEOUT_MS = 180_000
 
-/** Unsets the variables that configure the user's own node: a test node must not share its files or dial its peers. */
+/**
+ * Unsets the variables that configure the user's own node: a test node must not share its files or dial its
+ * peers.
+ */
 const WITHOUT_SETTINGS: Record<string, undefined> = Object.fromEntries(
   ['config', ...SETTING_ROWS.flatMap(({ name }) => (name === 'log-level' ? [] : [name, `no-${name}`]))].map(
     name => [`P2PNODE_${name.toUpperCase().replaceAll('-', '_')}`, undefined]
@@ -29,7 +34,9 @@ const WITHOUT_SETTINGS: Record<string, undefined> = Object.fromEntries(
 )
 
 export interface ProcessOptions extends StartOptions, Pick<RunOptions, 'program'> {
-  /** A command prefix, such as `ip netns exec NAME`. With a prefix, the node listens on its default addresses. */
+  /**
+   * A command prefix, such as `ip netns exec NAME`. With a prefix, the node listens on its default addresses.
+   */
   prefix?: readonly string[]
   /** Aborts the startup and kills the process. */
   signal?: AbortSignal | undefined
@@ -125,8 +132,8 @@ function argumentsOf({ index, folder, node, prefix = [] }: ProcessOptions): stri
     ...parsed,
     name: node.name ?? `node${index}`,
     api: { host: '127.0.0.1', port: 0, explicit: true },
-    // Use loopback in place of an empty `listen` list: no CLI flag expresses an empty list, and without a flag the node listens
-    // on all interfaces.
+    // Use loopback in place of an empty `listen` list: no CLI flag expresses an empty list, and without a
+    // flag the node listens on all interfaces.
     listen: parsed.listen?.length ? parsed.listen : isDefault ? undefined : ['/ip4/127.0.0.1/tcp/0']
   })
 }
@@ -173,8 +180,8 @@ export async function remoteApi(
 }
 
 /**
- * A script that forwards connections from a Unix socket, visible in all network namespaces, to a loopback port in its own
- * namespace.
+ * A script that forwards connections from a Unix socket, visible in all network namespaces, to a loopback
+ * port in its own namespace.
  */
 const RELAY = `
 const { connect, createServer } = require('node:net')
@@ -185,7 +192,10 @@ createServer(from => {
 }).listen(file, () => console.log())
 process.stdin.resume().on('end', () => process.exit())`
 
-/** Returns a local URL that forwards to a loopback URL inside a network namespace, for as long as the node runs. */
+/**
+ * Returns a local URL that forwards to a loopback URL inside a network namespace, for as long as the node
+ * runs.
+ */
 async function relay(run: ProgramRun, url: string, data: string, prefix: readonly string[]): Promise<string> {
   const file = join(data, 'relay')
   await rm(file, { force: true })

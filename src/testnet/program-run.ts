@@ -12,11 +12,17 @@ import { refuseInVirtualTime } from './time/virtual-time.ts'
 
 export const BIN = fileURLToPath(new URL('../../bin/p2pnode', import.meta.url))
 
-/** How long the process may take to exit after a signal before it is killed. A node promises to stop within 5 s. */
+/**
+ * How long the process may take to exit after a signal before it is killed. A node promises to stop within 5
+ * s.
+ */
 const END_TIMEOUT_MS = 30_000
 
 export interface RunOptions {
-  /** A command prefix, such as `ip netns exec NAME`. It must exec the command, so that signals reach the program. */
+  /**
+   * A command prefix, such as `ip netns exec NAME`. It must exec the command, so that signals reach the
+   * program.
+   */
   prefix?: readonly string[]
   /** Variables added to this process's environment. An undefined value unsets the variable. */
   env?: Readonly<Record<string, string | undefined>>
@@ -36,7 +42,9 @@ export type Printed = Record<string, unknown>
 export class ProgramRun implements AsyncDisposable {
   /** The complete lines of stdout so far. */
   readonly lines: string[] = []
-  /** Resolves when the process has exited and all its output has been read. Rejects if it cannot be started. */
+  /**
+   * Resolves when the process has exited and all its output has been read. Rejects if it cannot be started.
+   */
   readonly ended: Promise<Ending>
   readonly program: string
   readonly #child: ChildProcess
@@ -55,7 +63,8 @@ export class ProgramRun implements AsyncDisposable {
       ...string[]
     ]
     const child = spawn(command, rest, {
-      // bin/p2pnode exits when the IPC channel closes. A node survives a closed stdout, but must not outlive this process.
+      // bin/p2pnode exits when the IPC channel closes. A node survives a closed stdout, but must not outlive
+      // this process.
       stdio: ['ignore', 'pipe', 'pipe', 'ipc', ...scratchFolderPipes()],
       windowsHide: true,
       env: { ...(flags.length > 0 && MALLOC_ENV), ...process.env, P2PNODE_TAKEN_OVER: 'child', ...env },
@@ -107,7 +116,10 @@ export class ProgramRun implements AsyncDisposable {
     }
   }
 
-  /** Sends a signal and waits for the process to exit, killing it after a timeout. Safe to call after it has exited. */
+  /**
+   * Sends a signal and waits for the process to exit, killing it after a timeout. Safe to call after it has
+   * exited.
+   */
   async end(signal: NodeJS.Signals): Promise<Ending> {
     if (this.#hasExited) return await this.ended
     this.#child.kill(signal)

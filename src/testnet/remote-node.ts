@@ -1,5 +1,6 @@
 /**
- * A NodeApi proxy that calls a node's HTTP API, derived from the table of operations. Every method is asynchronous.
+ * A NodeApi proxy that calls a node's HTTP API, derived from the table of operations. Every method is
+ * asynchronous.
  */
 import type { ApiClient } from '../client/client.ts'
 import type { NodeApi } from '../node/api/api.ts'

@@ -50,7 +50,10 @@ export interface TestApi {
   readonly groupFolders: GroupFoldersApi
   status(): Promise<Status>
   stats(): Promise<Stats>
-  /** Yields the buffered events after `sinceId`, if given, and then new ones, until `signal` aborts or the node stops. */
+  /**
+   * Yields the buffered events after `sinceId`, if given, and then new ones, until `signal` aborts or the
+   * node stops.
+   */
   events(options?: { signal?: AbortSignal; sinceId?: number }): AsyncIterable<NumberedEvent>
   peers(): Promise<Peer[]>
   shares(): Promise<Share[]>
@@ -62,7 +65,9 @@ export interface TestApi {
   link(target: string): Promise<LinkView>
   search(request: SearchQuery | string): Promise<SearchOutcome>
   browse(peer: string): Promise<Entry[]>
-  /** Resolves with the finished download. `onProgress` is called for every event; `signal` aborts the call. */
+  /**
+   * Resolves with the finished download. `onProgress` is called for every event; `signal` aborts the call.
+   */
   get(
     request: GetRequest,
     options?: { signal?: AbortSignal; onProgress?: (d: Download) => void }
@@ -84,7 +89,9 @@ export interface TestApi {
   /** Requests replicas, and resolves with the last event. */
   put(request: PutRequest, onProgress?: (event: PutEvent) => void): Promise<PutEvent>
   replicas(): Promise<Replicas>
-  /** Replicates the content that would be lost if this node left, and resolves with the last progress event. */
+  /**
+   * Replicates the content that would be lost if this node left, and resolves with the last progress event.
+   */
   handOver(request: HandOverRequest, onProgress?: (event: HandOverEvent) => void): Promise<HandOverEvent>
   connect(address: string): Promise<void>
   disconnect(peer: string): Promise<void>

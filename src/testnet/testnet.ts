@@ -52,19 +52,28 @@ export interface TestnetOptions {
   nodes: number
   /** Default: a full mesh. Ignored with `node.dial: true`, where nodes find one another. */
   topology?: Topology
-  /** The random seed for the topology and, in virtual time, for PeerIds and `Math.random`. Printed if the start fails. */
+  /**
+   * The random seed for the topology and, in virtual time, for PeerIds and `Math.random`. Printed if the
+   * start fails.
+   */
   seed?: number
   isolation?: Isolation
-  /** With `virtual`, all timers and clocks of the process skip idle time until the network is disposed. Default: `real`. */
+  /**
+   * With `virtual`, all timers and clocks of the process skip idle time until the network is disposed.
+   * Default: `real`.
+   */
   time?: 'real' | 'virtual'
   /** Conditions of every link between in-memory nodes. Default: no delay, and no limit on the rate. */
   link?: LinkOptions
   /**
-   * The indexes of the nodes on each in-memory LAN. They discover one another, so the default topology has no links. A node
-   * that is listed twice has two adapters.
+   * The indexes of the nodes on each in-memory LAN. They discover one another, so the default topology has no
+   * links. A node that is listed twice has two adapters.
    */
   lans?: readonly (readonly number[])[]
-  /** Options for every node, or for each index. Default: no LAN discovery, no DHT, and dialling only along the topology. */
+  /**
+   * Options for every node, or for each index. Default: no LAN discovery, no DHT, and dialling only along the
+   * topology.
+   */
   node?: TestNodeOptions | ((index: number) => TestNodeOptions | undefined)
   /** Folder for the nodes, which is kept afterwards. By default a temporary one, which is deleted. */
   folder?: string
@@ -98,7 +107,10 @@ const OPTION_NAMES: ReadonlyArray<keyof TestnetOptions> = [
 
 const debug = debuglog('p2pnode')
 
-/** The timeout for establishing a link of the topology, in ms: a base value, plus an allowance per link for a busy machine. */
+/**
+ * The timeout for establishing a link of the topology, in ms: a base value, plus an allowance per link for a
+ * busy machine.
+ */
 const LINK_TIMEOUT_MS = 60_000
 const TIMEOUT_PER_LINK_MS = 300
 const CONCURRENT_STARTS = 8
@@ -188,7 +200,10 @@ export class Testnet implements AsyncDisposable {
     }
   }
 
-  /** Disposes of every open network. Call it in `afterEach`, because a test that times out does not reach the end of its block. */
+  /**
+   * Disposes of every open network. Call it in `afterEach`, because a test that times out does not reach the
+   * end of its block.
+   */
   static async stopAll(): Promise<void> {
     await Promise.all([...openNetworks].map(network => network[Symbol.asyncDispose]()))
   }
@@ -214,7 +229,8 @@ export class Testnet implements AsyncDisposable {
   }
 
   /**
-   * Starts a node again with its data and its address, so that its neighbours can redial it. A running node is killed first.
+   * Starts a node again with its data and its address, so that its neighbours can redial it. A running node
+   * is killed first.
    *
    * @param node - options for the restarted node, in addition to the network's node options
    */
@@ -236,7 +252,10 @@ export class Testnet implements AsyncDisposable {
     })
   }
 
-  /** Adds a node that dials `neighbours`, including those that are stopped. Does not wait for the links. With `lans`, it joins the LAN of the first. */
+  /**
+   * Adds a node that dials `neighbours`, including those that are stopped. Does not wait for the links. With
+   * `lans`, it joins the LAN of the first.
+   */
   async add(neighbours: readonly number[], node: TestNodeOptions = {}): Promise<TestNode> {
     if (this.#partition.isActive) throw new Error('cannot add a node during a partition; call heal() first')
 
@@ -279,8 +298,9 @@ export class Testnet implements AsyncDisposable {
   }
 
   /**
-   * Splits the network into groups that cannot connect to one another, until `heal`. The nodes that are not listed form one
-   * more group. Replaces an earlier partition. Resolves when no connection between groups is left.
+   * Splits the network into groups that cannot connect to one another, until `heal`. The nodes that are not
+   * listed form one more group. Replaces an earlier partition. Resolves when no connection between groups is
+   * left.
    */
   async partition(...groups: readonly (readonly number[])[]): Promise<void> {
     this.#checkRunning()
@@ -308,8 +328,8 @@ export class Testnet implements AsyncDisposable {
   }
 
   /**
-   * Sets the delay and rate between two nodes in both directions, effective immediately. Omitted values default to the `link`
-   * option.
+   * Sets the delay and rate between two nodes in both directions, effective immediately. Omitted values
+   * default to the `link` option.
    */
   setLink(a: number, b: number, conditions: LinkOptions): void {
     this.#checkLink('setLink', a, b)
@@ -331,7 +351,9 @@ export class Testnet implements AsyncDisposable {
     for (const pair of this.#pairsBetween('restore', a, b)) this.#links.restore(...pair)
   }
 
-  /** Moves a node's first adapter to another LAN, where it gets a new address. Its old peers are not notified. */
+  /**
+   * Moves a node's first adapter to another LAN, where it gets a new address. Its old peers are not notified.
+   */
   move(index: number, lan: number): void {
     this.#checkRunning()
     const node = this.node(index)
@@ -342,7 +364,10 @@ export class Testnet implements AsyncDisposable {
     Object.assign(node, { address: this.#addressOf(node, index) })
   }
 
-  /** Freezes a node like a sleeping laptop, until the result is disposed: its timers and its input wait. No node is notified. */
+  /**
+   * Freezes a node like a sleeping laptop, until the result is disposed: its timers and its input wait. No
+   * node is notified.
+   */
   pause(index: number): Disposable {
     this.#checkRunning()
     const node = this.node(index)
@@ -371,7 +396,10 @@ export class Testnet implements AsyncDisposable {
     for (const pause of this.#pauses) if ((index ?? pause.index) === pause.index) pause.end()
   }
 
-  /** Makes a node undialable, like one behind a home router, until the result is disposed. Its connections stay open, and it can dial. */
+  /**
+   * Makes a node undialable, like one behind a home router, until the result is disposed. Its connections
+   * stay open, and it can dial.
+   */
   refuseInbound(index: number): Disposable {
     this.#checkRunning()
     if (!this.#isInMemory(index)) throw needsMemoryError('refuseInbound')
@@ -405,7 +433,10 @@ export class Testnet implements AsyncDisposable {
     return sequenceDiagram(this.trace(period), types && [types].flat())
   }
 
-  /** Passes the matching messages of p2pnode's stream protocols to `handle` before they are sent, until the result is disposed. */
+  /**
+   * Passes the matching messages of p2pnode's stream protocols to `handle` before they are sent, until the
+   * result is disposed.
+   */
   intercept<Type extends MessageType>(
     filter: InterceptFilter<Type>,
     handle: InterceptHandler<Type>
@@ -432,7 +463,10 @@ export class Testnet implements AsyncDisposable {
     await this.linked(options)
   }
 
-  /** Waits until both ends of every link are neighbours. Skips the links of stopped and paused nodes, and those that are cut or partitioned. */
+  /**
+   * Waits until both ends of every link are neighbours. Skips the links of stopped and paused nodes, and
+   * those that are cut or partitioned.
+   */
   async linked(options: WaitOptions = {}): Promise<void> {
     const { within = LINK_TIMEOUT_MS + TIMEOUT_PER_LINK_MS * this.edges.length } = options
     const isLinked = async (from: number, to: number): Promise<void> => {
@@ -589,8 +623,8 @@ export class Testnet implements AsyncDisposable {
   }
 
   /**
-   * Starts the next batch of nodes concurrently, so that their disk writes overlap. A batch ends before a node that dials one of
-   * its members, because that node needs the member's address.
+   * Starts the next batch of nodes concurrently, so that their disk writes overlap. A batch ends before a
+   * node that dials one of its members, because that node needs the member's address.
    */
   async #launchBatch(): Promise<void> {
     const { nodes, signal } = this.#options

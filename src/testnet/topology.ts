@@ -28,8 +28,8 @@ export const complete: Topology = nodes => {
 }
 
 /**
- * Links each node to `degree` random earlier nodes, or to all if there are fewer. The graph is connected, with a mean degree of
- * about 2 x `degree`.
+ * Links each node to `degree` random earlier nodes, or to all if there are fewer. The graph is connected,
+ * with a mean degree of about 2 x `degree`.
  */
 export function random(degree: number): Topology {
   return (nodes, rng) => {

@@ -6,7 +6,8 @@ import { CODE_WORDS } from './code-words.ts'
 
 const KNOWN: ReadonlySet<string> = new Set(CODE_WORDS)
 /**
- * Transfer code words that are frequent in the names of files. A few of these alone are more likely a query than part of a code.
+ * Transfer code words that are frequent in the names of files. A few of these alone are more likely a query
+ * than part of a code.
  */
 const EVERYDAY: ReadonlySet<string> = new Set(
   `academy android animal answer apartment apple body camera computer desktop device dictionary directory ebook editor
@@ -17,34 +18,49 @@ const EVERYDAY: ReadonlySet<string> = new Set(
   )
 )
 const LONGEST_WORD = 10
-/** Two code words without a separator may be one English word, such as `foxglove`, unless they are this long. */
+/**
+ * Two code words without a separator may be one English word, such as `foxglove`, unless they are this long.
+ */
 const MIN_UNSEPARATED_PAIR = 12
-/** The maximum number of possible transfer codes per text that are checked for typos, because each check takes a millisecond. */
+/**
+ * The maximum number of possible transfer codes per text that are checked for typos, because each check takes
+ * a millisecond.
+ */
 const MAX_CORRECTED = 32
 const GAP = '[^a-z\\d]{1,8}'
-/** Matches the optional line break and quote marks after a hyphen, where a mail program may wrap a transfer code. */
+/**
+ * Matches the optional line break and quote marks after a hyphen, where a mail program may wrap a transfer
+ * code.
+ */
 const WRAP = '(?:\\s[\\s>]{0,8})?'
 const COMPLETE_CODE = new RegExp(`(?<!\\d)(\\d{4})(?:${GAP})?([a-z]+)${GAP}([a-z]+)${GAP}([a-z]+)`, 'g')
 /**
- * A fourth word belongs to a transfer code only if all four are joined by the same dash, or if the text contains nothing else. A
- * word that merely follows a LAN code must never turn it into an Internet code.
+ * A fourth word belongs to a transfer code only if all four are joined by the same dash, or if the text
+ * contains nothing else. A word that merely follows a LAN code must never turn it into an Internet code.
  */
 const DASHED_FOUR = new RegExp(
   `(?<!\\d)(\\d{4})(?:${GAP})?([a-z]+)(?<dash>\\p{Pd})${WRAP}([a-z]+)\\k<dash>${WRAP}([a-z]+)\\k<dash>${WRAP}([a-z]+)`,
   'gu'
 )
 const ONLY_FOUR = /^\s*(\d{4})[^a-z\d]{0,3}([a-z]+)([^a-z\d]{1,3})([a-z]+)\3([a-z]+)\3([a-z]+)\s*$/g
-/** Matches words that are joined by hyphens, as in a printed transfer code. A line may be wrapped after a hyphen. */
+/**
+ * Matches words that are joined by hyphens, as in a printed transfer code. A line may be wrapped after a
+ * hyphen.
+ */
 const JOINED = /\/?[a-z\d]+(?:\p{Pd}(?:\s[\s>]{0,8})?[a-z\d]+)*(?:\.[a-z\d])?/gu
 
-/** Returns the digits and words of a transfer code, ignoring case, accents, the script of the digits, and separators. */
+/**
+ * Returns the digits and words of a transfer code, ignoring case, accents, the script of the digits, and
+ * separators.
+ */
 export function codeParts(text: string): string[] {
   return plain(text).match(/\d+|[a-z]+/g) ?? []
 }
 
 /**
- * Returns the distinct transfer codes anywhere in a text. `2024 summer holiday photos` is not a code: the words must be code
- * words, apart from typos. If there is no complete code, returns an incomplete or mistyped one, if any.
+ * Returns the distinct transfer codes anywhere in a text. `2024 summer holiday photos` is not a code: the
+ * words must be code words, apart from typos. If there is no complete code, returns an incomplete or mistyped
+ * one, if any.
  */
 export function codesIn(text: string): string[] {
   const internet: string[] = []
@@ -83,7 +99,10 @@ export function isInternetCode(code: string): boolean {
   return codeParts(code).length === 5
 }
 
-/** Whether a text that should name something to download is more likely a badly mistyped transfer code than a name. */
+/**
+ * Whether a text that should name something to download is more likely a badly mistyped transfer code than a
+ * name.
+ */
 export function resemblesCode(text: string): boolean {
   if (/\.[a-z\d]{1,8}$|\//i.test(text.trim())) return false
   const parts = codeParts(text)
@@ -105,8 +124,8 @@ export function nearestCodeWord(typed: string): string | undefined {
 }
 
 /**
- * Whether a text's parts (at most six) look like a damaged transfer code: they include a number and two code words, or three code
- * words.
+ * Whether a text's parts (at most six) look like a damaged transfer code: they include a number and two code
+ * words, or three code words.
  */
 function isDamaged(parts: readonly string[]): boolean {
   const known = parts.filter(part => KNOWN.has(part)).length
@@ -117,7 +136,10 @@ function isMistyped(parts: readonly string[]): boolean {
   return parts.length === 4 && hasNumber(parts) && isDamaged(parts)
 }
 
-/** Whether a text consists of nothing but parts of a transfer code: at least three parts, or two if it contains no space. */
+/**
+ * Whether a text consists of nothing but parts of a transfer code: at least three parts, or two if it
+ * contains no space.
+ */
 function isExcerpt(parts: readonly string[], text: string): boolean {
   // A filter, a prefix or an excluded word marks a query, and camel case marks an identifier.
   if (/^[A-Za-z]*[a-z][A-Z][a-z]+$|\w:\S|\w\*(?:\s|$)|\s-\w/.test(text)) return false
@@ -182,7 +204,10 @@ function withoutZ(word: string): string {
   return word.replaceAll('z', 'y')
 }
 
-/** Whether two words differ by at most one inserted, deleted or replaced letter, or one swap of adjacent letters. */
+/**
+ * Whether two words differ by at most one inserted, deleted or replaced letter, or one swap of adjacent
+ * letters.
+ */
 function isOneTypo(a: string, b: string): boolean {
   let start = 0
   while (start < a.length && a[start] === b[start]) start++

@@ -113,7 +113,10 @@ zestfully zigzagged zillion zipping zirconium zodiac zombie zookeeper zucchini`
   .trim()
   .split(/\s/)
 
-/** Words excluded from new transfer codes: illness, death, violence, insults, and words that could offend in combination. */
+/**
+ * Words excluded from new transfer codes: illness, death, violence, insults, and words that could offend in
+ * combination.
+ */
 const AVOIDED = `
 abhorrence abnormal aggressor agonizing ammunition anxiety apnea arsonist asbestos ashamed asinine asocial
 atrocious badass bazooka buddhist caucasian cesspool democrat deranged droppings dwarfism dyslexia ecstasy
@@ -124,7 +127,10 @@ mortuary mugshot nastiness natives neoliberal obituary obnoxious opium pantyhose
 psychopath revolver savage sedative segregator siamese smelliness suffocate synagogue syringes underwear
 urologist virus widow wifeless womb wound yiddish zealot`
 
-/** Returns the words used to generate codes. Receivers still accept all of `CODE_WORDS`, which earlier versions use. */
+/**
+ * Returns the words used to generate codes. Receivers still accept all of `CODE_WORDS`, which earlier
+ * versions use.
+ */
 export function codeGenerationWords(): string[] {
   return [...new Set(CODE_WORDS).difference(new Set(AVOIDED.split(/\s/)))]
 }

@@ -3,16 +3,22 @@
  */
 
 const SCHEME = 'p2pnode-group:'
-/** Matches a pasted invitation, which a mail program may have wrapped and quoted, even at the hyphen in its prefix. */
+/**
+ * Matches a pasted invitation, which a mail program may have wrapped and quoted, even at the hyphen in its
+ * prefix.
+ */
 const PASTED = /p2pnode-[\s>]{0,8}group(?::|%(?:25)?3A)([\w\s>-]{0,8192})/i
 /** Matches an invitation that was copied without its prefix: a base64url string longer than any file name. */
 const BODY = /(?<![\w-])[\w-]{256}[\w\s>-]{0,8192}|^[\s>]*(?:[\w-]{60,255}\s[\s>]*){4}[\w\s>-]{0,8192}/
-/** Matches an invitation in output, even inside a URL. Never matches a quote or backslash, so JSON stays valid. */
+/**
+ * Matches an invitation in output, even inside a URL. Never matches a quote or backslash, so JSON stays
+ * valid.
+ */
 const IN_OUTPUT = /(p2pnode-\s?group(?::|%3A))[\w-]+/gi
 
 /**
- * Returns the invitation in a text. The result may include line breaks and trailing words, because only its checksum shows where
- * it ends.
+ * Returns the invitation in a text. The result may include line breaks and trailing words, because only its
+ * checksum shows where it ends.
  */
 export function invitationIn(text: string): string | undefined {
   const body = PASTED.exec(text)?.[1] ?? (/[A-Z]/.test(text) ? BODY.exec(text)?.[0] : undefined)

@@ -1,11 +1,15 @@
 /**
- * Finds share links and cids in text, as mail and chat deliver them: wrapped, quoted, escaped, and among other words.
+ * Finds share links and cids in text, as mail and chat deliver them: wrapped, quoted, escaped, and among
+ * other words.
  */
 
 const SCHEME = /(?<![a-z\d]|name=)p2pe?:(?=$|\S|[\s>]{1,8}(?:baf|Qm))/gi
 /** Matches a percent-encoded share link inside the URL of a mail filter or a redirect. */
 const ENCODED = /p2pe?%(?:25)?3A[\w%.~+*!()'-]*/gi
-/** Matches the start of a cid or an IPFS address. Skips a `cid:` filter, and a cid with an extension, which is a file name. */
+/**
+ * Matches the start of a cid or an IPFS address. Skips a `cid:` filter, and a cid with an extension, which is
+ * a file name.
+ */
 const CID =
   /(?:ipfs:\/*|(?:https?:\/\/[^\s/?#]{1,255})?\/?\bipfs\/|https?:\/\/(?=\w{1,64}\.ipfs\.)|(?<![\w/.:=-])(?=(?:baf[ky][a-z2-7]{4}|BAF[KY][A-Z2-7]{4}|Qm\w{20})\w{0,64}(?!\w|\.\w)))/g
 /** Matches a search filter, which makes the text a query rather than a cid to download. */
@@ -21,7 +25,10 @@ const MAX_LINE = 100
 /** The maximum number of whitespace-separated pieces per link. The longest link is 32 KiB. */
 const MAX_PIECES = 1_000
 
-/** Returns the distinct links in a text or, if it has none, its cids and IPFS addresses. The results may be damaged. */
+/**
+ * Returns the distinct links in a text or, if it has none, its cids and IPFS addresses. The results may be
+ * damaged.
+ */
 export function linksIn(typed: string): string[] {
   // Shells decode the byte order mark of a UTF-16 file, as PowerShell writes it, to U+FFFD.
   const text = typed
@@ -41,7 +48,9 @@ export function linksIn(typed: string): string[] {
   return [...new Set(links)]
 }
 
-/** Rejoins a share link that line wrapping has split into pieces, and drops the words that follow the link. */
+/**
+ * Rejoins a share link that line wrapping has split into pieces, and drops the words that follow the link.
+ */
 function unwrapped(pieces: readonly string[]): string {
   // Some programs turn `+` into a space.
   const parts = pieces.map((piece, i) =>

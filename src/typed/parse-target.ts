@@ -6,7 +6,8 @@ import { invitationIn } from './invitation-text.ts'
 import { linksIn } from './link-text.ts'
 
 /**
- * The maximum number of characters that are scanned for links and secrets: enough for an email containing the longest share link.
+ * The maximum number of characters that are scanned for links and secrets: enough for an email containing the
+ * longest share link.
  */
 const MAX_CHARS = 64 * 1024
 /** The length of a 32-byte key in base64url. */
@@ -18,15 +19,16 @@ const FLAG = /\s--(bootstrap|rendezvous)[\s=]+["']?([^\s"']+)/g
 const LINK_PART =
   /(?:^|[\s+&?])(?:(?:key|check)(?:=|%3D)[\w-]{20}|p=\/?(?:ip[46]|dns)|restricted=1)|[+&](?:size|name)=|\w:\/\//i
 /**
- * Matches strings that may be key material. Below 24 characters, random text is indistinguishable from a name. A string with an
- * extension counts as a name, as does a short path segment.
+ * Matches strings that may be key material. Below 24 characters, random text is indistinguishable from a
+ * name. A string with an extension counts as a name, as does a short path segment.
  */
 const LONG_RUN = /(?<![\w-])(?:[\w-]{40,}|(?<![/\\])[\w-]{24,}(?![/\\]))(?![\w-]|\.\w)/g
 /** Matches the typical parts of a file name: a word with a vowel near its start, a number, or a separator. */
 const NAME_PART = /(?:[A-Z]|(?<![a-zA-Z\d]))(?=[a-z]{0,2}[aeiouy]|(?<=[AEIOU]))[a-z]{2,}|\d{3,}|[-_]/g
 
 /**
- * - `invitation`, `encrypted`, `link`, `code`: `text` is that item alone, and may be damaged. A cid counts as a link.
+ * - `invitation`, `encrypted`, `link`, `code`: `text` is that item alone, and may be damaged. A cid counts as
+ *   a link.
  * - `fragment`: part of a link, a key or an invitation, or the URL of something else
  * - `row`, `rows`: numbers in the last list: `3`, `1,4,7-9`
  * - `download`: `download:ID/PATH`, a file that a download wrote
@@ -41,7 +43,10 @@ export type Target = { text: string } & (
   | { kind: 'words'; peer: string; path: string }
 )
 
-/** Parses the text of a field that also accepts queries. Only `words` and numbers may be sent to peers, or put into a URL. */
+/**
+ * Parses the text of a field that also accepts queries. Only `words` and numbers may be sent to peers, or put
+ * into a URL.
+ */
 export function parseQueryOrTarget(typed: string): Target {
   const text = typed.trim()
   if (text === '') return { kind: 'nothing', text }
@@ -72,8 +77,8 @@ export function resemblesSecret(typed: string): boolean {
 }
 
 /**
- * Parses the text of a field that names something to fetch. Text that looks like a transfer code but is not valid is treated as a
- * mistyped code.
+ * Parses the text of a field that names something to fetch. Text that looks like a transfer code but is not
+ * valid is treated as a mistyped code.
  */
 export function parseTarget(typed: string): Target {
   const target = parseQueryOrTarget(typed)
@@ -115,8 +120,8 @@ function secretIn(text: string): Target | undefined {
 }
 
 /**
- * Returns the substrings that look like base64url: they mix upper and lower case and, unlike names, are not mostly words and
- * numbers.
+ * Returns the substrings that look like base64url: they mix upper and lower case and, unlike names, are not
+ * mostly words and numbers.
  */
 function keyMaterialIn(text: string): string[] {
   return (text.match(LONG_RUN) ?? []).filter(run => {

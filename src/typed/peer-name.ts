@@ -8,8 +8,8 @@ export interface NamedPeer {
 }
 
 /**
- * Returns the distinct peers that match a PeerId, `nickname~7f3k`, `~7f3k` or `nickname`. Case matters only if a nickname matches
- * exactly. A PeerId is tried first, because peers choose their nicknames.
+ * Returns the distinct peers that match a PeerId, `nickname~7f3k`, `~7f3k` or `nickname`. Case matters only
+ * if a nickname matches exactly. A PeerId is tried first, because peers choose their nicknames.
  */
 export function peersNamed<Peer extends NamedPeer>(typed: string, peers: readonly Peer[]): Peer[] {
   const text = typed.trim().normalize()

@@ -44,8 +44,8 @@ export interface ValueSummary {
 
 export interface WireAggregateQuery {
   /**
-   * The aggregate query's id: the first 16 bytes of the sha2-256 of its nonce and names, in hex. The receiver computes it; it is
-   * not sent.
+   * The aggregate query's id: the first 16 bytes of the sha2-256 of its nonce and names, in hex. The receiver
+   * computes it; it is not sent.
    */
   id: string
   /** 16 random bytes chosen by the requester. */
@@ -53,8 +53,8 @@ export interface WireAggregateQuery {
   /** 1 to MAX_AGGREGATE_NAMES names. Answers list their value summaries in this order. */
   names: string[]
   /**
-   * The number of hops that the aggregate query travelled before it reached this message's sender; 0 if the sender is the
-   * requester.
+   * The number of hops that the aggregate query travelled before it reached this message's sender; 0 if the
+   * sender is the requester.
    */
   hops: number
   /** The time that the receiver has to send its answer, counted from the aggregate query's arrival, in ms. */
@@ -77,9 +77,10 @@ export interface Subtotal {
 }
 
 /**
- * The reason why the nodes behind a link may be missing from the answer. At the remote end: `silent` (timed out), `gone`
- * (disconnected), `declined` (overloaded), `bad` (sent an invalid answer). At the local end, which did not send the aggregate
- * query: `unsent` (rate limit), `too-far` (hop limit), `no-time` (no time left).
+ * The reason why the nodes behind a link may be missing from the answer. At the remote end: `silent` (timed
+ * out), `gone` (disconnected), `declined` (overloaded), `bad` (sent an invalid answer). At the local end,
+ * which did not send the aggregate query: `unsent` (rate limit), `too-far` (hop limit), `no-time` (no time
+ * left).
  */
 export type LinkFailure = (typeof FAILURES)[number]
 
@@ -114,7 +115,10 @@ const STATEMENT_RULES: FrameRules<pb.Statement> = {
 const FAILURES = ['silent', 'gone', 'declined', 'bad', 'unsent', 'too-far', 'no-time'] as const
 const REASONS = ['counted', 'over-rate', 'busy'] as const
 
-/** A domain-separation prefix, so that no other signature by the same key is valid for a node's value summaries. */
+/**
+ * A domain-separation prefix, so that no other signature by the same key is valid for a node's value
+ * summaries.
+ */
 const SIGNED_PREFIX = new TextEncoder().encode('/p2pnode/aggregate/1.0.0\n')
 
 const { queryId: id, peer } = form
@@ -157,7 +161,10 @@ const MESSAGE = form.oneOf<AggregateMessage, pb.AggregateMessage>({
   declined: form.record({ id, reason: form.enumOf(REASONS) })
 })
 
-/** @throws WireError `too-long` with the field `frame` if the contributions do not fit; use `answerBytes` to check in advance */
+/**
+ * @throws WireError `too-long` with the field `frame` if the contributions do not fit; use `answerBytes` to
+ * check in advance
+ */
 export const [encodeAggregateMessage, decodeAggregateMessage] = codecOf(
   pb.AggregateMessage,
   MESSAGE,
@@ -195,7 +202,10 @@ export function decodeValueSummaries(bytes: Uint8Array): ValueSummary[] {
   return figures.map(summary => summaryFromWire(summary, MAX_NODE_VALUES))
 }
 
-/** Returns an upper bound on a contribution's size in an answer, in bytes. A PeerId's text is longer than its binary form. */
+/**
+ * Returns an upper bound on a contribution's size in an answer, in bytes. A PeerId's text is longer than its
+ * binary form.
+ */
 export function contributionBytes({ peer, statement }: SignedContribution): number {
   return peer.length + statement.length + SIGNATURE_BYTES + 16
 }
@@ -213,7 +223,8 @@ function summaryBytes({ sum, min, max }: ValueSummary): number {
 }
 
 function checkAnswer({ contributions, subtotal }: SubtreeAnswer): void {
-  // An empty answer is invalid, because a node always includes its own contribution or counts itself in the subtotal.
+  // An empty answer is invalid, because a node always includes its own contribution or counts itself in the
+  // subtotal.
   if (contributions.length === 0 && subtotal === null) {
     throw new WireError({ code: 'out-of-range', field: 'contributions', limit: 1 })
   }

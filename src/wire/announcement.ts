@@ -5,7 +5,10 @@ import { codecOf } from './frame.ts'
 import * as pb from './generated/catalog.js'
 import { MAX_ANNOUNCEMENT_BYTES, MAX_DELTA_ENTRIES, MAX_ENVELOPE_BYTES } from './limits.ts'
 
-/** The `baseSeq` of changes to an empty catalog. A head's `seq` is a timestamp, so legacy nodes find no such base, and pull. */
+/**
+ * The `baseSeq` of changes to an empty catalog. A head's `seq` is a timestamp, so legacy nodes find no such
+ * base, and pull.
+ */
 export const EMPTY_BASE_SEQ = 1
 
 /** A provider's message on the pubsub topic: its new catalog head, and the changes since an earlier head. */
@@ -13,8 +16,8 @@ export interface Announcement {
   /** The signed envelope of the new catalog head. */
   head: Uint8Array
   /**
-   * The `seq` of the catalog head that the announced changes apply to. If 0, no changes are included, and the receiver pulls the
-   * catalog pages that it lacks.
+   * The `seq` of the catalog head that the announced changes apply to. If 0, no changes are included, and the
+   * receiver pulls the catalog pages that it lacks.
    */
   baseSeq: number
   added: Entry[]
@@ -32,8 +35,8 @@ const ANNOUNCEMENT = form.record<Announcement, pb.Announcement>(
 )
 
 /**
- * @throws WireError `too-many` or `too-long` if the delta is too large for the topic; the announcement is then sent with
- *   `baseSeq` 0 and no delta
+ * @throws WireError `too-many` or `too-long` if the delta is too large for the topic; the announcement is
+ *   then sent with `baseSeq` 0 and no delta
  */
 export const [encodeAnnouncement, decodeAnnouncement] = codecOf(
   pb.Announcement,

@@ -1,6 +1,7 @@
 /**
- * Multibase base32 (`b`, lower case, no padding), the text form of a CIDv1. multiformats builds the text character by character,
- * which V8 stores as a 1,500-byte rope per cid. This encoder produces a flat string, in a third of the time.
+ * Multibase base32 (`b`, lower case, no padding), the text form of a CIDv1. multiformats builds the text
+ * character by character, which V8 stores as a 1,500-byte rope per cid. This encoder produces a flat string,
+ * in a third of the time.
  */
 const PREFIX = 'b'
 const ALPHABET = Buffer.from('abcdefghijklmnopqrstuvwxyz234567', 'latin1')

@@ -24,19 +24,22 @@ export interface HeadNotice {
 }
 
 /**
- * A message of the catalog protocol. If `kept` is set, it concerns the catalogs that a group stores for its offline members.
- * `wantsKept` requests the heads of all those catalogs.
+ * A message of the catalog protocol. If `kept` is set, it concerns the catalogs that a group stores for its
+ * offline members. `wantsKept` requests the heads of all those catalogs.
  */
 export type CatalogMessage =
-  /** Unsolicited: catalog heads that are new to the sender. Has no response. `last` ends the first exchange on a link. */
+  /**
+   * Unsolicited: catalog heads that are new to the sender. Has no response. `last` ends the first exchange on
+   * a link.
+   */
   | { type: 'heads'; heads: HeadNotice[]; last?: true; kept?: true; wantsKept?: true }
   /** Request: the page list of a provider's newest catalog head. Response: `page-list`, or `unknown`. */
   | { type: 'get-page-list'; provider: PeerKey; kept?: true }
   /** `hashes`: all page hashes in order, hex; sha2-256 over them is the head's `pagesRoot`. */
   | { type: 'page-list'; envelope: Uint8Array; hashes: string[] }
   /**
-   * Requests catalog pages by hex hash. Response: a `page` for each page that is still stored, in request order, then `end`.
-   * `single` lists other providers whose one-page catalogs are also requested.
+   * Requests catalog pages by hex hash. Response: a `page` for each page that is still stored, in request
+   * order, then `end`. `single` lists other providers whose one-page catalogs are also requested.
    */
   | { type: 'get-pages'; provider: PeerKey; hashes: string[]; single?: PeerKey[]; kept?: true }
   /** One catalog page, in the bytes that its provider encoded. */
@@ -77,8 +80,8 @@ const MESSAGE = form.oneOf<CatalogMessage, pb.CatalogMessage>({
 })
 
 /**
- * Catalog heads that exceed one frame must be sent as several messages. Heads and pages are left encoded; their own decoders
- * validate them.
+ * Catalog heads that exceed one frame must be sent as several messages. Heads and pages are left encoded;
+ * their own decoders validate them.
  */
 export const [encodeCatalogMessage, decodeCatalogMessage] = codecOf(
   pb.CatalogMessage,

@@ -32,8 +32,8 @@ export interface HolePunchEndpoint {
   /** This endpoint's public address, as the relay observed it for the port that the endpoint dials from. */
   address: string
   /**
-   * Whether this endpoint is behind a symmetric NAT, which assigns a different port to each connection. If so, this endpoint does
-   * not dial.
+   * Whether this endpoint is behind a symmetric NAT, which assigns a different port to each connection. If
+   * so, this endpoint does not dial.
    */
   hasRandomPorts: boolean
 }

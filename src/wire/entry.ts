@@ -11,7 +11,10 @@ export interface Entry {
   cid: string
   /** Last part of `path`. Not on the wire. */
   name: string
-  /** The share name and the path inside the share, joined with `/`, in NFC. Never a local path on the provider's machine. */
+  /**
+   * The share name and the path inside the share, joined with `/`, in NFC. Never a local path on the
+   * provider's machine.
+   */
   path: string
   /** The size, in bytes. */
   size: number
@@ -110,8 +113,8 @@ export function checkEncodablePath(path: string): void {
 const BAD_PART = /(?:^|\/)\.{0,2}(?:\/|$)|\0/
 
 /**
- * Checks that a path is relative and cannot escape the folder that it is resolved against. A backslash is an ordinary character,
- * so code that writes files on a system where it is a separator must replace it.
+ * Checks that a path is relative and cannot escape the folder that it is resolved against. A backslash is an
+ * ordinary character, so code that writes files on a system where it is a separator must replace it.
  */
 function checkPath(path: string): void {
   let depth = 1

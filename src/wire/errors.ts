@@ -6,11 +6,17 @@ export interface WireFault {
   code: 'malformed' | 'too-long' | 'too-many' | 'out-of-range' | 'unknown-message'
   /** Name of the field as in the message type; `frame` for the message as a whole. */
   field: string
-  /** The limit that was exceeded: bytes with `too-long`, items with `too-many`, the nearest bound with `out-of-range`. */
+  /**
+   * The limit that was exceeded: bytes with `too-long`, items with `too-many`, the nearest bound with
+   * `out-of-range`.
+   */
   limit?: number
 }
 
-/** Thrown for a message that violates SPEC.md. Codecs throw no other error. Match on `fault.code`, not on the text. */
+/**
+ * Thrown for a message that violates SPEC.md. Codecs throw no other error. Match on `fault.code`, not on the
+ * text.
+ */
 export class WireError extends Error {
   override readonly name = 'WireError'
   readonly fault: WireFault

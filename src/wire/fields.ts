@@ -75,7 +75,10 @@ export function hexToBytes(hex: string, field: string, length: number): Bytes {
   return multiBytes.fromHex(hex)
 }
 
-/** Returns the wire number of an enum value: its 1-based position in `words`. Such lists are therefore append-only. */
+/**
+ * Returns the wire number of an enum value: its 1-based position in `words`. Such lists are therefore
+ * append-only.
+ */
 export function encodeEnum<Word extends string>(words: readonly Word[], word: Word, field: string): number {
   return checkedInteger(words.indexOf(word) + 1, field, 1, words.length)
 }
@@ -84,7 +87,10 @@ export function decodeEnum<Word extends string>(words: readonly Word[], number: 
   return words[checkedInteger(number, field, 1, words.length) - 1] as Word
 }
 
-/** Returns a copy of `bytes`, which must have exactly this length. A view would keep the entire frame in memory. */
+/**
+ * Returns a copy of `bytes`, which must have exactly this length. A view would keep the entire frame in
+ * memory.
+ */
 export function fixedBytes(bytes: Uint8Array, field: string, length: number): Bytes {
   if (bytes.length !== length) throw new WireError({ code: 'malformed', field })
   return new Uint8Array(bytes)

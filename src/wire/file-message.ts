@@ -37,8 +37,8 @@ export interface BlockCapabilities {
   /** The client accepts `packed` responses, for the rest of the stream. */
   zstd?: boolean | undefined
   /**
-   * The client accepts the refusal `taken` (the block was sent to another peer), because it also downloads from other
-   * downloaders.
+   * The client accepts the refusal `taken` (the block was sent to another peer), because it also downloads
+   * from other downloaders.
    */
   crowd?: boolean | undefined
 }
@@ -57,15 +57,18 @@ export interface RejectedBlock {
 
 export type FileRequest =
   /**
-   * Requests the inner hash tree nodes of `root` from the root down, breadth first. Response: `node` for each, then `end`.
-   * `slots` requests only the folder shard at that path; a server may ignore it.
+   * Requests the inner hash tree nodes of `root` from the root down, breadth first. Response: `node` for
+   * each, then `end`. `slots` requests only the folder shard at that path; a server may ignore it.
    */
   | { type: 'get-manifest'; id: number; root: string; slots?: readonly number[] | undefined }
-  /** Requests the server's block bitmap, from block `first` (a multiple of HAVE_WINDOW_BLOCKS). Response: `have`. */
+  /**
+   * Requests the server's block bitmap, from block `first` (a multiple of HAVE_WINDOW_BLOCKS). Response:
+   * `have`.
+   */
   | { type: 'get-have'; id: number; root: string; first: number }
   /**
-   * Requests blocks of `root` by index, each at most once. Response: `block` or `refused` for each, in request order. `skip`: the
-   * number of bytes of the first block that the client already has.
+   * Requests blocks of `root` by index, each at most once. Response: `block` or `refused` for each, in
+   * request order. `skip`: the number of bytes of the first block that the client already has.
    */
   | ({
       type: 'get-blocks'
@@ -75,13 +78,13 @@ export type FileRequest =
       skip?: number | undefined
     } & BlockCapabilities)
   /**
-   * Requests single-block files. Response: `block` or `refused` for each, in request order; the `block` field is the index in
-   * `roots`.
+   * Requests single-block files. Response: `block` or `refused` for each, in request order; the `block` field
+   * is the index in `roots`.
    */
   | ({ type: 'get-leaves'; id: number; roots: string[] } & BlockCapabilities)
   /**
-   * Subscribes to the server's progress, on a dedicated stream. Response: `pieces` whenever the server has more, or `end` when it
-   * has everything.
+   * Subscribes to the server's progress, on a dedicated stream. Response: `pieces` whenever the server has
+   * more, or `end` when it has everything.
    */
   | { type: 'watch'; id: number; root: string }
   /** Requests the peers that have or are downloading `root`. Response: `sources`. */
@@ -90,7 +93,10 @@ export type FileRequest =
   | { type: 'cancel'; id: number; rejected?: RejectedBlock | undefined }
 
 export type FileResponse =
-  /** `length` raw bytes of an inner node follow the frame. `restricted`: the server shares the file only with specific peers. */
+  /**
+   * `length` raw bytes of an inner node follow the frame. `restricted`: the server shares the file only with
+   * specific peers.
+   */
   | {
       type: 'node'
       id: number
@@ -98,7 +104,9 @@ export type FileResponse =
       restricted?: boolean | undefined
       private?: boolean | undefined
     }
-  /** Leaf `block` has `length` bytes; all but the first `skip` follow the frame. `restricted`: as in `node`. */
+  /**
+   * Leaf `block` has `length` bytes; all but the first `skip` follow the frame. `restricted`: as in `node`.
+   */
   | ({
       type: 'block'
       id: number
@@ -108,8 +116,8 @@ export type FileResponse =
       restricted?: boolean | undefined
     } & FileAttributes)
   /**
-   * `length` bytes follow the frame. They decompress to `unpacked` bytes of complete responses, the first of which is for request
-   * `id`.
+   * `length` bytes follow the frame. They decompress to `unpacked` bytes of complete responses, the first of
+   * which is for request `id`.
    */
   | { type: 'packed'; id: number; length: number; unpacked: number }
   /** The pieces that the server has obtained, out of `total` pieces. */
@@ -118,7 +126,10 @@ export type FileResponse =
   | { type: 'have'; id: number; first: number; bits: Uint8Array; total: number }
   | { type: 'sources'; id: number; sources: KnownSource[] }
   | { type: 'end'; id: number }
-  /** Refuses only `block` if that is set, and otherwise the entire request. `position`: the 1-based queue position, with `busy`. */
+  /**
+   * Refuses only `block` if that is set, and otherwise the entire request. `position`: the 1-based queue
+   * position, with `busy`.
+   */
   | { type: 'refused'; id: number; reason: FileRefusal; block?: number; position?: number }
 
 export type FileMessage = FileRequest | FileResponse

@@ -25,7 +25,10 @@ import {
   UNREADABLE_PATH_HASH_BYTES
 } from './limits.ts'
 
-/** The reasons for returning no folder version. Each is encoded on the wire as the 1-based position in the list. */
+/**
+ * The reasons for returning no folder version. Each is encoded on the wire as the 1-based position in the
+ * list.
+ */
 const REASONS = ['current', 'unknown', 'unavailable', 'ambiguous'] as const
 export type NoNewerVersionReason = (typeof REASONS)[number]
 
@@ -39,7 +42,10 @@ export interface FolderIdWithAuthor extends FolderId {
   author: PeerKey
 }
 
-/** The remote folders that a node syncs into one of its shared folders. Followers request this list to detect sync loops. */
+/**
+ * The remote folders that a node syncs into one of its shared folders. Followers request this list to detect
+ * sync loops.
+ */
 export interface UpstreamFolders {
   folders: FolderIdWithAuthor[]
   isComplete: boolean
@@ -58,7 +64,10 @@ export const RUN_ID_BYTES = 8
 export const INBOX_RECEIPT_HASH_BYTES = 8
 export const MAX_RETAINED_CIDS_PER_PAGE = 1_000
 
-/** One run of the author's node (from start to stop), and the sequence number of that run's last change to a share. */
+/**
+ * One run of the author's node (from start to stop), and the sequence number of that run's last change to a
+ * share.
+ */
 export interface RunCheckpoint {
   run: string
   seq: number
@@ -71,46 +80,55 @@ export interface FolderVersion extends FolderId {
   issuedAt: number
   restricted: boolean
   /**
-   * Hex hashes of the paths that are unavailable at the author, each covering its subtree. They are missing from `root`, but not
-   * deleted.
+   * Hex hashes of the paths that are unavailable at the author, each covering its subtree. They are missing
+   * from `root`, but not deleted.
    */
   unreadable: string[]
   /**
-   * The runs of the author's node (from start to stop) that changed the share, newest first. Nodes of versions up to 0.3.0 send
-   * none.
+   * The runs of the author's node (from start to stop) that changed the share, newest first. Nodes of
+   * versions up to 0.3.0 send none.
    */
   history?: RunCheckpoint[] | undefined
 }
 
 export interface VersionRequest {
   author: PeerKey
-  /** The folder. Until its first version is known, the folder is identified by the cid and name in its share link. */
+  /**
+   * The folder. Until its first version is known, the folder is identified by the cid and name in its share
+   * link.
+   */
   folder: FolderId | FolderByName
   /** The sequence number of the folder version that the sender has; 0 for none. */
   after: number
   /** Whether the receiver may delay its response until there is a newer folder version. */
   wait: boolean
   /**
-   * The signed envelope of folder version `after`, so that an author that has lost its sequence counter can continue above that
-   * number.
+   * The signed envelope of folder version `after`, so that an author that has lost its sequence counter can
+   * continue above that number.
    */
   held?: Uint8Array | undefined
-  /** The maximum number of `unreadable` hashes that the sender accepts. Default: DEFAULT_MAX_UNREADABLE_PATHS. */
+  /**
+   * The maximum number of `unreadable` hashes that the sender accepts. Default: DEFAULT_MAX_UNREADABLE_PATHS.
+   */
   maxUnreadable?: number | undefined
   /**
-   * Asks which remote folders the receiver syncs into this folder, in order to detect sync loops. No folder version is returned.
+   * Asks which remote folders the receiver syncs into this folder, in order to detect sync loops. No folder
+   * version is returned.
    */
   trace?: boolean | undefined
   /**
-   * Set by the creator of an inbox folder to confirm which submitted files it has stored: their concatenated hashes. The message
-   * is then a receipt, not a request.
+   * Set by the creator of an inbox folder to confirm which submitted files it has stored: their concatenated
+   * hashes. The message is then a receipt, not a request.
    */
   stored?: Uint8Array | undefined
-  /** Sent by a follower to the folder's author: the number of files that the follower still has and the author has lost. */
+  /**
+   * Sent by a follower to the folder's author: the number of files that the follower still has and the author
+   * has lost.
+   */
   kept?: number | undefined
   /**
-   * Sent by the author to recover lost files. Requests this 1-based page of the cids that the receiver still has from its oldest
-   * folder version newer than `after`.
+   * Sent by the author to recover lost files. Requests this 1-based page of the cids that the receiver still
+   * has from its oldest folder version newer than `after`.
    */
   keptPage?: number | undefined
 }

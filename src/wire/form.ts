@@ -1,5 +1,6 @@
 /**
- * Declarative message codecs: each field declares its wire form and limits once, for both encoding and decoding.
+ * Declarative message codecs: each field declares its wire form and limits once, for both encoding and
+ * decoding.
  */
 import { WireError } from './errors.ts'
 import * as fields from './fields.ts'
@@ -10,7 +11,10 @@ import { MAX_ADDRESS_BYTES, MAX_NICKNAME_BYTES, QUERY_ID_BYTES } from './limits.
 export interface FieldCodec<Value, Wire> {
   toWire: (value: Value, field: string) => Wire
   fromWire: (wire: Wire, field: string) => Value
-  /** The maximum length, if the value is a list. The generated decoder enforces it before allocating the items. */
+  /**
+   * The maximum length, if the value is a list. The generated decoder enforces it before allocating the
+   * items.
+   */
   maxItems?: number | undefined
   /** The maximum lengths of nested lists, in the format that the generated decoder expects. */
   limits?: object | undefined
@@ -33,8 +37,8 @@ type Variants<Message extends { type: string }, Wire> = {
 }
 
 /**
- * Returns the codec of a message with named fields. Undefined fields are omitted, so that a decoded message equals the one that
- * was sent.
+ * Returns the codec of a message with named fields. Undefined fields are omitted, so that a decoded message
+ * equals the one that was sent.
  */
 export function record<Value, Wire>(
   forms: NoInfer<Fields<Value, Wire>>,
@@ -135,7 +139,10 @@ export function optional<Value, Wire>(
   }
 }
 
-/** Returns a codec that allows undefined, for a plain protobuf field, which is 0 or empty when the value is absent. */
+/**
+ * Returns a codec that allows undefined, for a plain protobuf field, which is 0 or empty when the value is
+ * absent.
+ */
 export function optionalAsEmpty<Value, Wire extends number | { length: number }>(
   form: FieldCodec<Value, Wire>,
   empty: NoInfer<Wire>
@@ -223,7 +230,10 @@ export const flag = {
   toWire: (value?: boolean) => value === true,
   fromWire: (wire: boolean) => wire || undefined
 }
-/** A flag that is true or absent, encoded as an `optional bool`. False is omitted, because it would take up bytes. */
+/**
+ * A flag that is true or absent, encoded as an `optional bool`. False is omitted, because it would take up
+ * bytes.
+ */
 export const optionalFlag = { toWire: trueOrAbsent, fromWire: trueOrAbsent }
 export const count = symmetric(fields.checkedCount)
 export const uint32 = integer(0, fields.MAX_UINT32)

@@ -17,7 +17,10 @@ export interface FrameRules<T> {
   /** The name used in errors. */
   field: string
   maxBytes: number
-  /** The maximum list lengths, in protons' format: `list` for a list's own items, `list$` for the lists nested in them. */
+  /**
+   * The maximum list lengths, in protons' format: `list` for a list's own items, `list$` for the lists nested
+   * in them.
+   */
   lists?: DecodeOptions<T>['limits']
 }
 
@@ -33,7 +36,10 @@ export function parseFrame<T>(codec: GeneratedCodec<T>, bytes: Uint8Array, rules
   }
 }
 
-/** Encodes a message whose fields have been validated. Throws `too-long` if the result exceeds the frame limit. */
+/**
+ * Encodes a message whose fields have been validated. Throws `too-long` if the result exceeds the frame
+ * limit.
+ */
 export function writeFrame<T>(
   codec: GeneratedCodec<T>,
   message: Partial<T>,

@@ -23,12 +23,15 @@ import { HASH_BYTES } from './limits.ts'
 export const INVITATION_SCHEME = 'p2pnode-group:'
 export const MAX_GROUP_NAME_BYTES = 256
 export const MAX_INVITATION_ADDRESSES = 8
-/** The maximum number of invitations that a founder can issue, and therefore the maximum length of a removal list. */
+/**
+ * The maximum number of invitations that a founder can issue, and therefore the maximum length of a removal
+ * list.
+ */
 export const MAX_INVITATIONS = 1_000
 export const MAX_REMOVAL_LIST_BYTES = 40 * 1024
 /**
- * The maximum number of lists of removed members. A group has several only if its founder signed one after restoring an older
- * backup.
+ * The maximum number of lists of removed members. A group has several only if its founder signed one after
+ * restoring an older backup.
  */
 export const MAX_REMOVAL_LISTS = 4
 /** The limit for the first frame, which comes from a peer that has not yet proved its membership. */
@@ -155,8 +158,9 @@ export function formatInvitation({
 }
 
 /**
- * Returns the decoded body of an invitation. The checksum shows where a wrapped link ends and any following words begin. @throws
- * WireError
+ * Returns the decoded body of an invitation. The checksum shows where a wrapped link ends and any following
+ * words begin.
+ * @throws WireError
  */
 function invitationBody(text: string): Buffer {
   let link = ''

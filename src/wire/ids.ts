@@ -1,6 +1,6 @@
 /**
- * Content ids and PeerIds: bytes on the wire, text everywhere else. Each id has one canonical binary form and one canonical text
- * form. Other encodings are rejected, because one id could otherwise count as two.
+ * Content ids and PeerIds: bytes on the wire, text everywhere else. Each id has one canonical binary form and
+ * one canonical text form. Other encodings are rejected, because one id could otherwise count as two.
  */
 import { hash } from 'node:crypto'
 import { base58btc } from 'multiformats/bases/base58'
@@ -38,8 +38,8 @@ export function cidFromBytes(bytes: Uint8Array, field = 'cid'): string {
 }
 
 /**
- * Returns the 32 bytes that assign an entry to a catalog page: the cid's digest, or sha2-256 of the cid if its digest has another
- * length.
+ * Returns the 32 bytes that assign an entry to a catalog page: the cid's digest, or sha2-256 of the cid if
+ * its digest has another length.
  */
 export function cidSortKey(bytes: Uint8Array): Uint8Array {
   // Copies the digest, because a `subarray` view would make V8 move these few bytes off its heap.
@@ -48,7 +48,10 @@ export function cidSortKey(bytes: Uint8Array): Uint8Array {
   return digest.length === HASH_BYTES ? digest : hash('sha256', bytes, 'buffer')
 }
 
-/** Whether a cid has the usual form: CIDv1, a one-byte codec, sha2-256. This fast path avoids parsing for nearly all cids. */
+/**
+ * Whether a cid has the usual form: CIDv1, a one-byte codec, sha2-256. This fast path avoids parsing for
+ * nearly all cids.
+ */
 function isShortCid(bytes: Uint8Array): boolean {
   return (
     bytes.length === SHORT_CID_PREFIX_BYTES + HASH_BYTES &&
@@ -73,7 +76,8 @@ function checkCid(bytes: Uint8Array, field: string): void {
 
 /** Converts a PeerId to bytes: the multihash of its key. */
 export function peerToBytes(peer: PeerKey, field = 'peer'): Bytes {
-  // Reject overlong text before decoding it. The bound is safe, because base58 encodes more than five bits per character.
+  // Reject overlong text before decoding it. The bound is safe, because base58 encodes more than five bits
+  // per character.
   if (peer.length > Math.ceil((MAX_PEER_ID_BYTES * 8) / 5)) {
     throw new WireError({ code: 'too-long', field, limit: MAX_PEER_ID_BYTES })
   }

@@ -35,24 +35,31 @@ export interface IndexHit {
 }
 
 /**
- * An index server's response to one submitted entry. `enough`: other providers already share the same content; `full`: no
- * capacity left under these words; `refused`: the server does not accept this entry or this provider.
+ * An index server's response to one submitted entry. `enough`: other providers already share the same
+ * content; `full`: no capacity left under these words; `refused`: the server does not accept this entry or
+ * this provider.
  */
 export type StoreVerdict = (typeof VERDICTS)[number]
 
 export type IndexMessage =
-  /** Looks up a word index key, given in hex. `text` is the query, or empty to request only servers closer to the key. */
+  /**
+   * Looks up a word index key, given in hex. `text` is the query, or empty to request only servers closer to
+   * the key.
+   */
   | { type: 'find'; key: string; text: string }
   /**
-   * The response to `find`. `full`: more records exist, or existed, under this key. `closer`: servers closer to the key.
-   * `providers`: contacts of the providers in `hits`.
+   * The response to `find`. `full`: more records exist, or existed, under this key. `closer`: servers closer
+   * to the key. `providers`: contacts of the providers in `hits`.
    */
   | { type: 'found'; hits: IndexHit[]; full: boolean; closer: AddressedPeer[]; providers: AddressedPeer[] }
   /** Stores the sender's entries under one of their words, or a pair of words. */
   | { type: 'store'; words: string[]; entries: Entry[]; lifeS: number; nickname: string; addresses: string[] }
   /** A verdict for each entry, in request order. */
   | { type: 'stored'; verdicts: StoreVerdict[]; closer: AddressedPeer[] }
-  /** Removes the sender's records. Without `entries`, removes all those under `words`; without `words`, removes all of them. */
+  /**
+   * Removes the sender's records. Without `entries`, removes all those under `words`; without `words`,
+   * removes all of them.
+   */
   | { type: 'withdraw'; words: string[]; entries: EntryKey[] }
   /** Sent by nodes of version 0.1.0 to hand over other providers' records. */
   | { type: 'hand-over' }
@@ -68,7 +75,9 @@ const REASONS = ['over-rate'] as const
 const MAX_CONTACTS = 1_024
 const MAX_TAKEN = 1_000_000
 
-/** Functions that return the encoded size of each part of a message in bytes, including its tag and length. */
+/**
+ * Functions that return the encoded size of each part of a message in bytes, including its tag and length.
+ */
 export const encodedPartSizes = {
   hit: (hit: IndexHit): number => sizeIn(pb.IndexHit.encode(HIT.toWire(hit, 'hits'))),
   contact: (contact: AddressedPeer): number =>
@@ -110,7 +119,10 @@ const MESSAGE = form.oneOf<IndexMessage, pb.IndexMessage>({
   declined: form.record({ reason: form.enumOf(REASONS) })
 })
 
-/** @throws WireError `too-long` with the field `frame` if the message exceeds a frame; index-packing.ts computes how much fits */
+/**
+ * @throws WireError `too-long` with the field `frame` if the message exceeds a frame; index-packing.ts
+ * computes how much fits
+ */
 export const [encodeIndexMessage, decodeIndexMessage] = codecOf(
   pb.IndexMessage,
   MESSAGE,

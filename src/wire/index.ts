@@ -1,5 +1,6 @@
 /**
- * `p2pnode/wire`: the protocol ids and codecs, for writing a peer. A codec handles one frame, without its length prefix.
+ * `p2pnode/wire`: the protocol ids and codecs, for writing a peer. A codec handles one frame, without its
+ * length prefix.
  */
 export { type AggregateMessage, decodeAggregateMessage, encodeAggregateMessage } from './aggregate-message.ts'
 export { type Announcement, decodeAnnouncement, encodeAnnouncement } from './announcement.ts'

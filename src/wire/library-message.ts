@@ -33,8 +33,8 @@ export interface FindRequest {
   cursor?: string | undefined
   limit: number
   /**
-   * Requests the matches of similar queries if this query has none, from the public shares or from all shares that the requester
-   * may see.
+   * Requests the matches of similar queries if this query has none, from the public shares or from all shares
+   * that the requester may see.
    */
   suggest?: 'public' | 'visible' | undefined
 }

@@ -37,8 +37,8 @@ export interface FolderRequest {
   /** Further paths, whose items are listed without their content. Version 0.4.0 ignores them. */
   also?: string[] | undefined
   /**
-   * If set and `path` is empty, the provider lists its newest folders instead of its shares, regardless of `depth` and `after`.
-   * Version 0.4.0 ignores this flag.
+   * If set and `path` is empty, the provider lists its newest folders instead of its shares, regardless of
+   * `depth` and `after`. Version 0.4.0 ignores this flag.
    */
   newest?: boolean | undefined
 }
@@ -57,8 +57,8 @@ export interface FolderPageItem
   /** The requester can see another share with the same name. */
   hasNamesake?: true | undefined
   /**
-   * Set if this item's share keeps its plain name, because all other shares with that name are downloads or replicas and this one
-   * is not.
+   * Set if this item's share keeps its plain name, because all other shares with that name are downloads or
+   * replicas and this one is not.
    */
   keepsName?: true | undefined
   /** Set if the item's share is a download or a replica, so the provider is not its author. */
@@ -68,7 +68,9 @@ export interface FolderPageItem
   /** The number of files in a folder that its provider has, but cannot offer now. */
   waitingFiles?: number | undefined
   tags?: Tags | undefined
-  /** Only in a response to `newest`: when most of the folder's files were first shared, in ms since the epoch. */
+  /**
+   * Only in a response to `newest`: when most of the folder's files were first shared, in ms since the epoch.
+   */
   since?: number | undefined
 }
 
@@ -141,7 +143,10 @@ export function comparePositions(a: ListPosition, b: ListPosition): number {
   return first < second ? -1 : Number(first > second)
 }
 
-/** Returns a name that distinguishes a share from others with the same name: `Music~1a2b3c4d`, or `notes~1a2b3c4d.txt` for a file. */
+/**
+ * Returns a name that distinguishes a share from others with the same name: `Music~1a2b3c4d`, or
+ * `notes~1a2b3c4d.txt` for a file.
+ */
 export function uniqueName(name: string, share: string, isFile: boolean): string {
   const dot = isFile ? name.lastIndexOf('.') : -1
   return dot > 0 ? `${name.slice(0, dot)}~${share}${name.slice(dot)}` : `${name}~${share}`

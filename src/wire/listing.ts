@@ -4,8 +4,8 @@ import { MAX_CURSOR_BYTES } from './limits.ts'
 const LISTINGS = ['whole', 'scanning', 'partial'] as const
 
 /**
- * Whether every public file of a provider has a catalog entry. `scanning`: not yet. `partial`: some exceed a limit of the
- * catalog.
+ * Whether every public file of a provider has a catalog entry. `scanning`: not yet. `partial`: some exceed a
+ * limit of the catalog.
  */
 export type ListingState = (typeof LISTINGS)[number]
 

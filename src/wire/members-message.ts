@@ -30,7 +30,10 @@ export const MAX_RECORDS_BYTES = 64 * 1024
 /** The maximum number of group folders that one device can join. */
 export const MAX_GROUP_FOLDERS = 32
 export const NONCE_BYTES = 16
-/** The maximum sizes of a group option, a member record and a folder announcement, each including its signed envelope. */
+/**
+ * The maximum sizes of a group option, a member record and a folder announcement, each including its signed
+ * envelope.
+ */
 const MAX_OPTION_BYTES = 4096
 const MAX_RECORD_BYTES = 24 * 1024
 const MAX_ANNOUNCEMENT_BYTES = 512

@@ -1,6 +1,6 @@
 /**
- * Catalog pages: the canonical encoding of up to 256 entries of one provider. Equal entries give equal bytes, so two nodes can
- * compare a page by its hash. See SPEC.md, "Pages".
+ * Catalog pages: the canonical encoding of up to 256 entries of one provider. Equal entries give equal bytes,
+ * so two nodes can compare a page by its hash. See SPEC.md, "Pages".
  */
 
 import { hash } from 'node:crypto'
@@ -19,7 +19,9 @@ const RULES: FrameRules<pb.Page> = {
   lists: { entries: MAX_PAGE_ENTRIES }
 }
 
-/** Field numbers of catalog.proto and entry.proto, with their wire type: 0 is a varint, 2 is length-delimited. */
+/**
+ * Field numbers of catalog.proto and entry.proto, with their wire type: 0 is a varint, 2 is length-delimited.
+ */
 const ENTRIES_TAG = (1 << 3) | 2
 const CID_TAG = (1 << 3) | 2
 const PATH_TAG = (2 << 3) | 2
@@ -28,8 +30,9 @@ const MIME_TAG = (4 << 3) | 2
 const MODIFIED_TAG = 5 << 3
 
 /**
- * Returns the key that assigns an entry to a page: 32 bytes for its cid (the digest), then 32 bytes for its path (sha2-256 of the
- * UTF-8). The key's bits, most significant first, are the path through the trie of pages.
+ * Returns the key that assigns an entry to a page: 32 bytes for its cid (the digest), then 32 bytes for its
+ * path (sha2-256 of the UTF-8). The key's bits, most significant first, are the path through the trie of
+ * pages.
  */
 export function pageKey(entry: EntryKey): Uint8Array {
   const cid = cidToBytes(entry.cid)
@@ -48,8 +51,8 @@ export function comparePageKeys(a: Uint8Array, b: Uint8Array): number {
 /**
  * Encodes entries as a page. The order of `entries` does not matter.
  *
- * @throws WireError for no entries or more than MAX_PAGE_ENTRIES, for duplicate keys, for an entry that peers would reject, and
- *   `too-long` for more than MAX_PAGE_BYTES: 256 paths of 4 KiB do not fit into a frame
+ * @throws WireError for no entries or more than MAX_PAGE_ENTRIES, for duplicate keys, for an entry that peers
+ *   would reject, and `too-long` for more than MAX_PAGE_BYTES: 256 paths of 4 KiB do not fit into a frame
  *
  * @param keys - the entries' page keys, if already known; computing them takes half of the encoding time
  */
@@ -58,7 +61,8 @@ export function encodePage(entries: readonly Entry[], keys?: readonly Uint8Array
   const keyed = entries.map((entry, i) => {
     checkEntry(entry)
     const { cid, path, size, mime, modified } = entry
-    // Buffer.from uses Node's pool. Allocating a separate array for each string would take longer than all the other work.
+    // Buffer.from uses Node's pool. Allocating a separate array for each string would take longer than all
+    // the other work.
     const wire = { cid: cidToBytes(cid), path: Buffer.from(path), size, mime: Buffer.from(mime), modified }
     return { wire, key: keys?.[i] ?? keyOf(wire.cid, wire.path) }
   })
@@ -67,7 +71,10 @@ export function encodePage(entries: readonly Entry[], keys?: readonly Uint8Array
   return writePage(keyed.map(({ wire }) => wire))
 }
 
-/** Decodes a page into its entries, in page order. Rejects any encoding that `encodePage` would not have produced. */
+/**
+ * Decodes a page into its entries, in page order. Rejects any encoding that `encodePage` would not have
+ * produced.
+ */
 export function decodePage(bytes: Uint8Array): Entry[] {
   const { entries: wires } = parseFrame(pb.Page, bytes, RULES)
   const entries = wires.map(entryFromWire)
@@ -79,8 +86,8 @@ export function decodePage(bytes: Uint8Array): Entry[] {
 }
 
 /**
- * Produces the same bytes as `pb.Page.encode`, in a quarter of the time. Changing one entry re-encodes its entire page, and a
- * large share does so hundreds of times in a row.
+ * Produces the same bytes as `pb.Page.encode`, in a quarter of the time. Changing one entry re-encodes its
+ * entire page, and a large share does so hundreds of times in a row.
  */
 function writePage(entries: readonly pb.Entry[]): Uint8Array {
   const lengths = entries.map(entryLength)
@@ -129,8 +136,8 @@ export function pageHash(bytes: Uint8Array): string {
 }
 
 /**
- * Returns a catalog head's `pagesRoot`: sha2-256 over the page hashes in page order. The hashes are passed as hex, and hashed as
- * raw bytes.
+ * Returns a catalog head's `pagesRoot`: sha2-256 over the page hashes in page order. The hashes are passed as
+ * hex, and hashed as raw bytes.
  */
 export function pagesRoot(hashes: readonly string[]): Uint8Array {
   return new Uint8Array(hash('sha256', hashesToBytes(hashes), 'buffer'))

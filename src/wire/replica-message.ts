@@ -23,7 +23,10 @@ export interface HolderContact {
 
 /** A status request for one replica. */
 export interface ReplicaStatusRequest extends ReplicaOrderKey {
-  /** Whether the sender relies on this replica, which extends the time for which the holder promises to store it. */
+  /**
+   * Whether the sender relies on this replica, which extends the time for which the holder promises to store
+   * it.
+   */
   renew: boolean
   /** The full list of holders, if it has changed since the receiver was last notified. */
   holders: HolderContact[]
@@ -35,7 +38,10 @@ export interface ReplicaStatusResponse {
   state: ReplicaState
   /** The number of bytes that the holder has received. */
   bytes: number
-  /** The state of the latest rehash since the holder started. Absent if the holder does not rehash for this requester. */
+  /**
+   * The state of the latest rehash since the holder started. Absent if the holder does not rehash for this
+   * requester.
+   */
   rehash?: RehashState
   /** The author's signed revocation of the replica order. Present only if `state` is `gone`. */
   revocation?: Uint8Array
@@ -59,13 +65,16 @@ export type ReplicaRefusal = (typeof REFUSALS)[number]
 
 export type ReplicaMessage =
   /**
-   * `order`: the signed replica order. `holders`: the holders that were offered the file earlier; the receiver fetches it from
-   * the last of them.
+   * `order`: the signed replica order. `holders`: the holders that were offered the file earlier; the
+   * receiver fetches it from the last of them.
    */
   | { type: 'offer'; order: Uint8Array; holders: HolderContact[] }
   | { type: 'keep'; items: ReplicaStatusRequest[] }
   | { type: 'drop'; items: ReplicaDropRequest[] }
-  /** Requests a page of the requester's replica orders and revocations. `after` is the last cid of the previous page. */
+  /**
+   * Requests a page of the requester's replica orders and revocations. `after` is the last cid of the
+   * previous page.
+   */
   | { type: 'list'; after?: string }
   /** The response to `list`, sorted by cid. An empty page is the last. */
   | { type: 'listed'; items: ReplicaOrderEnvelope[] }

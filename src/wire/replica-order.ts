@@ -25,14 +25,23 @@ export interface ReplicaOrder extends ReplicaOrderKey {
   size: number
   /** The number of replicas, not counting the author's original. */
   copies: number
-  /** Randomises placement, so that an attacker cannot pick a PeerId that would be chosen to store a given file. */
+  /**
+   * Randomises placement, so that an attacker cannot pick a PeerId that would be chosen to store a given
+   * file.
+   */
   salt: Uint8Array
-  /** The time of issue, in ms since the epoch. Increases with each replica order for one `ReplicaOrderKey`; absent counts as 0. */
+  /**
+   * The time of issue, in ms since the epoch. Increases with each replica order for one `ReplicaOrderKey`;
+   * absent counts as 0.
+   */
   issuedAt?: number | undefined
   origins?: PutOrigin[] | undefined
 }
 
-/** A path that was given to the `put` command. Replica orders with a common `pathId` are versions of that path. */
+/**
+ * A path that was given to the `put` command. Replica orders with a common `pathId` are versions of that
+ * path.
+ */
 export interface PutOrigin {
   /** Keyed hash of the path, in hex. */
   pathId: string

@@ -40,8 +40,9 @@ export interface DeliveryReceipt {
 
 export type SendMessage =
   /**
-   * Starts the key exchange. `address` is a cid derived from the public part of the transfer code. With `skipsChanged`, the
-   * requester understands `changed`. With `wantsInvitation`, it accepts nothing but an invitation to a group.
+   * Starts the key exchange. `address` is a cid derived from the public part of the transfer code. With
+   * `skipsChanged`, the requester understands `changed`. With `wantsInvitation`, it accepts nothing but an
+   * invitation to a group.
    */
   | {
       type: 'ask'
@@ -53,7 +54,10 @@ export type SendMessage =
     }
   | { type: 'share'; share: Uint8Array }
   | { type: 'tag'; tag: Uint8Array }
-  /** Describes the content being sent. If `acknowledges` is set, the sender echoes each delivery receipt that has an outcome. */
+  /**
+   * Describes the content being sent. If `acknowledges` is set, the sender echoes each delivery receipt that
+   * has an outcome.
+   */
   | ({ type: 'offer'; acknowledges?: true; introduces?: true } & SentItem)
   /** Asks a sender that `introduces` for the other receivers of the code. */
   | { type: 'join' }
@@ -65,8 +69,8 @@ export type SendMessage =
   | ({ type: 'received' } & DeliveryReceipt)
 
 /**
- * The refusal reasons. Each is encoded on the wire as the 1-based position in the list. `unknown`: this node has no outgoing
- * transfer whose code has the requested address.
+ * The refusal reasons. Each is encoded on the wire as the 1-based position in the list. `unknown`: this node
+ * has no outgoing transfer whose code has the requested address.
  */
 const REFUSALS = ['unknown', 'wrong', 'busy', 'used', 'over', 'no-invitation'] as const
 const OUTCOMES = ['saved', 'partial', 'failed', 'corrupt'] as const
@@ -128,7 +132,10 @@ const MESSAGE = form.oneOf<SendMessage, pb.SendMessage>({
 
 export const [encodeSendMessage, decodeSendMessage] = codecOf(pb.SendMessage, MESSAGE, MAX_SEND_FRAME_BYTES)
 
-/** Returns the message that ends a transfer. @param changed - the paths of the files whose modification ended it, if any */
+/**
+ * Returns the message that ends a transfer.
+ * @param changed - the paths of the files whose modification ended it, if any
+ */
 export function stopMessage(changed: readonly string[]): SendMessage {
   const [first] = changed
   if (first === undefined) return { type: 'refused', reason: 'over' }

@@ -55,7 +55,8 @@ describe('a query flood limited by hop count', () => {
       assert.deepEqual(four.found, [0, 1, 2, 3, 4])
       assert.deepEqual((await flood(net(), 0, 6)).found, [0, 1, 2, 3, 4, 5, 6])
       assert.deepEqual((await flood(net(), 2, 2)).found, [0, 1, 2, 3, 4])
-      // Outbound: one query per link. Inbound: one report per link, plus hits, which each forwarding node may batch.
+      // Outbound: one query per link. Inbound: one report per link, plus hits, which each forwarding node may
+      // batch.
       assert.equal(three.nodes, 3)
       assert.equal(four.nodes, 4)
       assert.equal(four.duplicates, 0)
@@ -95,8 +96,8 @@ describe('a query flood limited by hop count', () => {
     const { found, nodes, duplicates, truncated } = await flood(net, 0, 7)
     assert.deepEqual(found, [0, 1, 2, 3, 4, 5])
     assert.equal(nodes, 5)
-    // The two branches of the flood meet. The number of duplicates depends on which branch was faster, because a late duplicate
-    // with more hops left is forwarded.
+    // The two branches of the flood meet. The number of duplicates depends on which branch was faster,
+    // because a late duplicate with more hops left is forwarded.
     assert.ok(duplicates !== undefined && duplicates >= 1 && duplicates <= 3, `${duplicates} duplicates`)
     assert.equal(truncated, false)
   })
@@ -117,8 +118,8 @@ describe('a query flood limited by hop count', () => {
       const { found, nodes, duplicates = 0 } = await flood(net(), 0, 7)
       assert.deepEqual(found, [0, 1, 2, 3, 4])
       assert.equal(nodes, 4)
-      // There are more duplicates if an indirect route was faster than the direct link, because the direct query, with more hops
-      // left, is then forwarded too.
+      // There are more duplicates if an indirect route was faster than the direct link, because the direct
+      // query, with more hops left, is then forwarded too.
       assert.ok(duplicates >= 4 * 3 && duplicates <= 2 * 4 * 3, `${duplicates} duplicates`)
     })
 

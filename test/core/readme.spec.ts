@@ -75,7 +75,10 @@ describe('the README', function () {
     return shell.child.exitCode as number
   }
 
-  /** Runs a printed command, with its placeholder filled in. It opens no browser, and a further node gets its own data folder. */
+  /**
+   * Runs a printed command, with its placeholder filled in. It opens no browser, and a further node gets its
+   * own data folder.
+   */
   async function runHint(hint: string): Promise<void> {
     const command = hint
       .replace('ROW', '1')

@@ -14,7 +14,10 @@ function rowOf(path: string): DownloadedFileRow {
   return { ...newRow(path, path), written: { cid: cidOf('x'), size: 1, stamp: null, digests: null } }
 }
 
-/** @returns a function that searches a followed folder and lists the matching names, grouped by the block of rows read */
+/**
+ * @returns a function that searches a followed folder and lists the matching names, grouped by the block of
+ * rows read
+ */
 function follow(
   { downloadedFiles, folder, files, reshares }: ShareFixture,
   ports: Partial<DownloadedFilesPorts> = {}

@@ -1,6 +1,6 @@
 /**
- * POSIX drops the locks of a process when it closes any descriptor of the file, so only another process can tell whether a
- * data folder is still locked.
+ * POSIX drops the locks of a process when it closes any descriptor of the file, so only another process can
+ * tell whether a data folder is still locked.
  */
 import assert from 'node:assert/strict'
 import { execFile } from 'node:child_process'
@@ -15,7 +15,10 @@ import { temporaryFolder } from './files/temporary.ts'
 const MODULE = import.meta.resolve('../../src/adapters/system/data-folder.ts')
 const REFUSED = /another node.* uses the data folder/
 
-/** Returns source code for a promise that resolves to the error message, or to `opened`. The code does not close the folder. */
+/**
+ * Returns source code for a promise that resolves to the error message, or to `opened`. The code does not
+ * close the folder.
+ */
 function openScript(path: string): string {
   return `import('${MODULE}').then(m => m.openDataFolder(${JSON.stringify(path)})).then(() => 'opened', e => e.message)`
 }

@@ -1,6 +1,7 @@
 /**
- * Shares more folders than the inotify watch limit allows, then raises the limit. Prints the share's warning before and after,
- * and the polled folders, as JSON. Must run in its own user namespace, so that the limit affects no other process.
+ * Shares more folders than the inotify watch limit allows, then raises the limit. Prints the share's warning
+ * before and after, and the polled folders, as JSON. Must run in its own user namespace, so that the limit
+ * affects no other process.
  */
 
 import { writeFile } from 'node:fs/promises'

@@ -1,5 +1,6 @@
 /**
- * Tests `private.db` and the migration of a data folder to it: on a full disk, after a kill, and while another node is running.
+ * Tests `private.db` and the migration of a data folder to it: on a full disk, after a kill, and while
+ * another node is running.
  */
 import assert from 'node:assert/strict'
 import { spawn, spawnSync } from 'node:child_process'

@@ -4,7 +4,9 @@ import { ShareFixture } from './share-fixture.ts'
 
 const NFS = 0x6969
 
-/** Makes a full scan of one folder appear to take 80 s, during which the periodic check of the shares runs. */
+/**
+ * Makes a full scan of one folder appear to take 80 s, during which the periodic check of the shares runs.
+ */
 class SlowScanner extends Scanner {
   slow = ''
   scans = 0

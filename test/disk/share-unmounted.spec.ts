@@ -8,7 +8,9 @@ import { requires } from '../support/platform.ts'
 import { zeroManifest } from '../unit/content/files.ts'
 import { cidOf, onlyShare, ShareFixture } from './share-fixture.ts'
 
-/** A scanner that runs a callback in the middle of the next scan, or reports an I/O error instead of scanning. */
+/**
+ * A scanner that runs a callback in the middle of the next scan, or reports an I/O error instead of scanning.
+ */
 class FailingScanner extends Scanner {
   onFound: (() => Promise<void>) | undefined
   isBroken = false

@@ -1,5 +1,6 @@
 /**
- * The life of a share's text index: what it holds after any history, what it never reads, and when it is rebuilt or deleted.
+ * The life of a share's text index: what it holds after any history, what it never reads, and when it is
+ * rebuilt or deleted.
  */
 import assert from 'node:assert/strict'
 import { readdirSync, readFileSync } from 'node:fs'

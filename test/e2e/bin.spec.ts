@@ -180,7 +180,10 @@ describe('bin/p2pnode', () => {
   }
 
   describe("when it runs the checkout's Node.js as a child process", () => {
-    /** Runs `events` until the first event is printed, then signals the outer process and returns its exit code. */
+    /**
+     * Runs `events` until the first event is printed, then signals the outer process and returns its exit
+     * code.
+     */
     const signalled = async (signal: NodeJS.Signals) => {
       const node = new FakeNode()
       node.endless = true

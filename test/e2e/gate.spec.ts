@@ -1,5 +1,6 @@
 /**
- * Tests the CI gate (`.ci/run`) on a machine that lacks tools needed by some tests, with stubs for `npm` and `apt-get`.
+ * Tests the CI gate (`.ci/run`) on a machine that lacks tools needed by some tests, with stubs for `npm` and
+ * `apt-get`.
  */
 
 import assert from 'node:assert/strict'

@@ -47,7 +47,9 @@ describe('Nodes started on data folders written by version 0.3.0', function () {
     return events.flatMap(event => (event.type === 'hit' ? [event.path] : [])).sort()
   }
 
-  /** Returns each group folder's name and stray files, and each member's follow state and number of conflicts. */
+  /**
+   * Returns each group folder's name and stray files, and each member's follow state and number of conflicts.
+   */
   async function groupFolders(node: NodeApi): Promise<unknown[]> {
     const folders = (await node.groupFolders.list()).sort((a, b) => a.name.localeCompare(b.name))
     return folders.map(({ name, strays, members }) => [

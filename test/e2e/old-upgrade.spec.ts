@@ -1,6 +1,6 @@
 /**
- * Tests the first start on a data folder from each release. Each fixture's `offered.json` records the files that the release
- * itself shared.
+ * Tests the first start on a data folder from each release. Each fixture's `offered.json` records the files
+ * that the release itself shared.
  */
 import assert from 'node:assert/strict'
 import { cp, readdir, readFile, rm, writeFile } from 'node:fs/promises'

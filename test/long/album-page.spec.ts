@@ -1,5 +1,6 @@
 /**
- * Tests photo grids in Chromium, for a peer's folder and a group folder. Set SCREENSHOTS=FOLDER to save screenshots.
+ * Tests photo grids in Chromium, for a peer's folder and a group folder. Set SCREENSHOTS=FOLDER to save
+ * screenshots.
  */
 
 import assert from 'node:assert/strict'
@@ -115,7 +116,8 @@ describe(`the web UI for albums${chromium === undefined ? ' [skipped: no chromiu
     }
     await isUpright()
     assert.deepEqual(fullyFetched, [] as string[])
-    // The browser now decodes and rotates the small photos itself, and uses the embedded thumbnails of the large photos.
+    // The browser now decodes and rotates the small photos itself, and uses the embedded thumbnails of the
+    // large photos.
     await page.route(/v1\/thumbnail/, route =>
       route.fulfill({ status: 204, headers: { 'p2pnode-thumbnail': 'unsupported' } })
     )
@@ -298,7 +300,8 @@ describe(`the web UI for albums${chromium === undefined ? ' [skipped: no chromiu
       ['a new share', 241]
     ] as const)
       it(`resumes a drag-and-drop upload into ${into} after all connections are interrupted`, async () => {
-        // Half of the file exceeds the socket buffers, so the node has read some of it before the connections break.
+        // Half of the file exceeds the socket buffers, so the node has read some of it before the connections
+        // break.
         const size = 48_000_000
         const sockets = new Set<Socket>()
         let bytes = 0

@@ -21,7 +21,10 @@ import { CID, PEER } from '../support/api-samples.ts'
 const RUNS = 12
 /** Routes that stop the node, and are therefore skipped. */
 const STOPPING_ROUTES = /\/(leave|shutdown)$/
-/** Server errors that an isolated node may legitimately return, e.g. because no peer has the content or the node is overloaded. */
+/**
+ * Server errors that an isolated node may legitimately return, e.g. because no peer has the content or the
+ * node is overloaded.
+ */
 const EXPECTED_SERVER_ERRORS = new Set([502, 503, 504])
 
 type Responses = Record<number, z.ZodType | { content: Record<string, { schema: z.ZodType }> }>
@@ -91,7 +94,9 @@ describe('the HTTP API under fuzzing', () => {
       )
   })
 
-  /** Sends a request and returns how the response violates the API description, or undefined if it conforms. */
+  /**
+   * Sends a request and returns how the response violates the API description, or undefined if it conforms.
+   */
   async function faultOf(name: string, options: InjectOptions): Promise<string | undefined> {
     const headers = { authorization: 'Bearer a-token', ...options.headers }
     const response = await api.inject({ ...options, headers, payloadAsStream: true })

@@ -10,7 +10,10 @@ import { BIN, eventually, runCli, Testnet } from '../../src/testnet/index.ts'
 
 /** The timeout for every wait, long enough for a busy machine. */
 const WITHIN_MS = 30_000
-/** Matches control characters other than line endings, including the ESC of cursor and colour sequences (ECMA-48). */
+/**
+ * Matches control characters other than line endings, including the ESC of cursor and colour sequences
+ * (ECMA-48).
+ */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: they are what is looked for
 const CONTROL = /[\x00-\x09\x0b\x0c\x0e-\x1f\x7f]/
 

@@ -1,5 +1,6 @@
 /**
- * Runs the shell commands of docs/teaching/course.md verbatim. They use fixed ports, so they run in a network namespace.
+ * Runs the shell commands of docs/teaching/course.md verbatim. They use fixed ports, so they run in a network
+ * namespace.
  */
 import assert from 'node:assert/strict'
 import { execFile } from 'node:child_process'

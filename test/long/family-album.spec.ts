@@ -1,6 +1,6 @@
 /**
- * A family fills a shared album using only the web UI. The three nodes have no listen addresses, so they discover each other only
- * through a private DHT on loopback.
+ * A family fills a shared album using only the web UI. The three nodes have no listen addresses, so they
+ * discover each other only through a private DHT on loopback.
  */
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'

@@ -12,9 +12,15 @@ import { neighboursOf } from '../network/self-organising.ts'
 
 const SEED = Number(process.env.P2PNODE_FUZZ_SEED ?? 1)
 const ROUNDS = process.env.P2PNODE_SOAK ? 260 : 3
-/** The heap that a traced message takes according to heap snapshots, and the number of messages that a trace keeps. */
+/**
+ * The heap that a traced message takes according to heap snapshots, and the number of messages that a trace
+ * keeps.
+ */
 const TRACE = { messageBytes: 260, maxMessages: 100_000 }
-/** What the network keeps on purpose each round, according to heap snapshots: unshare rules, and a bounded cache of signed heads. */
+/**
+ * What the network keeps on purpose each round, according to heap snapshots: unshare rules, and a bounded
+ * cache of signed heads.
+ */
 const RETAINED_MIB_PER_ROUND = 0.05
 
 setFlagsFromString('--expose-gc')

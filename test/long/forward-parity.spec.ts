@@ -22,7 +22,8 @@ describe('a deterministic forward function', () => {
   afterEach(() => Testnet.stopAll())
 
   it('causes as many messages on 100 real nodes as in the simulator', async () => {
-    // Real and simulated nodes have different PeerIds, so the function ranks neighbours by their node numbers.
+    // Real and simulated nodes have different PeerIds, so the function ranks neighbours by their node
+    // numbers.
     const numbers = new Map<string, number>()
     const forward: Forward = ({ query, neighbours }) => {
       const rank = (peer: string): number =>

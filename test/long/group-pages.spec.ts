@@ -1,6 +1,6 @@
 /**
- * Tests groups and followed folders in the web UI: refusals, conflicts, roles, hostile names and accessibility (axe). Set
- * `P2PNODE_SCREENSHOTS` to a folder to save a screenshot of each view.
+ * Tests groups and followed folders in the web UI: refusals, conflicts, roles, hostile names and
+ * accessibility (axe). Set `P2PNODE_SCREENSHOTS` to a folder to save a screenshot of each view.
  */
 import assert from 'node:assert/strict'
 import { mkdir, readFile, rename, rm, symlink } from 'node:fs/promises'

@@ -238,7 +238,10 @@ async function sealed({ host }: HostileProvider, payload: Uint8Array): Promise<B
   return Uint8Array.from(await host.seal(payload, { domain: 'p2pnode-head', type: '/p2pnode/head/1' }))
 }
 
-/** Requests a provider's page list from the node, and returns the head's sequence number and envelope, and the page hashes. */
+/**
+ * Requests a provider's page list from the node, and returns the head's sequence number and envelope, and the
+ * page hashes.
+ */
 async function fetchHead(
   { host }: HostileProvider,
   provider: string

@@ -142,7 +142,8 @@ describe('a node under connection attacks', () => {
   it('accepts a new peer while over a hundred sockets stay silent or send garbage', async () => {
     const sockets: Socket[] = []
     try {
-      // The delays keep the rate below libp2p's per-second limit, which uses the real clock. Longer delays are harmless.
+      // The delays keep the rate below libp2p's per-second limit, which uses the real clock. Longer delays
+      // are harmless.
       while (sockets.length < PENDING + PER_SECOND / 2) {
         for (let i = 0; i < PER_SECOND / 2; i++) sockets.push(await silentSocket(siege.node.address))
         for (const socket of sockets.slice(-5)) socket.write(garbage(500))

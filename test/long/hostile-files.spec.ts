@@ -168,7 +168,8 @@ describe('a node that serves files to hostile clients', () => {
   it('keeps at most four of 1,000 streams opened on one connection, and still serves the first', async () => {
     const host = await siege.attacker()
     const connection = host.host.getConnections()[0]
-    // Once the first stream is open, the remote side is ready. Until then, libp2p closes a connection at ten early streams.
+    // Once the first stream is open, the remote side is ready. Until then, libp2p closes a connection at ten
+    // early streams.
     const first = await host.open(FILE, connection)
     const others = Array.from({ length: 999 }, () => host.open(FILE, connection))
     const opened = await Promise.allSettled(others)
@@ -188,7 +189,10 @@ describe('a node that fetches files from hostile servers', () => {
   after(async () => await siege[Symbol.asyncDispose]())
   afterEach(async () => await siege.endAttack())
 
-  /** Starts a hostile host that serves `offer`. It responds honestly to any request that `lie` does not handle. */
+  /**
+   * Starts a hostile host that serves `offer`. It responds honestly to any request that `lie` does not
+   * handle.
+   */
   async function server(offer: ServedFile, lie: HostileHandler = () => false): Promise<HostileHost> {
     const host = await siege.attacker()
     await host.serve(FILE, async stream => {

@@ -1,5 +1,6 @@
 /**
- * Run by hung-disks.spec.ts in its own mount namespace. A suspended FUSE server simulates a NAS that is switched off.
+ * Run by hung-disks.spec.ts in its own mount namespace. A suspended FUSE server simulates a NAS that is
+ * switched off.
  */
 import assert from 'node:assert/strict'
 import { spawn, spawnSync } from 'node:child_process'

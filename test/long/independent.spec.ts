@@ -13,7 +13,9 @@ import { dagOf, dagOfLeaves, folderOf, IndependentPeer } from '../support/indepe
 const MIB = 1024 * 1024
 const SIZES = [0, 1, MIB, MIB + 1, 5 * MIB + 7]
 const LARGE_BYTES = 1_025 * MIB + 5
-/** A file of one repeated byte, with 1,024 blocks in the first DAG node below the root and two in the second. */
+/**
+ * A file of one repeated byte, with 1,024 blocks in the first DAG node below the root and two in the second.
+ */
 const largeFile = (byte: number) => {
   const block = Buffer.alloc(MIB, byte)
   return dagOfLeaves([...Array<Buffer>(1_025).fill(block), block.subarray(0, 5)])

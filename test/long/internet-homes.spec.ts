@@ -11,7 +11,10 @@ import { sha256Of, writeNoise } from '../support/noise-file.ts'
 const LONG_WAIT = { within: 180_000 }
 /** Long enough for every connection to time out. */
 const OUTAGE_MS = 45_000
-/** The delay before a network change. Any earlier, a new sender would notice the change just by repeating its announcement. */
+/**
+ * The delay before a network change. Any earlier, a new sender would notice the change just by repeating its
+ * announcement.
+ */
 const SETTLE_MS = 20_000
 
 async function invite(founder: ProcessNode, label: string): Promise<string> {

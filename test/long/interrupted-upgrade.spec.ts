@@ -11,8 +11,8 @@ import { RELEASES, upgradeFixture, WITHIN } from '../support/old-upgrade.ts'
 import { requires } from '../support/platform.ts'
 
 /**
- * The number of changes in the data folder after which each start is killed. Each start continues the upgrade of the previous
- * start.
+ * The number of changes in the data folder after which each start is killed. Each start continues the upgrade
+ * of the previous start.
  */
 const KILLED_AFTER = [1, 4, 8, 16, 32]
 /** The steps in which free space is added until the node starts, in KiB. */

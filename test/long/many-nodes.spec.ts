@@ -101,7 +101,8 @@ describe(`${NODES} nodes`, () => {
     await folderOf(net.node(NODES - 1), 5, 'east')
     for (const node of [net.node(0), net.node(NODES - 1)])
       await eventually(async () => (await entriesOf(node)) === 6)
-    // The partition lasts until both announcements have left the gossip cache, so that only a pull can deliver them.
+    // The partition lasts until both announcements have left the gossip cache, so that only a pull can
+    // deliver them.
     await sleep(PARTITION_MS)
     assert.equal((await net.node(0).search({ text: 'east', timeoutMs: 2_000 })).hits.length, 0)
     for (const [a, b] of crossing) await net.node(b).connect(net.node(a).address)
@@ -133,7 +134,8 @@ describe('60 nodes', () => {
     await eventually(async () => assert.equal((await found({ strategy: 'flood', ttl: 1 }, 57)).length, 1))
     assert.deepEqual(await found({ strategy: 'flood', ttl: 5 }), [])
     assert.deepEqual(await found({ strategy: 'flood', ttl: 6 }), ['narwhal.txt'])
-    // The default budget does not reach all 60 nodes, but it soon reaches a node that has received the file's announcement.
+    // The default budget does not reach all 60 nodes, but it soon reaches a node that has received the file's
+    // announcement.
     await eventually(async () => assert.deepEqual(await found({}), ['narwhal.txt']))
   })
 })
@@ -153,7 +155,8 @@ describe(`${FORWARDERS} nodes${IS_SOAK ? ' @alone' : ''}`, () => {
       await sleep(1_000)
     }
 
-    // The limit equals the number of files, so a node with all entries sends no query. A stale entry shows as a wrong cid.
+    // The limit equals the number of files, so a node with all entries sends no query. A stale entry shows as
+    // a wrong cid.
     const find = async (node: TestNode): Promise<string> => {
       const { hits } = await node.search({ text: 'moving ext:txt', limit: 25, timeoutMs: 500 })
       return hits

@@ -1,6 +1,6 @@
 /**
- * Tests p2pnode as a package: built from a clean clone as npm builds a git dependency, packed by npm, and run with only its
- * declared dependencies. install.spec.ts has npm fetch them from the registry instead.
+ * Tests p2pnode as a package: built from a clean clone as npm builds a git dependency, packed by npm, and run
+ * with only its declared dependencies. install.spec.ts has npm fetch them from the registry instead.
  */
 import assert from 'node:assert/strict'
 import { execFile } from 'node:child_process'
@@ -58,7 +58,8 @@ describe('the package', function () {
     await installed.assertWorks()
     await writeFile(join(folder, 'library.js'), "await import('p2pnode'); await import('p2pnode/testnet')")
     await run(process.execPath, ['library.js'], { cwd: folder })
-    // A real old Node.js also lacks some modules and exports, whose import must not fail before the version check.
+    // A real old Node.js also lacks some modules and exports, whose import must not fail before the version
+    // check.
     const old = [(await oldNode()) ?? [process.execPath, '--require', './old.cjs']].flat()
     for (const entry of ['p2pnode', 'p2pnode/testnet']) {
       const args = [...old.slice(1), '--input-type=module', '-e', `import '${entry}'`]

@@ -1,5 +1,6 @@
 /**
- * Tests the web UI with a very large share: the rows rendered and the data fetched do not grow with the folder.
+ * Tests the web UI with a very large share: the rows rendered and the data fetched do not grow with the
+ * folder.
  */
 import assert from 'node:assert/strict'
 import { join } from 'node:path'

@@ -66,7 +66,10 @@ describe(`the web UI in a browser${chromium === undefined ? ' [skipped: no chrom
     await tab.getByRole('button', { name: 'Get a code' }).click()
   }
 
-  /** Opens the web UI without Web Locks, as over plain HTTP from another machine, which is not a secure context. */
+  /**
+   * Opens the web UI without Web Locks, as over plain HTTP from another machine, which is not a secure
+   * context.
+   */
   const openWithoutLocks = async (): Promise<Page> => {
     const page = await openPage(browser, own, faults)
     await page.context().addInitScript('delete Navigator.prototype.locks')

@@ -1,6 +1,6 @@
 /**
- * Tests TCP hole punching between two homes that share a relay, with different routers and after failures. The homes run without
- * WebRTC.
+ * Tests TCP hole punching between two homes that share a relay, with different routers and after failures.
+ * The homes run without WebRTC.
  */
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
@@ -134,7 +134,8 @@ describe(`TCP hole punching${ifRouters}`, () => {
     const first = await connects(ben, ana, PUNCHED)
     await eventually(async () => ((await ben.downloads())[0]?.bytesDone ?? 0) > 0, WITHIN)
     await net.internet.dropTcpWithHomes(0, Number(first.split('/')[4]))
-    // Replacing a connection leaves no gap. Merely detecting it as dead would leave the peer disconnected for a while.
+    // Replacing a connection leaves no gap. Merely detecting it as dead would leave the peer disconnected for
+    // a while.
     const hasChanged = async (): Promise<boolean> => (await addressOf(ana, ben)) !== first
     await eventually(hasChanged, WITHIN)
     assert.notEqual(await addressOf(ana, ben), '')

@@ -18,7 +18,10 @@ async function shareFilm(node: ProcessNode, name: string): Promise<Buffer> {
   return bytes
 }
 
-/** Searches for `name` until the first provider's `confirmed` flag equals `isConfirmed`, and returns the file's cid. */
+/**
+ * Searches for `name` until the first provider's `confirmed` flag equals `isConfirmed`, and returns the
+ * file's cid.
+ */
 async function finds(requester: ProcessNode, name: string, isConfirmed = true): Promise<string> {
   const isFound = async () => {
     const [hit] = (await requester.search(name)).hits

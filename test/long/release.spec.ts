@@ -1,5 +1,6 @@
 /**
- * Tests the portable archives, made from a built checkout. Only the archive for this machine's platform is run.
+ * Tests the portable archives, made from a built checkout. Only the archive for this machine's platform is
+ * run.
  */
 import assert from 'node:assert/strict'
 import { execFileSync, spawn, spawnSync } from 'node:child_process'
@@ -47,8 +48,8 @@ describe(`the release archive${missing.length > 0 ? ` (skipped: needs ${missing}
   after(() => folder && fs.rmSync(folder, { recursive: true }))
 
   /**
-   * Returns the release flags for a macOS Node. npm has no current Node for macOS, so an older binary is repackaged like an
-   * official archive.
+   * Returns the release flags for a macOS Node. npm has no current Node for macOS, so an older binary is
+   * repackaged like an official archive.
    */
   function nodeFlags(target: string): string[] {
     const { packages } = JSON.parse(fs.readFileSync(join(ROOT, 'package-lock.json'), 'utf8'))
@@ -63,7 +64,10 @@ describe(`the release archive${missing.length > 0 ? ` (skipped: needs ${missing}
     return ['--node', join(folder, `${top}.tar`), '--sha256', run('sha256sum', `${top}.tar`).slice(0, 64)]
   }
 
-  /** Builds the archive for `target` once, and unpacks it into a folder whose name contains spaces and an accent. */
+  /**
+   * Builds the archive for `target` once, and unpacks it into a folder whose name contains spaces and an
+   * accent.
+   */
   function unpacked(target: string): string {
     const into = join(folder, `Mis Programas é ${target}`)
     if (fs.existsSync(into)) return join(into, 'p2pnode')

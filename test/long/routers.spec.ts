@@ -1,5 +1,6 @@
 /**
- * Checks that the routers of `src/testnet` behave like home routers. Other specs test how nodes behave behind them.
+ * Checks that the routers of `src/testnet` behave like home routers. Other specs test how nodes behave behind
+ * them.
  */
 import assert from 'node:assert/strict'
 import { execFile } from 'node:child_process'
@@ -34,7 +35,10 @@ async function listen({ namespace }: LanHost): Promise<AsyncDisposable> {
   }
 }
 
-/** Connects from `port` on `from` to port 4801 of `host`, and returns the response, the error code, or "silence" on timeout. */
+/**
+ * Connects from `port` on `from` to port 4801 of `host`, and returns the response, the error code, or
+ * "silence" on timeout.
+ */
 async function dial(from: LanHost, host: string, port = 0, waitMs = 60_000): Promise<string> {
   const command = [
     'netns',

@@ -1,6 +1,7 @@
 /**
- * Runs the long suite. Files that mostly wait run in parallel with CPU-bound files, so that the load stays even. Tests tagged
- * `@alone` need the whole machine and run afterwards. The files of other suites that have `@long` tests run last.
+ * Runs the long suite. Files that mostly wait run in parallel with CPU-bound files, so that the load stays
+ * even. Tests tagged `@alone` need the whole machine and run afterwards. The files of other suites that have
+ * `@long` tests run last.
  */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'

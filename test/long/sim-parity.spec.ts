@@ -1,6 +1,6 @@
 /**
- * Given the same topology, files and queries, the simulator finds the same files as 60 real nodes over TCP, and counts the same
- * messages as 60 real nodes on the memory transport.
+ * Given the same topology, files and queries, the simulator finds the same files as 60 real nodes over TCP,
+ * and counts the same messages as 60 real nodes on the memory transport.
  */
 import assert from 'node:assert/strict'
 import { mkdir, writeFile } from 'node:fs/promises'

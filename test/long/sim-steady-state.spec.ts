@@ -1,5 +1,6 @@
 /**
- * Compares the steady state that the simulator constructs directly with one that is reached step by step, in large networks.
+ * Compares the steady state that the simulator constructs directly with one that is reached step by step, in
+ * large networks.
  */
 
 import assert from 'node:assert/strict'

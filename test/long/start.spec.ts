@@ -78,8 +78,8 @@ describe('p2pnode start', function () {
   }
 
   /**
-   * Waits for a failed start, and returns its exit code and the single error on stderr. The same error must be the last line on
-   * stdout.
+   * Waits for a failed start, and returns its exit code and the single error on stderr. The same error must
+   * be the last line on stdout.
    */
   async function refused(run: ProgramRun): Promise<{ code: number | null; error: Printed }> {
     const { code } = await run.ended
@@ -140,7 +140,8 @@ describe('p2pnode start', function () {
 
     it('listens on a free port if another program is using 4801', async () => {
       await using resources = new AsyncDisposableStack()
-      // Another test's node may hold the port briefly. If it stays in use, its owner serves as the other program.
+      // Another test's node may hold the port briefly. If it stays in use, its owner serves as the other
+      // program.
       await eventually(() => occupy(4801, '0.0.0.0')).then(
         occupied => resources.use(occupied),
         () => undefined
@@ -383,8 +384,8 @@ describe('p2pnode start', function () {
 })
 
 /**
- * Returns the command prefix that makes a process subject to file permissions: empty for an ordinary user, and for root a
- * `setpriv` call that drops the capabilities to override them. Undefined if `setpriv` fails.
+ * Returns the command prefix that makes a process subject to file permissions: empty for an ordinary user,
+ * and for root a `setpriv` call that drops the capabilities to override them. Undefined if `setpriv` fails.
  */
 async function withoutPrivilege(): Promise<string[] | undefined> {
   if (process.getuid?.() !== 0) return []

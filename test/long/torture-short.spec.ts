@@ -3,8 +3,8 @@ import { torture } from '../network/torture.ts'
 import { smallDiskSkipReason } from '../network/torture-disk.ts'
 
 /**
- * Seeds that together cover every kind of source and disk fault; torture.spec.ts uses other seeds. The seeds of a row run
- * concurrently, because they mostly wait.
+ * Seeds that together cover every kind of source and disk fault; torture.spec.ts uses other seeds. The seeds
+ * of a row run concurrently, because they mostly wait.
  */
 const SEEDS = [
   [3, 5, 6, 10],

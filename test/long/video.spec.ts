@@ -9,7 +9,10 @@ import { LENGTH_MS, makeFilm } from '../support/film.ts'
 import { perTest } from '../support/per-test.ts'
 
 const MIB = 1024 * 1024
-/** The getter's download rate: twice the video's bitrate, but far too slow to finish the download during the test. */
+/**
+ * The getter's download rate: twice the video's bitrate, but far too slow to finish the download during the
+ * test.
+ */
 const BYTES_PER_SECOND = MIB
 /** A seek position near the end of the video, in seconds. */
 const JUMP_TO_S = 55

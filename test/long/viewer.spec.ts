@@ -1,5 +1,6 @@
 /**
- * Tests a viewer account that opens a node's web UI remotely. A second loopback address stands in for another machine.
+ * Tests a viewer account that opens a node's web UI remotely. A second loopback address stands in for another
+ * machine.
  */
 import assert from 'node:assert/strict'
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'

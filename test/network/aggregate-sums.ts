@@ -8,7 +8,9 @@ import { eventually, line, Testnet } from '../../src/testnet/index.ts'
 /** Returns the values that node `i` holds. */
 const heldBy = (i: number): string[] => [`${i}.${i}5`, `-1${'0'.repeat(i % 25)}`, `0.${'0'.repeat(i)}1`]
 
-/** Asserts that in each topology the sum is exact, whichever node is queried, and costs two messages per link. */
+/**
+ * Asserts that in each topology the sum is exact, whichever node is queried, and costs two messages per link.
+ */
 export async function assertSumsAsLinksAreAdded(nodes: number, timeoutMs: number): Promise<void> {
   await using net = await Testnet.start({ nodes, topology: line }, async ({ nodes }) => {
     await Promise.all(nodes.map(node => node.addValues(undefined, heldBy(node.index))))

@@ -1,5 +1,6 @@
 /**
- * Tests aggregate queries on networks of real nodes: results are exact, count each node once, and cost two messages per link.
+ * Tests aggregate queries on networks of real nodes: results are exact, count each node once, and cost two
+ * messages per link.
  */
 import assert from 'node:assert/strict'
 import { writeFile } from 'node:fs/promises'
@@ -11,7 +12,10 @@ import { encodeSearchMessage } from '../../src/wire/search-message.ts'
 import { HostileHost } from '../support/hostile-host.ts'
 import { aggregateMessagesSent, assertSumsAsLinksAreAdded } from './aggregate-sums.ts'
 
-/** A query timeout in ms that exceeds the test timeout, so that an answer proves that the query did not wait for it. */
+/**
+ * A query timeout in ms that exceeds the test timeout, so that an answer proves that the query did not wait
+ * for it.
+ */
 const AMPLE_MS = 120_000
 
 /** Node options for networks in which a hostile host connects over TCP. */
@@ -145,7 +149,8 @@ describe('an aggregate query to a network with failures', () => {
     await using silent = await HostileHost.start()
     await silentNeighbour(silent, net.node(1))
     await eventually(async () => (await net.node(1).status()).neighbours === 2)
-    // On a busy machine node 1 may itself be late. An incomplete answer is not cached, so the query can be retried.
+    // On a busy machine node 1 may itself be late. An incomplete answer is not cached, so the query can be
+    // retried.
     await eventually(async () => {
       const query = { op: 'count', name: 'nodes', timeoutMs: 3_000 } as const
       const { nodes, missing, failedLinks, elapsedMs } = await net.node(0).aggregate(query)
@@ -165,7 +170,10 @@ describe('an aggregate query to a network with failures', () => {
   })
 })
 
-/** Makes `host` a neighbour of `node` that reads aggregate queries and never responds. `asked` resolves when it has received one. */
+/**
+ * Makes `host` a neighbour of `node` that reads aggregate queries and never responds. `asked` resolves when
+ * it has received one.
+ */
 async function silentNeighbour(host: HostileHost, node: TestNode): Promise<{ asked: Promise<void> }> {
   const { promise: asked, resolve } = Promise.withResolvers<void>()
   await host.serve(SEARCH_PROTOCOL, async link => {

@@ -1,5 +1,6 @@
 /**
- * Tests the node features behind the picture grid: reading the start of a peer's file, and listing a group folder.
+ * Tests the node features behind the picture grid: reading the start of a peer's file, and listing a group
+ * folder.
  */
 import assert from 'node:assert/strict'
 import { mkdir, writeFile } from 'node:fs/promises'

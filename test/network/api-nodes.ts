@@ -20,7 +20,10 @@ export class Caller {
     this.token = token
   }
 
-  /** Sends an authenticated request. A path without a leading slash is relative to /api/v1. A string body is sent as a file. */
+  /**
+   * Sends an authenticated request. A path without a leading slash is relative to /api/v1. A string body is
+   * sent as a file.
+   */
   fetch(method: string, path: string, body?: object | string): Promise<Response> {
     const isFile = typeof body === 'string'
     return fetch(new URL(path, `${this.url}/api/v1/`), {

@@ -9,7 +9,10 @@ import { writeNoise } from '../support/noise-file.ts'
 
 const MIB = 1024 * 1024
 
-/** Counts the queries that a node has received. Each reveals the cid or the words that a peer is searching for. */
+/**
+ * Counts the queries that a node has received. Each reveals the cid or the words that a peer is searching
+ * for.
+ */
 async function queriesReceived(node: TestNode): Promise<number> {
   const { search = {} } = await node.stats()
   return (search['query-answered'] ?? 0) + (search['query-unreadable'] ?? 0)

@@ -1,6 +1,6 @@
 /**
- * A test network: a server behind nginx, configured as in the server guide; a campus network that can reach only tinyproxy; and a
- * home network.
+ * A test network: a server behind nginx, configured as in the server guide; a campus network that can reach
+ * only tinyproxy; and a home network.
  */
 import { execFile, spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'

@@ -73,8 +73,8 @@ export async function startNetOf(world: World): Promise<TimedNet> {
 }
 
 /**
- * Runs queries of each class on both networks and compares their costs. Returns the number of messages that the real nodes sent,
- * by kind.
+ * Runs queries of each class on both networks and compares their costs. Returns the number of messages that
+ * the real nodes sent, by kind.
  */
 export async function compareCosts(
   world: World,
@@ -97,7 +97,8 @@ function compare(
   { events, sent: all, confirmations, finds }: SearchOutcome,
   simulated: ReturnType<QueryRun['run']>
 ): void {
-  // Real nodes check their deadlines periodically, so a report may arrive just before a ping that the simulator sends.
+  // Real nodes check their deadlines periodically, so a report may arrive just before a ping that the
+  // simulator sends.
   const { have, has: _, ping, pong, ...messages } = simulated.costs.messages
   const sent = all.filter(({ type }) => type !== 'ping' && type !== 'pong')
   assert.deepEqual(
@@ -117,7 +118,10 @@ function compare(
   assert.deepEqual(done.stages.map(costOf), simulated.stages.map(costOf), what)
 }
 
-/** Returns a stage report without its elapsed time, which differs because real nodes check their deadlines only periodically. */
+/**
+ * Returns a stage report without its elapsed time, which differs because real nodes check their deadlines
+ * only periodically.
+ */
 function costOf({ elapsedMs: _, ...cost }: StageReport) {
   return cost
 }

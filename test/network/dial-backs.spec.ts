@@ -1,6 +1,6 @@
 /**
- * Tests refused dial-back requests. Accepted ones are tested in long/reachability.spec.ts, where public addresses stay inside the
- * test network.
+ * Tests refused dial-back requests. Accepted ones are tested in long/reachability.spec.ts, where public
+ * addresses stay inside the test network.
  */
 
 import assert from 'node:assert/strict'

@@ -13,7 +13,10 @@ function version(label: string, names: string[]): Files {
   return Object.fromEntries(names.map(name => [`Barn/${name}`, `${label} ${name}`]))
 }
 
-/** Starts downloading the folder and returns once the files in `last` are saved. A large file keeps the download running. */
+/**
+ * Starts downloading the folder and returns once the files in `last` are saved. A large file keeps the
+ * download running.
+ */
 async function beginBarn(net: LocalNodes, names: string[], last = names) {
   const ana = await startOwner(net, 'ana', version('old', names), SLOW)
   await change(net, ana, { 'Barn/long.bin': randomBytes(30_000_000) })

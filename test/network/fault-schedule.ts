@@ -1,8 +1,10 @@
 /**
- * A seeded schedule of faults for nodes that choose their own neighbours, with an oracle that knows what each of them should find.
+ * A seeded schedule of faults for nodes that choose their own neighbours, with an oracle that knows what each
+ * of them should find.
  *
- * The bootstrap node dies first. Two nodes have wrong clocks, two are undialable, one has a slow line, and one drops or corrupts a
- * tenth of its messages. Each round has churn (stops, kills, pauses, and cuts in one or both directions), then a split into halves, and ends by removing all files.
+ * The bootstrap node dies first. Two nodes have wrong clocks, two are undialable, one has a slow line, and
+ * one drops or corrupts a tenth of its messages. Each round has churn (stops, kills, pauses, and cuts in one
+ * or both directions), then a split into halves, and ends by removing all files.
  */
 import assert from 'node:assert/strict'
 import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises'
@@ -43,7 +45,10 @@ interface Folder {
 
 export class FaultSchedule implements AsyncDisposable {
   readonly net: Testnet
-  /** How many files the oracle expected searches to find, how many it expected to be absent, and the verified downloads. */
+  /**
+   * How many files the oracle expected searches to find, how many it expected to be absent, and the verified
+   * downloads.
+   */
   readonly checked = { due: 0, withdrawn: 0, downloads: 0 }
   readonly #random: Random
   readonly #roles: Roles
@@ -134,7 +139,10 @@ export class FaultSchedule implements AsyncDisposable {
     while (this.#away.size > 0) await this.#comeBack()
   }
 
-  /** Nobody searches or downloads across the cut, because that would dial the other half and hide a failure to heal. */
+  /**
+   * Nobody searches or downloads across the cut, because that would dial the other half and hide a failure to
+   * heal.
+   */
   async #split(): Promise<void> {
     await this.#verifyDownloads()
     await this.net.sleep(GRACE.networkMs)
@@ -200,7 +208,8 @@ export class FaultSchedule implements AsyncDisposable {
   /** Only starts a download. It must finish by itself, although the wait for it may time out or be killed. */
   async #download(): Promise<void> {
     const { undialable, faulty } = this.#roles
-    // In memory, there is no relay through which an undialable owner could be asked to dial back. A liar is rightly banned.
+    // In memory, there is no relay through which an undialable owner could be asked to dial back. A liar is
+    // rightly banned.
     const folder = this.#pick(
       this.#folders.filter(({ isWithdrawn, owner }) => !isWithdrawn && !undialable.includes(owner))
     )

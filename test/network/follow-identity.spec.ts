@@ -12,8 +12,8 @@ const UNRECORDED = cidText('dag-pb', sha256(Buffer.from('an earlier version')))
 const { signal } = new AbortController()
 
 /**
- * Returns the link in the format of version 0.2.0, without its folder. `cid` substitutes a version that the author has not
- * recorded.
+ * Returns the link in the format of version 0.2.0, without its folder. `cid` substitutes a version that the
+ * author has not recorded.
  */
 function withoutFolder(text: string, cid?: string): string {
   const { folder: _, ...link } = parsePastedLink(text)

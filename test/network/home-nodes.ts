@@ -86,7 +86,10 @@ export class HomeNodes implements AsyncDisposable {
     return new HomeNodes(await Internet.create(options), await mkdtemp(join(tmpdir(), 'p2pnode-homes-')))
   }
 
-  /** Starts a node at the given location, bootstrapped from `friend`. Reusing a name restarts that node with its data. */
+  /**
+   * Starts a node at the given location, bootstrapped from `friend`. Reusing a name restarts that node with
+   * its data.
+   */
   async start(
     location: NodeLocation,
     name: string,

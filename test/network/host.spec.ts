@@ -70,7 +70,8 @@ describe('the libp2p host', () => {
     const connection = await ann.dial(bob.getMultiaddrs())
     // A dial can resolve before the other side has registered the connection.
     await eventually(() => bob.getConnections(ann.peerId).length > 0)
-    // Pings can overlap: a stock libp2p peer pings every connection every 10 s, and the DHT pings contacts that may be dead.
+    // Pings can overlap: a stock libp2p peer pings every connection every 10 s, and the DHT pings contacts
+    // that may be dead.
     await Promise.all([
       ...Array.from({ length: 3 }, () => ann.services.ping.ping(bob.peerId)),
       ...Array.from({ length: 3 }, () => bob.services.ping.ping(ann.peerId))

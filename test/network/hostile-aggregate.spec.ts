@@ -22,7 +22,9 @@ import * as pb from '../../src/wire/generated/aggregate.js'
 import { frameOf, garbage, type HostileHost, type RawStream } from '../support/hostile-host.ts'
 import { Siege } from './siege.ts'
 
-/** A timeout longer than the test's own, in ms, so that an answer proves that the query did not wait for it. */
+/**
+ * A timeout longer than the test's own, in ms, so that an answer proves that the query did not wait for it.
+ */
 const AMPLE_MS = 120_000
 
 const summaryOf = (text: string): ValueSummary => {

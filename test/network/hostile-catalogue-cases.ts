@@ -21,7 +21,9 @@ const MINUTE_MS = 60_000
 /** The varint of -1, as proto3 encodes a negative int64. */
 const MINUS_ONE = Uint8Array.from([0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x01])
 
-/** Returns a page with one entry whose size is the given raw varint, which may exceed the safe integer range. */
+/**
+ * Returns a page with one entry whose size is the given raw varint, which may exceed the safe integer range.
+ */
 function entryOfSize(size: Uint8Array): Bytes {
   const { cid, path } = rawEntry('bait/size.bin')
   const fields = [Uint8Array.from([0x0a, cid.length]), cid, Uint8Array.from([0x12, path.length]), path]
@@ -137,7 +139,9 @@ export const REFUSED: Array<{
   }
 ]
 
-/** Invalid responses to a page pull under a valid head, each with the counters that the node should increment. */
+/**
+ * Invalid responses to a page pull under a valid head, each with the counters that the node should increment.
+ */
 export const BAD_PAGES: Array<{
   name: string
   counts: Counts

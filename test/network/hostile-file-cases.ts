@@ -18,8 +18,8 @@ export const blocks = (id: number, root: string, ...list: number[]): Uint8Array 
 const wire = (message: Partial<pb.FileMessage>): Uint8Array => frameOf(pb.FileMessage.encode(message))
 
 /**
- * Invalid client requests, each with its expected counters and strikes. `root` names a file with two blocks, of 1 MiB and 151,424
- * bytes.
+ * Invalid client requests, each with its expected counters and strikes. `root` names a file with two blocks,
+ * of 1 MiB and 151,424 bytes.
  */
 export const BAD_REQUESTS: Array<{
   name: string
@@ -322,7 +322,10 @@ export function randomServedFile(size: number, seed: number): ServedFile {
   return { bytes, manifest: buildManifest(digests, size) }
 }
 
-/** Returns a 16 TiB file of identical blocks, whose manifest has 870 MB of nodes that cost the sender nothing to produce. */
+/**
+ * Returns a 16 TiB file of identical blocks, whose manifest has 870 MB of nodes that cost the sender nothing
+ * to produce.
+ */
 export function hugeFile(): { root: string; nodes: () => Iterable<Uint8Array> } {
   const nodeOf = (links: number, link: NodeLink): Uint8Array =>
     encodeInnerNode(Array.from({ length: links }, () => link))

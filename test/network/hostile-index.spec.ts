@@ -180,7 +180,8 @@ describe('the distributed word index with a hostile peer', () => {
       const before = await strikes()
       await serverResponding(bytes)
       await siege.node.search({ text: 'elsewhere', strategy: 'index' })
-      // The holder may also have received store requests and responded in the same way, so there may be several strikes.
+      // The holder may also have received store requests and responded in the same way, so there may be
+      // several strikes.
       await eventually(async () => (await strikes()) > before, { ...WITHIN, what: 'a strike' })
     })
   }

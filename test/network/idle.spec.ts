@@ -5,7 +5,10 @@ import { perTest } from '../support/per-test.ts'
 
 const NODES = 6
 const LINK = { delayMs: 50, rate: 125_000 }
-/** Gossipsub fires two; the checks of connections, addresses and the data folder three; slower timers about two. */
+/**
+ * Gossipsub fires two; the checks of connections, addresses and the data folder three; slower timers about
+ * two.
+ */
 const MAX_TIMERS_PER_SECOND = 7.5
 
 /** Lets the network settle, then counts all timers of the process for a minute. */

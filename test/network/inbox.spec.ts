@@ -11,7 +11,10 @@ const HERS = 'ana/downloads/Homework/ben'
 const HIS = 'ben/downloads/Homework/ben'
 const signal = new AbortController().signal
 
-/** Files by path. Each value is the state in Ana's list, or `own` if the file is not listed, and then the text. */
+/**
+ * Files by path. Each value is the state in Ana's list, or `own` if the file is not listed, and then the
+ * text.
+ */
 type Inbox = Record<string, string>
 
 /** Ana's inbox, which Ben has joined. */

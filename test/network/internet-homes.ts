@@ -1,5 +1,6 @@
 /**
- * Home networks behind routers, a private DHT on the only public host, and commands that run in those networks.
+ * Home networks behind routers, a private DHT on the only public host, and commands that run in those
+ * networks.
  */
 import { execFileSync } from 'node:child_process'
 import { mkdtemp, rm } from 'node:fs/promises'

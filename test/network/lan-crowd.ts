@@ -1,6 +1,6 @@
 /**
- * Measures the cost of mDNS discovery among many nodes on one machine. Run `lan-crowd.ts NODES SECONDS` in a separate network
- * namespace. Prints one line of JSON.
+ * Measures the cost of mDNS discovery among many nodes on one machine. Run `lan-crowd.ts NODES SECONDS` in a
+ * separate network namespace. Prints one line of JSON.
  */
 
 import { createSocket } from 'node:dgram'
@@ -32,7 +32,10 @@ export interface CrowdCost {
 /** The connection timeout, in ms. It is long because all nodes share one thread. */
 const CONNECT_MS = 300_000
 const NEIGHBOURS = 6
-/** The settling time before counting starts, as a fraction of the measured time. The nodes keep connecting for a while. */
+/**
+ * The settling time before counting starts, as a fraction of the measured time. The nodes keep connecting for
+ * a while.
+ */
 const SETTLE_PART = 0.2
 
 const [nodes, seconds] = process.argv.slice(2).map(Number) as [number, number]

@@ -36,7 +36,10 @@ export function skipWithoutLan(): void {
   })
 }
 
-/** Measures the packets and peer store writes per node while `nodes` nodes on one machine run mDNS discovery for `seconds`. */
+/**
+ * Measures the packets and peer store writes per node while `nodes` nodes on one machine run mDNS discovery
+ * for `seconds`.
+ */
 export async function crowdCost(nodes: number, seconds: number): Promise<CrowdCost> {
   // Two measurements may run concurrently, so each gets its own LAN number.
   await using lan = await Lan.create({ hosts: 1, number: nodes })
@@ -97,8 +100,8 @@ export class LanNodes {
 }
 
 /**
- * Returns the time at which `node` last reported the peer as a new neighbour, in ms since the epoch. Undefined if the peer is not
- * a neighbour now.
+ * Returns the time at which `node` last reported the peer as a new neighbour, in ms since the epoch.
+ * Undefined if the peer is not a neighbour now.
  */
 export function joinedAt(node: ProcessNode, { peerId }: ProcessNode): number | undefined {
   const events = node.run.lines.map(line => JSON.parse(line) as { type: string; peerId?: string; at: number })
@@ -124,8 +127,8 @@ export async function assertFindsFile(requester: ProcessNode, owner: ProcessNode
 }
 
 /**
- * Starts two nodes on `net`, and asserts that they discover each other and download each other's files. The second node must see
- * the first at an address that matches `expectedAddress`.
+ * Starts two nodes on `net`, and asserts that they discover each other and download each other's files. The
+ * second node must see the first at an address that matches `expectedAddress`.
  */
 export async function assertDiscovery(net: LanNodes, expectedAddress: RegExp): Promise<void> {
   const first = await net.start(0)

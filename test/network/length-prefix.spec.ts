@@ -1,6 +1,6 @@
 /**
- * Tests an unterminated length prefix during protocol negotiation. The negotiation would also end at its timeout, so these tests
- * check the error with which the host aborts it.
+ * Tests an unterminated length prefix during protocol negotiation. The negotiation would also end at its
+ * timeout, so these tests check the error with which the host aborts it.
  */
 import assert from 'node:assert/strict'
 import { connect } from 'node:net'

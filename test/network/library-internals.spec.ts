@@ -1,6 +1,7 @@
 /**
- * Tests every private member or undocumented behaviour of a libp2p package that an adapter relies on. Most uses would fail
- * silently, so these tests inspect unpatched hosts. Each title names the adapter to port if the test fails after an upgrade.
+ * Tests every private member or undocumented behaviour of a libp2p package that an adapter relies on. Most
+ * uses would fail silently, so these tests inspect unpatched hosts. Each title names the adapter to port if
+ * the test fails after an upgrade.
  */
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'

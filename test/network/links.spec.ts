@@ -3,7 +3,9 @@ import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { eventually, Testnet, type Topology } from '../../src/testnet/index.ts'
 
-/** A topology without connections, because a neighbour would find the file without the address in the link. */
+/**
+ * A topology without connections, because a neighbour would find the file without the address in the link.
+ */
 const unconnected: Topology = () => []
 
 describe('Share links passed between nodes that do not know each other', () => {

@@ -89,7 +89,10 @@ export class LocalNodes implements AsyncDisposable {
     return texts
   }
 
-  /** Starts a node that bootstraps from `neighbours`. It reuses the data folder of any earlier node called `name`. */
+  /**
+   * Starts a node that bootstraps from `neighbours`. It reuses the data folder of any earlier node called
+   * `name`.
+   */
   async start(
     name: string,
     neighbours: RunningNode[] = [],
@@ -112,7 +115,10 @@ export class LocalNodes implements AsyncDisposable {
     return running
   }
 
-  /** Starts a node with a command line, and connects it to `peers`: by default, all running nodes that have joined. */
+  /**
+   * Starts a node with a command line, and connects it to `peers`: by default, all running nodes that have
+   * joined.
+   */
   async join(
     name: string,
     options: Partial<NodeOptions> = {},

@@ -31,7 +31,9 @@ export function moveMachine(internet: Internet, home: number, to: NetworkLocatio
   )
 }
 
-/** Simulates a router restart: it drops its NAT mappings, and assigns different ports at the same IP address. */
+/**
+ * Simulates a router restart: it drops its NAT mappings, and assigns different ports at the same IP address.
+ */
 export function restartRouter(internet: Internet, home: number): void {
   sh(
     hubOf(internet, home),

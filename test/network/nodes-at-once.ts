@@ -1,6 +1,6 @@
 /**
- * Starts the given number of nodes concurrently on the default listen addresses, and prints the addresses of each. This is a
- * separate program so that it can run in a network namespace.
+ * Starts the given number of nodes concurrently on the default listen addresses, and prints the addresses of
+ * each. This is a separate program so that it can run in a network namespace.
  */
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'

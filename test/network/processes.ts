@@ -1,6 +1,6 @@
 /**
- * Nodes started as users start them: each is a separate process that may be killed at any time, and has one or two bootstrap
- * peers.
+ * Nodes started as users start them: each is a separate process that may be killed at any time, and has one
+ * or two bootstrap peers.
  */
 import assert from 'node:assert/strict'
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
@@ -16,8 +16,8 @@ const COMMON = 'postcard'
 const CITIES = ['aarhus', 'bergen', 'cadiz', 'dover', 'evora', 'fez', 'genoa', 'haifa', 'izmir', 'jaffa']
 
 /**
- * The time allowed for the network to form in any start order, in ms: the maximum redial backoff (15 s) plus the time to connect
- * and synchronise.
+ * The time allowed for the network to form in any start order, in ms: the maximum redial backoff (15 s) plus
+ * the time to connect and synchronise.
  */
 const JOIN_MS = 45_000
 
@@ -110,7 +110,9 @@ async function allKnown(nodes: Nodes, count: number): Promise<void> {
   await Promise.all(nodes.alive.map(isKnown))
 }
 
-/** Asserts that every running node finds the file of every other node by its unique word, and downloads it. */
+/**
+ * Asserts that every running node finds the file of every other node by its unique word, and downloads it.
+ */
 async function everyPairWorks(nodes: Nodes): Promise<void> {
   const pairs = nodes.alive.flatMap(node =>
     nodes.alive.filter(other => other !== node).map(other => pairWorks(node, other))
@@ -132,7 +134,10 @@ async function pairWorks(node: ProcessNode, { index, peerId }: ProcessNode): Pro
   assert.equal(await readFile(path, 'utf8'), contentOf(index))
 }
 
-/** Asserts that nodes started in any order find and download each other's files, also after `victims` are killed. */
+/**
+ * Asserts that nodes started in any order find and download each other's files, also after `victims` are
+ * killed.
+ */
 export async function survivesStartsAndKills(
   test: PerTest,
   { count, seed, victims }: { count: number; seed: number; victims: readonly number[] }

@@ -1,6 +1,6 @@
 /**
- * Tests declined hole-punch offers. The hosts have no relay with a public address, so nothing is dialled. Successful hole
- * punching is tested in system/direct-paths.spec.ts and long/punching.spec.ts.
+ * Tests declined hole-punch offers. The hosts have no relay with a public address, so nothing is dialled.
+ * Successful hole punching is tested in system/direct-paths.spec.ts and long/punching.spec.ts.
  */
 import assert from 'node:assert/strict'
 import { noise } from '@libp2p/noise'

@@ -19,7 +19,10 @@ export interface Churn {
   left: number
   isolation: 'memory' | 'process'
   seed: number
-  /** The interval between kills, in ms. If undefined, each kill waits until all files are fully replicated again. */
+  /**
+   * The interval between kills, in ms. If undefined, each kill waits until all files are fully replicated
+   * again.
+   */
   killEveryMs?: number
 }
 

@@ -1,6 +1,6 @@
 /**
- * Hosts in separate private subnets, joined by a router without NAT. Multicast does not cross it, and it silently drops packets
- * for unknown addresses.
+ * Hosts in separate private subnets, joined by a router without NAT. Multicast does not cross it, and it
+ * silently drops packets for unknown addresses.
  */
 import assert from 'node:assert/strict'
 import { mkdir, readFile, writeFile } from 'node:fs/promises'
@@ -50,7 +50,10 @@ export async function assertFollows(follower: ProcessNode, owner: ProcessNode, n
   await eventually(async () => (await readFile(join(path, name), 'utf8')) === name, WITHIN)
 }
 
-/** Asserts that two nodes which know only a third can use each other's files, also after restarts without the third. */
+/**
+ * Asserts that two nodes which know only a third can use each other's files, also after restarts without the
+ * third.
+ */
 export async function assertJoinsAcrossRouter(net: LanNodes, { inGroup = false } = {}): Promise<void> {
   const server = await net.start(0)
   if (inGroup) await server.group.create('class')

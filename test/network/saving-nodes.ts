@@ -15,7 +15,10 @@ export const SLOW = { rates: { upload: 200_000, peerUpload: null, download: null
 /** File contents by path. */
 export type Files = Record<string, string>
 
-/** Returns two tracks for each album. Their content depends only on `rip` and the album's folder name, without any " (…)" suffix. */
+/**
+ * Returns two tracks for each album. Their content depends only on `rip` and the album's folder name, without
+ * any " (…)" suffix.
+ */
 export function tracks(rip: string, ...albums: string[]): Files {
   return Object.fromEntries(
     albums.flatMap(album =>

@@ -1,6 +1,6 @@
 /**
- * Runs every pair of saving operations, with one step between them, and reports where the folders are and who can see them. It uses
- * only the released API, so that it also runs in the checkout of an earlier release.
+ * Runs every pair of saving operations, with one step between them, and reports where the folders are and who
+ * can see them. It uses only the released API, so that it also runs in the checkout of an earlier release.
  */
 import assert from 'node:assert/strict'
 import { relative, sep } from 'node:path'
@@ -10,12 +10,18 @@ import { change, startOwner } from './saving-nodes.ts'
 
 const OPERATIONS = ['get', 'parents', 'update', 'follow'] as const
 const STEPS = ['nothing', 'cancel', 'unshare', 'restrict', 'restart'] as const
-/** The second operation names the same folder, its corrected version, or another student's project from the same template. */
+/**
+ * The second operation names the same folder, its corrected version, or another student's project from the
+ * same template.
+ */
 export const SECOND_FOLDERS = ['same', 'corrected', 'other'] as const
 
 type Operation = (typeof OPERATIONS)[number]
 
-/** Returns `FIRST STEP SECOND: FIRST_PATH > SECOND_PATH [its numbered files]; audiences of the first and the second main file`. */
+/**
+ * Returns `FIRST STEP SECOND: FIRST_PATH > SECOND_PATH [its numbered files]; audiences of the first and the
+ * second main file`.
+ */
 export async function savingPairs(folder: (typeof SECOND_FOLDERS)[number]): Promise<string[]> {
   const cases = OPERATIONS.flatMap(first =>
     STEPS.flatMap(step => OPERATIONS.map(second => ({ first, step, second })))

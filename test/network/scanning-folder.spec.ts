@@ -3,7 +3,10 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { eventually } from '../../src/testnet/index.ts'
 import { type LocalNode, LocalNodes } from './local-nodes.ts'
 
-/** Starts an owner that lists two files of Trip, whose hashes are cached, and is paused before hashing the third. */
+/**
+ * Starts an owner that lists two files of Trip, whose hashes are cached, and is paused before hashing the
+ * third.
+ */
 async function startScan(nodes: LocalNodes): Promise<LocalNode> {
   const owner = await nodes.join('ana')
   const trip = nodes.path('Trip')

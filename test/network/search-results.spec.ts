@@ -20,7 +20,10 @@ const numbered = (count: number, name: (i: number) => string) =>
 const tracks = (count: number, folder: string, ending = 'txt') =>
   numbered(count, i => `${folder}/${i} tune.${ending}`)
 
-/** Writes and shares `paths`. By default, files with the same name have the same content; `contentOf` overrides that. */
+/**
+ * Writes and shares `paths`. By default, files with the same name have the same content; `contentOf`
+ * overrides that.
+ */
 async function share(
   net: LocalNodes,
   node: LocalNode,

@@ -246,7 +246,10 @@ describe('a transfer code', function () {
   })
 })
 
-/** Returns a random source that yields `numbers` for the words and numbers of the first code, and random values after that. */
+/**
+ * Returns a random source that yields `numbers` for the words and numbers of the first code, and random
+ * values after that.
+ */
 function scriptedRandom(numbers: number[]): Random {
   return {
     next: () => Math.random(),

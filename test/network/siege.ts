@@ -95,7 +95,9 @@ export class Siege implements AsyncDisposable {
     return (await of.stats())[part] ?? {}
   }
 
-  /** Runs `attack`, and waits until the counters of `part` have grown by exactly the amounts in `expected`. */
+  /**
+   * Runs `attack`, and waits until the counters of `part` have grown by exactly the amounts in `expected`.
+   */
   async expectCounts(part: string, expected: Counts, attack: () => Promise<unknown>): Promise<void> {
     const before = await this.counts(part)
     await attack()
@@ -112,7 +114,10 @@ export class Siege implements AsyncDisposable {
     return (await this.node.peers()).some(({ peerId, neighbour }) => peerId === host.peerId && neighbour)
   }
 
-  /** Asserts that both nodes still work, and stops the attackers. Transfers are slow, so only every fourth call tests them. */
+  /**
+   * Asserts that both nodes still work, and stops the attackers. Transfers are slow, so only every fourth
+   * call tests them.
+   */
   async endAttack(): Promise<void> {
     if (this.#endedAttacks++ % 4 === 0) await this.assertUnharmed()
     else
@@ -134,8 +139,9 @@ export class Siege implements AsyncDisposable {
   }
 
   /**
-   * Returns the cid of `name`, found by a flood to the neighbours of `requester`: a hit from the cached catalog would prove
-   * nothing. Retries, because on a busy machine a one-hop flood can time out before the response arrives.
+   * Returns the cid of `name`, found by a flood to the neighbours of `requester`: a hit from the cached
+   * catalog would prove nothing. Retries, because on a busy machine a one-hop flood can time out before the
+   * response arrives.
    */
   async #findAtNeighbour(requester: TestNode, name: string): Promise<string> {
     const owner = name === HONEST ? this.honest : this.node

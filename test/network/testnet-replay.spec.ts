@@ -1,5 +1,6 @@
 /**
- * The law of replay: in virtual time, one seed produces one trace, whatever a script does with the documented API.
+ * The law of replay: in virtual time, one seed produces one trace, whatever a script does with the documented
+ * API.
  */
 import assert from 'node:assert/strict'
 import { createHook } from 'node:async_hooks'
@@ -14,7 +15,9 @@ const RUNS = Number(process.env.P2PNODE_REPLAY_RUNS ?? 2)
 const NODES = [0, 1, 2, 3]
 const RANDOM_STEPS = 5
 
-/** Runs a random script, and returns a line for each message and for each step's outcome. Even seeds use LANs. */
+/**
+ * Runs a random script, and returns a line for each message and for each step's outcome. Even seeds use LANs.
+ */
 async function traceOf(seed: number, isEveryStep = false): Promise<string[]> {
   const random = seededRandom(seed)
   const pick = <T>(items: readonly T[]) => items[Math.floor(random.next() * items.length)] as T

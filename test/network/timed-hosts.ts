@@ -1,7 +1,7 @@
 /**
- * Hosts on the memory transport that search in virtual time. Real links carry real bytes, one message at a time, and each message
- * is sent once its link's latency has elapsed. Results therefore do not depend on the machine's speed, and no forwarded query
- * overtakes another by chance.
+ * Hosts on the memory transport that search in virtual time. Real links carry real bytes, one message at a
+ * time, and each message is sent once its link's latency has elapsed. Results therefore do not depend on the
+ * machine's speed, and no forwarded query overtakes another by chance.
  */
 
 import { setImmediate as others } from 'node:timers/promises'
@@ -32,8 +32,8 @@ import { openProtocols } from '../support/open-protocols.ts'
 import type { Edge } from '../unit/search/flood/virtual-network.ts'
 
 /**
- * The time between queries, in ms. It is long enough for all state from earlier queries to expire, e.g. rate limits and verdicts
- * about peers.
+ * The time between queries, in ms. It is long enough for all state from earlier queries to expire, e.g. rate
+ * limits and verdicts about peers.
  */
 const BETWEEN_QUERIES_MS = 2 * 60 * 60_000
 const LINK_MS = 60_000

@@ -147,7 +147,10 @@ export async function agreeOnTls({ address }: TlsHost): Promise<Socket> {
   return socket
 }
 
-/** Runs `make` with `Date.now()` fixed at `ms`, to create a certificate at another time, which may be before 1970. */
+/**
+ * Runs `make` with `Date.now()` fixed at `ms`, to create a certificate at another time, which may be
+ * before 1970.
+ */
 export async function at<T>(ms: number, make: () => Promise<T>): Promise<T> {
   const { now } = Date
   Date.now = () => ms

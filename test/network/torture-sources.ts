@@ -91,7 +91,10 @@ async function startInProcess(kind: SourceKind, file: Content, folder: string): 
   }
 }
 
-/** Starts a source in a child process that kills itself with SIGKILL once half of the file's blocks have been requested. */
+/**
+ * Starts a source in a child process that kills itself with SIGKILL once half of the file's blocks have been
+ * requested.
+ */
 async function startKilled(size: number, seed: number): Promise<Source> {
   const child = spawn(process.execPath, [...process.execArgv, SCRIPT, `${size}`, `${seed}`], {
     stdio: ['ignore', 'pipe', 'inherit']
@@ -109,8 +112,8 @@ async function startKilled(size: number, seed: number): Promise<Source> {
 }
 
 /**
- * Starts a source that serves a file from disk. The file is changed or truncated during the transfer, without the source being
- * notified.
+ * Starts a source that serves a file from disk. The file is changed or truncated during the transfer, without
+ * the source being notified.
  */
 async function fromDisk(how: 'changed' | 'truncated', file: Content, folder: string): Promise<Seed> {
   const path = join(await mkdtemp(join(folder, `${how}-`)), 'file.bin')

@@ -1,6 +1,7 @@
 /**
- * Runs transfers under injected faults, and checks three invariants: the file is either correct or absent, a failed download
- * reports its cause and can be resumed, and no temporary file exists without a download record.
+ * Runs transfers under injected faults, and checks three invariants: the file is either correct or absent, a
+ * failed download reports its cause and can be resumed, and no temporary file exists without a download
+ * record.
  */
 import assert from 'node:assert/strict'
 import { mkdir, mkdtemp, readdir, readFile, rm } from 'node:fs/promises'
@@ -135,7 +136,10 @@ function scheduleFaults(
   }
 }
 
-/** Asserts that every file with a final name has the correct content, and that every temporary file has a download record. */
+/**
+ * Asserts that every file with a final name has the correct content, and that every temporary file has a
+ * download record.
+ */
 async function assertInvariants(data: string, file: Content): Promise<void> {
   const names = (await readdir(join(data, 'files'))).filter(name => name !== 'ballast')
   const records = await readdir(join(data, 'downloads')).catch(() => [] as string[])

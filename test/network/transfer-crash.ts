@@ -17,8 +17,8 @@ const NAME = 'cargo.bin'
 /** The maximum number of bytes that may be downloaded again after a kill -9. */
 const MAX_LOSS_BYTES = 16 * MIB
 /**
- * The maximum number of duplicate bytes in the endgame, when the last blocks are requested from both sources: what one source has
- * in flight.
+ * The maximum number of duplicate bytes in the endgame, when the last blocks are requested from both sources:
+ * what one source has in flight.
  */
 const MAX_END_GAME_BYTES = 4 * MIB
 const SETTLE_MS = 60_000
@@ -56,8 +56,8 @@ class CrashFixture implements AsyncDisposable {
   }
 
   /**
-   * Starts a node that shares the test file, and waits until it is hashed. With `linked`, it shares a hard link instead of a
-   * separate copy.
+   * Starts a node that shares the test file, and waits until it is hashed. With `linked`, it shares a hard
+   * link instead of a separate copy.
    */
   async source(name: string, how: 'linked' | 'copied'): Promise<ProcessNode> {
     const path = this.copyOf(name)
@@ -116,7 +116,10 @@ function sum(numbers: readonly number[]): number {
   return numbers.reduce((total, number) => total + number, 0)
 }
 
-/** Tests a download from two sources, one of which is killed when the download is between 25% and 75% complete. */
+/**
+ * Tests a download from two sources, one of which is killed when the download is between 25% and 75%
+ * complete.
+ */
 export async function sourceDies(test: PerTest, size: number): Promise<void> {
   const fixture = test.use(await CrashFixture.open(size))
   const [victim, other] = await Promise.all([
@@ -147,7 +150,9 @@ export async function sourceDies(test: PerTest, size: number): Promise<void> {
   assert.match(sourceFor(done.sources, victim)?.state ?? '', /^left: /)
 }
 
-/** Tests a download from two sources, one of which serves a file that was changed without its node noticing. */
+/**
+ * Tests a download from two sources, one of which serves a file that was changed without its node noticing.
+ */
 export async function sourceSendsCorruptBlocks(test: PerTest, size: number): Promise<void> {
   const fixture = test.use(await CrashFixture.open(size))
   const [first, honest] = await Promise.all([
@@ -188,8 +193,8 @@ async function corrupt(path: string, size: number): Promise<void> {
 }
 
 /**
- * Tests a download whose node is killed after each of the fractions `parts`. Returns the number of bytes downloaded again after
- * each kill.
+ * Tests a download whose node is killed after each of the fractions `parts`. Returns the number of bytes
+ * downloaded again after each kill.
  */
 export async function getterDies(
   test: PerTest,
@@ -220,12 +225,14 @@ export async function getterDies(
     for (const proxy of proxies) proxy.hold()
     getter = await fixture.start('getter', { bootstrap })
     const reported = (await download(getter)).bytesDone
-    // The saved progress lags behind the part file, on a busy disk by more than the bytes that are really lost.
+    // The saved progress lags behind the part file, on a busy disk by more than the bytes that are really
+    // lost.
     assert.ok(
       reported >= bytesDone - 2 * MAX_LOSS_BYTES,
       `${reported} of ${bytesDone} bytes are told of without any source`
     )
-    // Lets through enough for the manifest but not for a block, so that `bytesDone` counts only bytes that survived the kill.
+    // Lets through enough for the manifest but not for a block, so that `bytesDone` counts only bytes that
+    // survived the kill.
     for (const proxy of proxies) proxy.hold(MIB / 2)
     const hasVerified = async (): Promise<boolean> => (await download(getter)).state === 'downloading'
     await eventually(hasVerified, { within: SETTLE_MS, what: 'a source that tells of the file' })

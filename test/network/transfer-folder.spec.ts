@@ -102,7 +102,8 @@ describe('a folder download', () => {
       await Array.fromAsync(
         getter.downloads.get({ target: parsePastedLink(folder.cid) }, { signal: AbortSignal.timeout(30_000) })
       )
-      // A client that trusts such a small size requests too much concurrently, and the server resets its stream.
+      // A client that trusts such a small size requests too much concurrently, and the server resets its
+      // stream.
       assert.equal('too-much-asked' in seed.server.drops.toJSON(), said === 1)
       await assertSame(join(getter.folder, 'files', folder.cid), files)
     }).timeout(60_000)

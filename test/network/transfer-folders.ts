@@ -19,7 +19,9 @@ import { type Content, content, type Getter } from './transfer-hosts.ts'
 
 export const MIB = 1024 * 1024
 
-/** Builds a directory of `files`. `claimedSize` overrides the size that it declares for each file, in bytes. */
+/**
+ * Builds a directory of `files`. `claimedSize` overrides the size that it declares for each file, in bytes.
+ */
 export function folderOf(files: Readonly<Record<string, Content>>, claimedSize?: number): Directory {
   return buildDirectory(
     Object.entries(files).map(([name, { bytes, manifest }]) => {

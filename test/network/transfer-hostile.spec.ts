@@ -21,7 +21,10 @@ function packed(id: number, responses: Uint8Array, unpacked = responses.length):
   ])
 }
 
-/** Servers that misbehave in different ways. Requests that a server's `answer` does not handle get an honest response. */
+/**
+ * Servers that misbehave in different ways. Requests that a server's `answer` does not handle get an honest
+ * response.
+ */
 const HOSTILE_SERVERS: Array<{
   name: string
   state: RegExp

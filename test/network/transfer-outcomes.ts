@@ -47,8 +47,8 @@ export async function received({ downloads }: Getter, bytes = 1): Promise<void> 
 }
 
 /**
- * Retries a `get` with a short timeout until it fails with `error`. The error depends on the responses received so far, and
- * the download continues after each timeout.
+ * Retries a `get` with a short timeout until it fails with `error`. The error depends on the responses
+ * received so far, and the download continues after each timeout.
  */
 export async function failsWith(attempt: () => Promise<unknown>, error: RegExp | object): Promise<void> {
   await eventually(() => assert.rejects(attempt(), error))

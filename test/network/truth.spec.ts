@@ -13,7 +13,10 @@ import { FILE, Siege } from './siege.ts'
 
 const WITHIN = { within: 30_000 }
 
-/** Makes `host` refuse every `get-have` request with `not-found`. Returns the list in which the requested roots are recorded. */
+/**
+ * Makes `host` refuse every `get-have` request with `not-found`. Returns the list in which the requested
+ * roots are recorded.
+ */
 async function denyAll(host: HostileHost): Promise<string[]> {
   const requested: string[] = []
   await host.serve(FILE, async stream => {
@@ -33,8 +36,8 @@ const entryOf = (path: string): Entry => {
 }
 
 /**
- * Responds to each query on `link` with the matching `files`, attributed to `provider`, and records the query text in
- * `requested`.
+ * Responds to each query on `link` with the matching `files`, attributed to `provider`, and records the query
+ * text in `requested`.
  */
 async function respondWithFalseHits(
   link: RawStream,
@@ -77,7 +80,8 @@ describe('a node that receives false claims about files', () => {
       (await siege.node.search({ text: 'phantom', ttl: 1 })).hits.map(({ elapsedMs }) => elapsedMs),
       [0, 0, 0]
     )
-    // The first search does not wait for the provider's responses, and on a busy machine they may arrive late.
+    // The first search does not wait for the provider's responses, and on a busy machine they may arrive
+    // late.
     await eventually(
       async () => {
         const { hits } = await siege.node.search({ text: 'phantom', ttl: 1 })

@@ -18,7 +18,9 @@ describe('An update of an earlier download', function () {
   const at = (path: string): string => join(nodes.folder, 'own', path)
   const get = (target: string, more: Partial<GetRequest> = {}) =>
     Array.fromAsync(ben.node.get({ target, ...more }, { signal }))
-  /** Returns an explicit destination, without which different folders of the same name are saved separately. */
+  /**
+   * Returns an explicit destination, without which different folders of the same name are saved separately.
+   */
   const merging = () => ({ output: `${join(nodes.folder, 'ben/downloads')}/` })
   const link = async (path: string, by = ana): Promise<string> => (await by.node.link(at(path))).link
   const cid = async (path: string): Promise<string> => (await ana.node.link(at(path))).cid

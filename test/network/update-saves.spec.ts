@@ -11,7 +11,10 @@ import { content, served, startGetter, startSeed } from './transfer-hosts.ts'
 const TEXT = 'an hour of work'
 const NAMES = ['large', 'removed', 'small']
 
-/** @param beforePlacing - called for each old file before the small files are finalized; its result is called afterwards */
+/**
+ * @param beforePlacing - called for each old file before the small files are finalized; its result is called
+ * afterwards
+ */
 async function assertKept(
   beforePlacing: (path: string) => (() => void) | undefined,
   as: 'conflict' | 'edit' = 'conflict'

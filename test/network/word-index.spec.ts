@@ -1,5 +1,6 @@
 /**
- * The word index among real nodes, in a line so long that neither the catalog nor a flood reaches from one end to the other.
+ * The word index among real nodes, in a line so long that neither the catalog nor a flood reaches from one
+ * end to the other.
  */
 import assert from 'node:assert/strict'
 import { mkdir, readFile, writeFile } from 'node:fs/promises'
@@ -43,7 +44,8 @@ describe('the distributed word index of real nodes', function () {
       for (let i = 1; i < NODES; i++) {
         await started.add([i - 1], { maxNeighbours: i < NODES - 1 ? 2 : 1 })
       }
-      // Words stay with their first holders until the next refresh, so the provider must know every server by then.
+      // Words stay with their first holders until the next refresh, so the provider must know every server by
+      // then.
       const provider = started.node(0)
       await started.node(1).connect(provider.address)
       for (const { address } of started.nodes.slice(2)) await provider.connect(address)
@@ -84,8 +86,8 @@ describe('the distributed word index of real nodes', function () {
 
   it('finds a file by one word for a node that has no neighbours and has received no catalog summary', async () => {
     await findInIndex('zanzibar')
-    // The head can be published later than the words, and a node that receives it pulls the file list. In that case, the test
-    // retries with a new node.
+    // The head can be published later than the words, and a node that receives it pulls the file list. In
+    // that case, the test retries with a new node.
     let attempt = await joinAndSearch()
     for (let left = 3; left > 0 && attempt.cached > 0; left--) attempt = await joinAndSearch()
     const { lonely: isolated, hits, done, cached } = attempt

@@ -29,7 +29,10 @@ export interface OpenApi {
   components?: { schemas?: Record<string, Schema> }
 }
 
-/** Generators, by field name, for fields whose values affect the machine or the network. These fields are never omitted. */
+/**
+ * Generators, by field name, for fields whose values affect the machine or the network. These fields are
+ * never omitted.
+ */
 export type Fixed = Readonly<Record<string, fc.Arbitrary<unknown>>>
 
 export interface Operation {
@@ -63,7 +66,10 @@ export function operationsOf({ paths, components = {} }: OpenApi, fixed: Fixed):
       return fc.oneof(...validValues, fc.constantFrom(min, max, min - 1, max + 1, 0.5))
     return fc.oneof(...validValues, word)
   }
-  /** Generates objects that have every required field. Optional fields may be missing, and a field sometimes has the wrong type. */
+  /**
+   * Generates objects that have every required field. Optional fields may be missing, and a field sometimes
+   * has the wrong type.
+   */
   const objectOf = ({ properties = {}, required = [] }: Schema): fc.Arbitrary<unknown> => {
     const fields = Object.entries(properties).map(([name, schema]) => {
       const wrongType = name in fixed ? [] : [{ weight: 1, arbitrary: fc.jsonValue({ maxDepth: 1 }) }]

@@ -1,6 +1,6 @@
 /**
- * A client written by somebody who had src/wire/SPEC.md and the .proto files, and nothing else of this project: searches, browses,
- * gets a file and announces one.
+ * A client written by somebody who had src/wire/SPEC.md and the .proto files, and nothing else of this
+ * project: searches, browses, gets a file and announces one.
  *
  * Usage: blind-client.js ADDRESS WORD ORIGINAL-FILE
  */

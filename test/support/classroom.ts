@@ -1,6 +1,6 @@
 /**
- * Child process of test/long/class.spec.ts. Starts several nodes, then runs one step on all of them for each message from the
- * parent.
+ * Child process of test/long/class.spec.ts. Starts several nodes, then runs one step on all of them for each
+ * message from the parent.
  */
 import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'

@@ -12,7 +12,10 @@ export interface CapturingContext extends ProcessContext {
   printed: { out: string; err: string }
 }
 
-/** Strips the program's path and `--data` option from suggested commands, so that they read as in the source code. */
+/**
+ * Strips the program's path and `--data` option from suggested commands, so that they read as in the source
+ * code.
+ */
 export function plainHints(text: string): string {
   return text.replace(/[^\s`(]*p2pnode --data (?:'[^']*'|\S+)|(?<=^help: )\S+/gm, 'p2pnode')
 }

@@ -1,5 +1,6 @@
 /**
- * Generates small documents of every format whose text is searchable. A string is one page, slide, paragraph or chapter.
+ * Generates small documents of every format whose text is searchable. A string is one page, slide, paragraph
+ * or chapter.
  */
 import { createHash } from 'node:crypto'
 import { deflateSync } from 'node:zlib'
@@ -18,7 +19,9 @@ export function zip(files: Record<string, string | Uint8Array>): Buffer {
   return Buffer.from(zipSync(Object.fromEntries(entries), { mtime: FIXED_DATE }))
 }
 
-/** A PDF in any script. `\n` ends a line, and a page may have up to 128 different characters outside ASCII. */
+/**
+ * A PDF in any script. `\n` ends a line, and a page may have up to 128 different characters outside ASCII.
+ */
 export function pdf(pages: readonly string[]): Buffer {
   return pdfOf(pages.map(textPage))
 }
@@ -129,7 +132,10 @@ export function encryptedOfficeFile(): Buffer {
   ])
 }
 
-/** The slides' files are numbered backwards, as after reordering. @param hidden - the text of the speaker notes */
+/**
+ * The slides' files are numbered backwards, as after reordering.
+ * @param hidden - the text of the speaker notes
+ */
 export function pptx(slides: readonly string[], hidden = ''): Buffer {
   const slide = (text: string): string => `<p:sld><a:p><a:r><a:t>${escapeXml(text)}</a:t></a:r></a:p></p:sld>`
   const nameOf = (i: number): string => `slides/slide${slides.length - i}.xml`

@@ -1,5 +1,6 @@
 /**
- * An in-memory fake of `NodeApi`, for testing its callers. It searches, downloads and connects without a network.
+ * An in-memory fake of `NodeApi`, for testing its callers. It searches, downloads and connects without a
+ * network.
  */
 
 import { basename } from 'node:path'

@@ -28,7 +28,10 @@ export async function mountPool(stack: AsyncDisposableStack, ...options: string[
   return path
 }
 
-/** Mounts an exFAT disk of 256 MiB, whose driver assigns inode numbers in order of first access. Disposing of `stack` unmounts it. */
+/**
+ * Mounts an exFAT disk of 256 MiB, whose driver assigns inode numbers in order of first access. Disposing of
+ * `stack` unmounts it.
+ */
 export async function mountExfat(stack: AsyncDisposableStack) {
   const path = await mountPoint(stack)
   const image = `${path}.img`

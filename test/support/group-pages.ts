@@ -81,8 +81,8 @@ export async function enter(field: Locator, text: string): Promise<void> {
 }
 
 /**
- * Checks a view's accessibility with axe, in a narrow and a wide viewport. Saves screenshots in the folder `P2PNODE_SCREENSHOTS`,
- * if set. The page must be opened with `bypassCSP`.
+ * Checks a view's accessibility with axe, in a narrow and a wide viewport. Saves screenshots in the folder
+ * `P2PNODE_SCREENSHOTS`, if set. The page must be opened with `bypassCSP`.
  */
 export async function inspect(page: Page, view: string): Promise<void> {
   if (await page.evaluate('!window.axe')) await page.evaluate(axe)

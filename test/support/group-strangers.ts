@@ -1,6 +1,7 @@
 /**
- * Connects non-members to a group member through a relay or WebRTC. Both need a public address, so this program runs in a network
- * namespace. Takes the scenario and the namespace's IP as arguments, and prints one line of JSON.
+ * Connects non-members to a group member through a relay or WebRTC. Both need a public address, so this
+ * program runs in a network namespace. Takes the scenario and the namespace's IP as arguments, and prints one
+ * line of JSON.
  */
 import assert from 'node:assert/strict'
 import { circuitRelayServer, circuitRelayTransport } from '@libp2p/circuit-relay-v2'
@@ -40,7 +41,8 @@ async function ticketOf(key: PrivateKey, label: string): Promise<GroupAdmission>
   return new GroupAdmission(await membershipOf(key, (await member.group.invite(label)).link))
 }
 
-// A group member whose relay, unlike p2pnode's, also serves non-members, which connect to it over plain Noise.
+// A group member whose relay, unlike p2pnode's, also serves non-members, which connect to it over plain
+// Noise.
 const relayKey = await newKey()
 const relay = await createLibp2p({
   privateKey: relayKey,
@@ -84,8 +86,8 @@ async function streamsOn(connecting: Promise<Connection>): Promise<number> {
 }
 
 /**
- * Dials the member through the relay. `isReached` in the result means that the Noise handshake inside the circuit authenticated
- * the member's PeerId.
+ * Dials the member through the relay. `isReached` in the result means that the Noise handshake inside the
+ * circuit authenticated the member's PeerId.
  */
 async function overRelay(key: PrivateKey, ticket?: GroupAdmission): Promise<object> {
   let isReached = false
@@ -107,8 +109,8 @@ async function overRelay(key: PrivateKey, ticket?: GroupAdmission): Promise<obje
 }
 
 /**
- * Dials the member over WebRTC. Only members can signal, so with `isRemoved` the guest is removed between the signalling response
- * and the handshake.
+ * Dials the member over WebRTC. Only members can signal, so with `isRemoved` the guest is removed between the
+ * signalling response and the handshake.
  */
 async function overWebRtc(isRemoved: boolean): Promise<object> {
   const key = await newKey()
@@ -121,13 +123,15 @@ async function overWebRtc(isRemoved: boolean): Promise<object> {
   protocols.request = async (...args) => {
     const response = await request(...args)
     if (!isRemoved) return response
-    // Not awaited: `remove` waits for a confirmation that the stock relay never sends, and the handshake would time out.
+    // Not awaited: `remove` waits for a confirmation that the stock relay never sends, and the handshake
+    // would time out.
     removal = member.group.remove('guest')
     await eventually(async () => (await member.group.members()).some(({ isRemoved }) => isRemoved))
     return response
   }
   let isReached = false
-  // An open data channel proves that ICE, DTLS and SCTP are complete. The member may close it before the guest sees it open.
+  // An open data channel proves that ICE, DTLS and SCTP are complete. The member may close it before the
+  // guest sees it open.
   const { waitForChannel } = LocalIceAgent.prototype
   LocalIceAgent.prototype.waitForChannel = async function (signal) {
     const channel = await waitForChannel.call(this, signal)

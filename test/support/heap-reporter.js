@@ -1,12 +1,15 @@
 /**
- * Loaded into a node (`--import`): at SIGUSR2 it collects garbage and writes what is left, a line of JSON, to stderr.
+ * Loaded into a node (`--import`): at SIGUSR2 it collects garbage and writes what is left, a line of JSON, to
+ * stderr.
  */
 import { getHeapCodeStatistics, setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 
 setFlagsFromString('--expose-gc')
 const gc = runInNewContext('gc')
-/** As V8 does when memory runs out: it then drops compiled code, too, which it makes again when it is needed. */
+/**
+ * As V8 does when memory runs out: it then drops compiled code, too, which it makes again when it is needed.
+ */
 const collect = () => gc({ type: 'major', execution: 'sync', flavor: 'last-resort' })
 
 process.on('SIGUSR2', () => {

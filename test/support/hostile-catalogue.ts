@@ -1,5 +1,6 @@
 /**
- * A hostile catalog provider. Its heads, pages and announcements are valid except for the fields that a test corrupts.
+ * A hostile catalog provider. Its heads, pages and announcements are valid except for the fields that a test
+ * corrupts.
  */
 import { createHash } from 'node:crypto'
 import type { PrivateKey } from '@libp2p/interface'

@@ -157,7 +157,10 @@ export class RawStream {
     else if (stream.remoteWriteStatus !== 'writable') queueMicrotask(() => this.#onEnd('closed'))
   }
 
-  /** Sends bytes and returns whether the stream can accept more. Returns false without throwing if it is no longer writable. */
+  /**
+   * Sends bytes and returns whether the stream can accept more. Returns false without throwing if it is no
+   * longer writable.
+   */
   send(bytes: Uint8Array): boolean {
     return this.stream.writeStatus === 'writable' && this.stream.send(bytes)
   }

@@ -1,6 +1,6 @@
 /**
- * A client that searches, browses, announces and aggregates without using any p2pnode code. It is written only from SPEC.md
- * (sections 1, 3, 4 and 6) and the `.proto` files. `IndependentPeer` transfers its files.
+ * A client that searches, browses, announces and aggregates without using any p2pnode code. It is written
+ * only from SPEC.md (sections 1, 3, 4 and 6) and the `.proto` files. `IndependentPeer` transfers its files.
  */
 import { createHash, randomBytes } from 'node:crypto'
 import { type GossipSub, gossipsub, StrictNoSign } from '@chainsafe/libp2p-gossipsub'
@@ -151,7 +151,10 @@ export class IndependentClient implements AsyncDisposable {
     }
   }
 
-  /** Returns each node's value summary for `name`, by PeerId, after verifying its signature (SPEC.md, section 6). */
+  /**
+   * Returns each node's value summary for `name`, by PeerId, after verifying its signature (SPEC.md, section
+   * 6).
+   */
   async valueSummaries(address: string, name: string): Promise<Map<string, IndependentValueSummary>> {
     // Only neighbours may send aggregate requests.
     const { stream: link } = await this.#link(address)
@@ -197,8 +200,8 @@ export class IndependentClient implements AsyncDisposable {
   }
 
   /**
-   * Shares files under the given paths and signs a head for them (SPEC.md, section 3). Send the head with `pushHead` or
-   * `publish`.
+   * Shares files under the given paths and signs a head for them (SPEC.md, section 3). Send the head with
+   * `pushHead` or `publish`.
    */
   async share(files: Readonly<Record<string, Dag>>, modified: number): Promise<void> {
     const entries = Object.entries(files).map(([path, file]) => {

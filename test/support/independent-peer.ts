@@ -1,6 +1,6 @@
 /**
- * A peer that implements `/p2pnode/file/1.0.0` on plain js-libp2p, without any p2pnode code. It is written only from SPEC.md and
- * file.proto, to show that third-party clients can interoperate.
+ * A peer that implements `/p2pnode/file/1.0.0` on plain js-libp2p, without any p2pnode code. It is written
+ * only from SPEC.md and file.proto, to show that third-party clients can interoperate.
  */
 import type { Libp2p, PrivateKey, Stream } from '@libp2p/interface'
 import type { noise } from '@libp2p/noise'
@@ -106,8 +106,8 @@ export class IndependentPeer implements AsyncDisposable {
   }
 
   /**
-   * Fetches the selected blocks of a file, by default all. `size` in the result is the file size from the root node, or undefined
-   * for a single-block file.
+   * Fetches the selected blocks of a file, by default all. `size` in the result is the file size from the
+   * root node, or undefined for a single-block file.
    */
   async fetchBlocks(
     address: string,

@@ -1,5 +1,6 @@
 /**
- * Minimal framing, protobuf and cid codecs, written only from SPEC.md. They cover just the features that its messages use.
+ * Minimal framing, protobuf and cid codecs, written only from SPEC.md. They cover just the features that its
+ * messages use.
  */
 import { createHash } from 'node:crypto'
 import type { Stream } from '@libp2p/interface'

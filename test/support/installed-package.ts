@@ -32,7 +32,10 @@ export class InstalledPackage implements AsyncDisposable {
     return new InstalledPackage(folder)
   }
 
-  /** Starts two nodes from the package, and asserts that one finds, downloads and previews files that the other shares. */
+  /**
+   * Starts two nodes from the package, and asserts that one finds, downloads and previews files that the
+   * other shares.
+   */
   async assertWorks(): Promise<void> {
     await mkdir(join(this.folder, 'shared'))
     await writeFile(join(this.folder, 'shared/poem.txt'), 'roses are red')

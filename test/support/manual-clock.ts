@@ -36,7 +36,10 @@ export class ManualClock implements Clock {
     return Math.floor(performance.timeOrigin + this.#uptime)
   }
 
-  /** Advances time by `ms` and fires due timers in order. Promises settle before and after each timer, but I/O may not complete. */
+  /**
+   * Advances time by `ms` and fires due timers in order. Promises settle before and after each timer, but I/O
+   * may not complete.
+   */
   async advance(ms: number): Promise<void> {
     const end = this.#uptime + ms
     for (;;) {
@@ -71,8 +74,8 @@ export class ManualClock implements Clock {
 }
 
 /**
- * A clock for complete nodes. It runs in real time, but `skip` advances the date and fires, once, each interval no longer than
- * the skipped time. `skip` fires no timeouts.
+ * A clock for complete nodes. It runs in real time, but `skip` advances the date and fires, once, each
+ * interval no longer than the skipped time. `skip` fires no timeouts.
  */
 export class SkippingClock implements PartialClock {
   readonly exclusive = true
@@ -110,7 +113,10 @@ export class SkippingClock implements PartialClock {
     return Date.now() + this.#skippedMs
   }
 
-  /** Fires the pending timeouts whose duration is exactly `ms`. Other timeouts keep running, because they guard real work. */
+  /**
+   * Fires the pending timeouts whose duration is exactly `ms`. Other timeouts keep running, because they
+   * guard real work.
+   */
   async expire(ms: number): Promise<void> {
     await turn()
     for (const timeout of [...this.#timeouts])
@@ -128,7 +134,9 @@ export class SkippingClock implements PartialClock {
   }
 }
 
-/** Creates a clock for simulations that supply the time and drive the intervals. Timeouts run in real time. */
+/**
+ * Creates a clock for simulations that supply the time and drive the intervals. Timeouts run in real time.
+ */
 export function tickingClock(now: () => number, every: Timers['every']): Clock & PartialClock {
   return { exclusive: true, now, steadyNow: now, timers: { ...systemClock.timers, every } }
 }

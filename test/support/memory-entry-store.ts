@@ -1,8 +1,8 @@
 /**
  * An in-memory entry store with an inverted index from words to entries.
  *
- * Entry ids increase, so each posting list is sorted by construction and supports binary search. Ids of removed entries stay in a
- * list until they make up half of it, and then the list is compacted.
+ * Entry ids increase, so each posting list is sorted by construction and supports binary search. Ids of
+ * removed entries stay in a list until they make up half of it, and then the list is compacted.
  */
 
 import { randomBytes } from 'node:crypto'
@@ -28,8 +28,8 @@ const MAX_CANDIDATES = 2_000
 interface ProviderPages {
   pages: Map<string, readonly Entry[]>
   /**
-   * The id and page of each entry, by object identity. An entry is not reindexed when it moves to another page or its page is
-   * replaced.
+   * The id and page of each entry, by object identity. An entry is not reindexed when it moves to another
+   * page or its page is replaced.
    */
   held: Map<Entry, { id: number; page: string }>
 }

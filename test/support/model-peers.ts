@@ -1,6 +1,6 @@
 /**
- * Peers whose shares exist only in memory. Searching them runs the real paging, listing, comparison and grouping code, without a
- * network, so that a test can try hundreds of libraries.
+ * Peers whose shares exist only in memory. Searching them runs the real paging, listing, comparison and
+ * grouping code, without a network, so that a test can try hundreds of libraries.
  */
 import { createHash } from 'node:crypto'
 import { mimeType } from '../../src/adapters/files/share/mime-type.ts'
@@ -28,7 +28,10 @@ import { ManualClock } from './manual-clock.ts'
 export type Texts = Record<string, string>
 
 export interface ModelShare {
-  /** `me` is the searcher. A peer whose name starts with `away` is offline, and one with `far` must be dialled. */
+  /**
+   * `me` is the searcher. A peer whose name starts with `away` is offline, and one with `far` must be
+   * dialled.
+   */
   peer: string
   name: string
   files: Texts

@@ -8,7 +8,10 @@ import { pipeline } from 'node:stream/promises'
 
 const CHUNK_BYTES = 4 * 1024 * 1024
 
-/** Writes `bytes` pseudo-random bytes, determined by `seed` (AES-CTR over zeros). Returns the file's SHA-256 in hex. */
+/**
+ * Writes `bytes` pseudo-random bytes, determined by `seed` (AES-CTR over zeros). Returns the file's SHA-256
+ * in hex.
+ */
 export async function writeNoise(path: string, bytes: number, seed = 1): Promise<string> {
   const key = createHash('sha256').update(`noise ${seed}`).digest().subarray(0, 16)
   const cipher = createCipheriv('aes-128-ctr', key, Buffer.alloc(16))

@@ -7,8 +7,8 @@ import type { Share } from '../../src/node/api/api.ts'
 import { ProgramRun } from '../../src/testnet/index.ts'
 
 /**
- * `shares` maps each share's name to its audience, cid and counts of shared and withheld files. `files` maps each public file's
- * path to its cid.
+ * `shares` maps each share's name to its audience, cid and counts of shared and withheld files. `files` maps
+ * each public file's path to its cid.
  */
 export interface Offered {
   shares: Record<string, string>

@@ -46,7 +46,10 @@ export function upgradeFixture(fixture: Parameters<typeof unpackFixture>[0]) {
     )
   }
 
-  /** Starts a node and waits until it shares the expected files. Fails if any other file is shared, even briefly. */
+  /**
+   * Starts a node and waits until it shares the expected files. Fails if any other file is shared, even
+   * briefly.
+   */
   async function startAndVerify(name: string, data = join(folder, name)): Promise<ProgramRun> {
     const run = start(name, data)
     await run.line(({ type }) => type === 'ready', WITHIN.within)

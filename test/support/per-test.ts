@@ -8,8 +8,8 @@ export interface PerTest {
 }
 
 /**
- * Sets up per-test cleanup, and must be called in `describe`. Unlike `await using`, it also cleans up after a test that timed out
- * and never returns, whose leftover process would keep the test run from exiting.
+ * Sets up per-test cleanup, and must be called in `describe`. Unlike `await using`, it also cleans up after a
+ * test that timed out and never returns, whose leftover process would keep the test run from exiting.
  */
 export function perTest(): PerTest {
   let stack = new AsyncDisposableStack()

@@ -5,7 +5,10 @@ import { syncBuiltinESMExports } from 'node:module'
 import { mock } from 'node:test'
 
 const { platform, arch } = process
-/** Callbacks that undo the replacements. The newest is first, because a function may be replaced more than once. */
+/**
+ * Callbacks that undo the replacements. The newest is first, because a function may be replaced more than
+ * once.
+ */
 const undoes: Array<() => void> = []
 
 export function pretendSystem(system: NodeJS.Platform, processor: NodeJS.Architecture = arch): void {

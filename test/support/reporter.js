@@ -22,13 +22,15 @@ export default class Reporter extends Mocha.reporters.Spec {
       process.on('exit', () =>
         console.log(`${passes} passed, ${failures + leaks} failed, ${pending} skipped`)
       )
-      // What a test left running would keep the process, and whoever waits for it, for ever: it is named and is a failure.
+      // What a test left running would keep the process, and whoever waits for it, for ever: it is named and
+      // is a failure.
       setTimeout(() => {
         leaks = 1
         console.error(
           `still running ${GRACE_MS / 1000} s after the last test: ${counted(process.getActiveResourcesInfo())}`
         )
-        // Mocha sets the exit code from the failures that it counted, in a handler of its own: this one comes after it.
+        // Mocha sets the exit code from the failures that it counted, in a handler of its own: this one comes
+        // after it.
         process.on('exit', () => {
           process.exitCode = 1
         })

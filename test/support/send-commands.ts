@@ -1,6 +1,6 @@
 /**
- * Runs `send`, `get` and `cat` as processes on loopback, for users without a running node. The processes bootstrap from a hub
- * node in this process.
+ * Runs `send`, `get` and `cat` as processes on loopback, for users without a running node. The processes
+ * bootstrap from a hub node in this process.
  */
 import { join } from 'node:path'
 import type { RunningNode } from '../../src/daemon.ts'

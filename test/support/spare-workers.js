@@ -1,4 +1,6 @@
-/** Worker threads outlive the nodes of a test, because starting them takes more CPU time than most tests do. */
+/**
+ * Worker threads outlive the nodes of a test, because starting them takes more CPU time than most tests do.
+ */
 import { allowSpareWorkers } from '../../src/adapters/os/spare-workers.ts'
 
 allowSpareWorkers(12)

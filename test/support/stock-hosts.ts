@@ -1,5 +1,6 @@
 /**
- * Hosts on loopback for tests of the libp2p libraries: one as a node configures it, and one with the libraries' defaults.
+ * Hosts on loopback for tests of the libp2p libraries: one as a node configures it, and one with the
+ * libraries' defaults.
  */
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'

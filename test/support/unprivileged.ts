@@ -11,7 +11,10 @@ const ROOT = resolve(import.meta.dirname, '../..')
 const CAPABILITIES = '-dac_override,-dac_read_search'
 const DROP = [`--bounding-set=${CAPABILITIES}`, `--inh-caps=${CAPABILITIES}`]
 
-/** Defines a test, like `it`. Under root, the test runs in a child process that cannot override file permissions. */
+/**
+ * Defines a test, like `it`. Under root, the test runs in a child process that cannot override file
+ * permissions.
+ */
 export function itUnprivileged(title: string, body: () => Promise<void>): void {
   it(title, async function () {
     requires(this, 'POSIX file modes')

@@ -19,8 +19,8 @@ const SWITCHING = { code: 'conflict', field: 'network', reason: 'switching-netwo
 const signal = new AbortController().signal
 
 /**
- * The methods that are refused during a network switch. Listed independently of `METHODS`, so that changes to that table are
- * deliberate.
+ * The methods that are refused during a network switch. Listed independently of `METHODS`, so that changes to
+ * that table are deliberate.
  */
 const REFUSED =
   `add addFile addValues addWant aggregate browse cat connect get getBatch watchDownload list news openContent resume resumeHashing scan search

@@ -41,8 +41,8 @@ interface ScriptedPeer extends AsyncDisposable {
 }
 
 /**
- * Starts a peer of `node` that serves `file`. With `onRequest`, it also claims to hold every replica it is offered, and never
- * rehashes.
+ * Starts a peer of `node` that serves `file`. With `onRequest`, it also claims to hold every replica it is
+ * offered, and never rehashes.
  */
 async function scriptedPeer(
   node: LocalNode,

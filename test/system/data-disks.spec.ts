@@ -1,5 +1,6 @@
 /**
- * A node whose data folder is on a full disk or on one without memory mapping, or which has no temporary folder.
+ * A node whose data folder is on a full disk or on one without memory mapping, or which has no temporary
+ * folder.
  */
 import assert from 'node:assert/strict'
 import { execFileSync, spawnSync } from 'node:child_process'

@@ -111,8 +111,8 @@ describe('A folder download', () => {
   it('fetches a large subfolder both by its current cid and by the different cid that p2pnode 0.1.0 computed @long', async () => {
     await using net = await Testnet.start({ nodes: 2, topology: line })
     const [ann, bob] = [net.node(0), net.node(1)]
-    // The links, of 291 bytes each, exceed the 256 KiB sharding threshold. Version 0.1.0 did not count subfolder links towards
-    // it.
+    // The links, of 291 bytes each, exceed the 256 KiB sharding threshold. Version 0.1.0 did not count
+    // subfolder links towards it.
     const names = Array.from({ length: 920 }, (_, i) => `${i}`.padStart(245, 'x'))
     await write(join(ann.folder, 's/sub'), Object.fromEntries(names.map(name => [`${name}/a`, name])))
     await shareReady(ann, join(ann.folder, 's'))

@@ -12,7 +12,10 @@ async function newFile({ folder }: ProcessNode) {
   return path
 }
 
-/** Returns whether the guest can read a LAN share of the owner, store a replica at the owner, and hold a replica for the owner. */
+/**
+ * Returns whether the guest can read a LAN share of the owner, store a replica at the owner, and hold a
+ * replica for the owner.
+ */
 export async function rights(owner: ProcessNode, guest: ProcessNode) {
   const path = await newFile(owner)
   await owner.share(path, { to: 'lan' })

@@ -10,7 +10,8 @@ describe(`LAN trust${ifLan}`, function () {
   skipWithoutLan()
 
   it('is granted to the first private network that the node sees, and withdrawn if that subnet appears behind a different router @long', async () => {
-    // The router is a third host: a node distrusts its own interface for a few seconds after that has changed.
+    // The router is a third host: a node distrusts its own interface for a few seconds after that has
+    // changed.
     const net = test.use(await LanNodes.create({ hosts: 3 }))
     await net.lan.ip(0, 'route', 'add', 'default', 'via', '10.77.0.3')
     const [owner, guest] = await Promise.all([net.start(0, HOLDER), net.start(1, HOLDER)])

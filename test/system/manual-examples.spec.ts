@@ -1,5 +1,6 @@
 /**
- * Runs the code blocks of docs/teaching/testnet.md and docs/reference/{library,scripting}.md as printed, in a project that has this package installed.
+ * Runs the code blocks of docs/teaching/testnet.md and docs/reference/{library,scripting}.md as printed, in a
+ * project that has this package installed.
  */
 import assert from 'node:assert/strict'
 import { execFile, spawnSync } from 'node:child_process'
@@ -39,7 +40,8 @@ async function project(sources: string[]): Promise<AsyncDisposable & { path: str
 const tests = await blocks('teaching/testnet.md', 'ts')
 const programs = await blocks('reference/library.md', 'ts')
 
-// The examples are mocha tests: importing them adds them to this run. Wine cannot link the package into their project.
+// The examples are mocha tests: importing them adds them to this run. Wine cannot link the package into their
+// project.
 if (!IS_WINE) {
   await using examples = await project(tests)
   for (const [i, file] of examples.files.entries()) {

@@ -24,7 +24,10 @@ const ignore = (): void => {}
 const source = (name: string): string =>
   JSON.stringify(new URL(`../../src/adapters/libp2p/reach/router/${name}.ts`, import.meta.url).href)
 
-/** Returns a script that maps its listening port, prints the mapping, and releases it after the first connection. */
+/**
+ * Returns a script that maps its listening port, prints the mapping, and releases it after the first
+ * connection.
+ */
 const mappingScript = (way: string): string => `
   const { ${way} } = await import(${source(way === 'findUpnpRouter' ? 'upnp' : 'nat-pmp')})
   const { PortMappingRenewer } = await import(${source('port-mapping-renewer')})

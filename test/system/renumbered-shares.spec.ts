@@ -28,7 +28,10 @@ describe('A share on an exFAT disk that is plugged in again', function () {
   this.timeout(120_000)
   requires(this, 'root and exfat-fuse')
 
-  /** Shares eight files of one size, and stops the node. After the remount, they have each other's inode numbers. */
+  /**
+   * Shares eight files of one size, and stops the node. After the remount, they have each other's inode
+   * numbers.
+   */
   async function shareAndReplug(
     stack: AsyncDisposableStack,
     size: number,

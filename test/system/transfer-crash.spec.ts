@@ -1,7 +1,10 @@
 import { getterDies } from '../network/transfer-crash.ts'
 import { perTest } from '../support/per-test.ts'
 
-/** Small enough that the test takes seconds. test/long covers a larger file, three kills, and sources that crash or send bad data. */
+/**
+ * Small enough that the test takes seconds. test/long covers a larger file, three kills, and sources that
+ * crash or send bad data.
+ */
 const SIZE = 48 * 1024 * 1024
 /** Slow enough that the kill happens at the intended point of the transfer. */
 const BYTES_PER_SECOND = 24 * 1024 * 1024

@@ -1,5 +1,6 @@
 /**
- * Enforces the layers of docs/internals/architecture.md: which folders may import which, and that pure folders stay pure.
+ * Enforces the layers of docs/internals/architecture.md: which folders may import which, and that pure
+ * folders stay pure.
  */
 import assert from 'node:assert/strict'
 import { readdirSync, readFileSync } from 'node:fs'
@@ -115,8 +116,8 @@ function modules(): Module[] {
         ].map(match => match[1] as string)
         return { path, folder: folderOf(path), code: withoutComments(source), imports }
       }
-      // Strip types first, because the lexer reads only JavaScript. An `import type` still counts as a dependency, although it
-      // has no effect at run time.
+      // Strip types first, because the lexer reads only JavaScript. An `import type` still counts as a
+      // dependency, although it has no effect at run time.
       const typed = path.endsWith('.ts')
         ? [...source.matchAll(/^(?:import|export) type [^'"]*from '([^']+)'/gm)]
         : []
@@ -149,7 +150,8 @@ function inside(module: Module, specifier: string): string | undefined {
 function crossing(path: string, target: string): { parent: string; from: string; to: string } | undefined {
   const [a, b] = [path.split(sep), target.split(sep)]
   const at = a.findIndex((part, i) => part !== b[i])
-  // A file directly in the common parent is a façade or shared code, so it counts only in src/node and its parts.
+  // A file directly in the common parent is a façade or shared code, so it counts only in src/node and its
+  // parts.
   const isLoose = at === a.length - 1 || at === b.length - 1
   if (isLoose && !(a[0] === 'node' && (at === 1 || (at === 2 && NODE_PARTS.includes(a[1] ?? '')))))
     return undefined

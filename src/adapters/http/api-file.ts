@@ -14,7 +14,8 @@ export interface ApiAccess {
   /** The node's process id. */
   pid: number
   /**
-   * The API server's certificate in PEM; set if `url` is https. CLI commands trust only this certificate, whatever its host name.
+   * The API server's certificate in PEM; set if `url` is https. CLI commands trust only this certificate,
+   * whatever its host name.
    */
   certificate?: string | undefined
   /** Whether the node was started by a `send` or `get` command, and exits when that command ends. */
@@ -31,7 +32,10 @@ const FILE = 'api.json'
 /** A spare file whose disk block is reused for `api.json` when the disk is full. */
 const SPARE = 'datastore'
 
-/** Writes `api.json` atomically. Only its owner can read it, because the API token in it grants full control of the node. */
+/**
+ * Writes `api.json` atomically. Only its owner can read it, because the API token in it grants full control
+ * of the node.
+ */
 export async function writeApiFile(dataFolder: string, access: ApiAccess): Promise<void> {
   const [path, text] = [dataPath(dataFolder, FILE), `${JSON.stringify(access)}\n`]
   await writeAtomically(path, text, { durable: false }).catch(error =>

@@ -128,8 +128,8 @@ export function buildApi(options: ApiOptions): Api {
   const running = new OpenRequests(sessions, responses)
 
   /**
-   * Returns the caller's session, or undefined if the caller uses the node's token. A content ticket has the rights of the caller
-   * that requested it.
+   * Returns the caller's session, or undefined if the caller uses the node's token. A content ticket has the
+   * rights of the caller that requested it.
    */
   const callerOf = (request: FastifyRequest): SavedSession | undefined => {
     const takesTicket = request.routeOptions.url === `${API_PATH}${CONTENT_ROUTE}`
@@ -147,8 +147,8 @@ export function buildApi(options: ApiOptions): Api {
     roleOf(request) === 'admin' ? node : guestApiFor(node, accountOf(request) ?? '')
 
   /**
-   * Returns the role of a metrics client. Accepts Basic authentication, because Prometheus can store a name and password but
-   * cannot log in.
+   * Returns the role of a metrics client. Accepts Basic authentication, because Prometheus can store a name
+   * and password but cannot log in.
    */
   const monitorRole = async (request: FastifyRequest): Promise<Role> => {
     const [, given] = /^basic +(\S+)$/i.exec(request.headers.authorization ?? '') ?? []
@@ -162,8 +162,8 @@ export function buildApi(options: ApiOptions): Api {
   app.addHook('onRoute', route => methods.add(route))
   limitJsonDepth(app)
   app.setValidatorCompiler(validatorCompiler)
-  // Skip response validation: the node's results are already typed, and parsing a list of 100,000 entries again would block the
-  // event loop.
+  // Skip response validation: the node's results are already typed, and parsing a list of 100,000 entries
+  // again would block the event loop.
   app.setSerializerCompiler(() => data => JSON.stringify(data))
 
   app.addHook('onRequest', (request, reply, done) => {
@@ -312,7 +312,10 @@ export function buildApi(options: ApiOptions): Api {
   return app
 }
 
-/** Returns the role of a login. An admin gets only the `user` role if the password could have been read in transit. */
+/**
+ * Returns the role of a login. An admin gets only the `user` role if the password could have been read in
+ * transit.
+ */
 function grantedRole({ role }: Account, { protocol, ip }: FastifyRequest): Role {
   const isPrivate = protocol === 'https' || isLoopback(ip.replace(/^::ffff:/, ''))
   return role === 'admin' && !isPrivate ? 'user' : role

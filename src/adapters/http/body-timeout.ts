@@ -1,6 +1,6 @@
 /**
- * Limits the time in which a request body must arrive completely. Node's own request timeout is not used, because it cannot
- * exempt file uploads.
+ * Limits the time in which a request body must arrive completely. Node's own request timeout is not used,
+ * because it cannot exempt file uploads.
  */
 import type { FastifyRequest } from 'fastify'
 import { REQUEST_TIMEOUT_MS } from './constants.ts'

@@ -9,8 +9,8 @@ export interface ByteRange {
 }
 
 /**
- * Parses a Range header. Returns undefined, meaning the whole file, for a header that is not understood, including multiple
- * ranges (section 14.2). Returns `unsatisfiable` if none of the requested bytes exist.
+ * Parses a Range header. Returns undefined, meaning the whole file, for a header that is not understood,
+ * including multiple ranges (section 14.2). Returns `unsatisfiable` if none of the requested bytes exist.
  */
 export function parseRange(
   header: string | undefined,

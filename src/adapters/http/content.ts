@@ -1,8 +1,9 @@
 /**
  * Serves a file's bytes over HTTP, whole or in part, even while the file is still downloading.
  *
- * The content comes from untrusted peers, but is served from the API's origin. So only types that a browser cannot execute are
- * shown inline; everything else is an untyped download. No content may load or run anything.
+ * The content comes from untrusted peers, but is served from the API's origin. So only types that a browser
+ * cannot execute are shown inline; everything else is an untyped download. No content may load or run
+ * anything.
  */
 import { Readable } from 'node:stream'
 import type { FastifyReply, FastifyRequest } from 'fastify'
@@ -10,7 +11,10 @@ import type { Content } from '../../node/api/api.ts'
 import type { ThumbnailResult } from '../../node/api/listing-shapes.ts'
 import { type ByteRange, parseRange } from './byte-range.ts'
 
-/** Media types that are shown inline. SVG is excluded because it can contain scripts, and a PDF is shown only on request. */
+/**
+ * Media types that are shown inline. SVG is excluded because it can contain scripts, and a PDF is shown only
+ * on request.
+ */
 const INLINE_TYPES = /^(video\/|audio\/|image\/(?!svg)|text\/plain$)/
 
 /** Media types for which a browser generates a player page, which must be allowed to load the media. */
@@ -55,8 +59,8 @@ export async function sendContent(
 }
 
 /**
- * Sends a thumbnail. If there is none, the status is 204, and a header gives the reason. Another header gives the folder kind, if
- * the thumbnail is of a folder.
+ * Sends a thumbnail. If there is none, the status is 204, and a header gives the reason. Another header gives
+ * the folder kind, if the thumbnail is of a folder.
  */
 export function sendThumbnail(
   reply: FastifyReply,

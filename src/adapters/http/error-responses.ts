@@ -7,10 +7,16 @@ import type { z } from 'zod'
 import { REQUEST_TIMEOUT_MS } from './constants.ts'
 import { type ErrorBody, errorBody, type problemSchema, STATUS_BY_CODE } from './errors.ts'
 
-/** Loads `node:http` without `import`, which would also load the `fetch` implementation and slow down every start. */
+/**
+ * Loads `node:http` without `import`, which would also load the `fetch` implementation and slow down every
+ * start.
+ */
 const { STATUS_CODES } = process.getBuiltinModule('node:http')
 
-/** This content type is sent only to clients that accept it explicitly, because other clients expect `application/json`. */
+/**
+ * This content type is sent only to clients that accept it explicitly, because other clients expect
+ * `application/json`.
+ */
 const PROBLEM_TYPE = 'application/problem+json'
 
 /** @param onError - called with unexpected errors, which indicate bugs */
@@ -46,7 +52,10 @@ export function rejectUnparsableRequest(error: Error & { code?: string }, socket
   socket.destroySoon()
 }
 
-/** Adds the fields of RFC 9457 to an error body. Its `type` is always `error`; `code` distinguishes the problems. */
+/**
+ * Adds the fields of RFC 9457 to an error body. Its `type` is always `error`; `code` distinguishes the
+ * problems.
+ */
 function asProblem(body: ErrorBody, status: number): ErrorBody & z.infer<typeof problemSchema> {
   return { ...body, title: STATUS_CODES[status] ?? 'Error', status, detail: body.message }
 }

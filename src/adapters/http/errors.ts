@@ -97,8 +97,8 @@ export class HttpError extends Error {
 }
 
 /**
- * Returns the error body to send to the caller. A bug is reported as `unexpected` with only its message; the stack goes to the
- * log.
+ * Returns the error body to send to the caller. A bug is reported as `unexpected` with only its message; the
+ * stack goes to the log.
  */
 export function errorBody(thrown: unknown, request?: FastifyRequest): ErrorBody {
   const error = unwrapSuppressedError(thrown)
@@ -137,7 +137,10 @@ function fastifyCode(error: unknown): ErrorCode {
   return CODE_BY_STATUS[status] ?? (status >= 400 && status < 500 ? 'bad-input' : 'unexpected')
 }
 
-/** Returns an error's message with secrets and tickets redacted, because Fastify quotes the URL in some of its errors. */
+/**
+ * Returns an error's message with secrets and tickets redacted, because Fastify quotes the URL in some of its
+ * errors.
+ */
 function messageOf(error: unknown): string {
   const message = Error.isError(error) ? error.message : String(error)
   return withoutSecrets(message).replace(/(?<=ticket=)[\w-]+/g, '[hidden]')

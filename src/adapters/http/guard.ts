@@ -1,12 +1,13 @@
 /**
- * Access control for the API. It admits callers that present the API token, and browser sessions that the node's owner has
- * opened, and rejects requests from any web page other than the node's own.
+ * Access control for the API. It admits callers that present the API token, and browser sessions that the
+ * node's owner has opened, and rejects requests from any web page other than the node's own.
  *
- * A page from another site can send requests to loopback. Its Origin header reveals it or, if it uses DNS rebinding, its Host
- * header does. Both are checked before the token, even for routes that need no authentication.
+ * A page from another site can send requests to loopback. Its Origin header reveals it or, if it uses DNS
+ * rebinding, its Host header does. Both are checked before the token, even for routes that need no
+ * authentication.
  *
- * A media player cannot send headers with its requests. So a caller with the token can get a ticket, which is part of the URL and
- * grants access to a single content target, so that a leaked URL exposes nothing else.
+ * A media player cannot send headers with its requests. So a caller with the token can get a ticket, which is
+ * part of the URL and grants access to a single content target, so that a leaked URL exposes nothing else.
  */
 import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto'
 import type { FastifyRequest } from 'fastify'
@@ -32,7 +33,10 @@ export function sameToken(a: string, b: string): boolean {
 export interface ServerNames {
   /** The name or address that the server is configured to listen on. */
   host?: string | undefined
-  /** The URL at which browsers reach this server, without a trailing slash. A proxy strips its path, if it has one. */
+  /**
+   * The URL at which browsers reach this server, without a trailing slash. A proxy strips its path, if it has
+   * one.
+   */
   origin?: string | undefined
   /** Whether the certificate of the server is for this name. */
   hasCertificateFor?(name: string): boolean
@@ -64,7 +68,8 @@ export function checkHostAndOrigin(request: FastifyRequest, site: ServerNames = 
     )
   }
   const { origin } = request.headers
-  // Behind a TLS-terminating proxy, the web interface's origin is https although this connection is unencrypted.
+  // Behind a TLS-terminating proxy, the web interface's origin is https although this connection is
+  // unencrypted.
   const schemes = isEncrypted(request) ? ['https'] : ['http', 'https']
   const ours = [
     ...schemes.map(scheme => `${scheme}://${host.toLowerCase()}`),
@@ -75,7 +80,9 @@ export function checkHostAndOrigin(request: FastifyRequest, site: ServerNames = 
   }
 }
 
-/** Whether a request came over loopback, to a loopback name, and not through a proxy that announces itself. */
+/**
+ * Whether a request came over loopback, to a loopback name, and not through a proxy that announces itself.
+ */
 export function isFromThisMachine({ headers, socket }: FastifyRequest): boolean {
   const host = URL.parse(`http://${headers.host}`)?.hostname.replace(/^\[|\]$/g, '') ?? ''
   const isProxied = Object.keys(headers).some(name => /^(forwarded|via|x-real-ip|x-forwarded-.*)$/.test(name))
@@ -83,8 +90,8 @@ export function isFromThisMachine({ headers, socket }: FastifyRequest): boolean 
 }
 
 /**
- * Returns a content ticket: a URL credential that grants access only to `target`. It is derived from `key` (the API token or a
- * session hash), and is valid as long as `key` is.
+ * Returns a content ticket: a URL credential that grants access only to `target`. It is derived from `key`
+ * (the API token or a session hash), and is valid as long as `key` is.
  */
 export function contentTicket(key: string, target: string): string {
   return createHmac('sha256', key).update(`content ${target}`).digest('base64url')
@@ -124,9 +131,10 @@ export function sessionOf(
 }
 
 /**
- * Whether a Host header names this server. Loopback names are accepted with any port, because a forwarded port (ssh -L) differs
- * from the listening one. A bound address is accepted with the socket's port; unlike a name, an address cannot be rebound by an
- * attacker. Another name is accepted if the certificate covers it, or the owner has configured it as a proxy's origin.
+ * Whether a Host header names this server. Loopback names are accepted with any port, because a forwarded
+ * port (ssh -L) differs from the listening one. A bound address is accepted with the socket's port; unlike a
+ * name, an address cannot be rebound by an attacker. Another name is accepted if the certificate covers it,
+ * or the owner has configured it as a proxy's origin.
  */
 function isOurHost(host: string, request: FastifyRequest, site: ServerNames): boolean {
   const parsed = /^(\[[0-9a-f:.]+\]|[^:[\]/@]+)(?::(\d{1,5}))?$/i.exec(host)

@@ -1,5 +1,6 @@
 /**
- * Refuses deeply nested JSON bodies before they are parsed. Validation and error messages recurse into a body.
+ * Refuses deeply nested JSON bodies before they are parsed. Validation and error messages recurse into a
+ * body.
  */
 import { HttpError } from './errors.ts'
 import type { Api } from './operations.ts'

@@ -47,7 +47,10 @@ interface RouteContext {
   nodeFor(request: FastifyRequest): NodeApi
 }
 
-/** The handlers by operation name. Their `node` argument is the node API restricted to the caller's permissions. */
+/**
+ * The handlers by operation name. Their `node` argument is the node API restricted to the caller's
+ * permissions.
+ */
 export type Handlers = {
   [Name in Handled]: (
     request: FastifyRequest<{

@@ -13,8 +13,8 @@ export async function containsUserHomeFolder(path: string): Promise<boolean> {
 }
 
 /**
- * @throws NodeError `bad-input` if the path contains the whole home folder, unless the caller has confirmed publishing that
- *   folder
+ * @throws NodeError `bad-input` if the path contains the whole home folder, unless the caller has confirmed
+ *   publishing that folder
  */
 export async function checkHomeFolderConfirmed({
   path,
@@ -28,8 +28,8 @@ export async function checkHomeFolderConfirmed({
 }
 
 /**
- * A `preValidation` hook that rejects a `to` field other than `all` on routes that take no audience. Validation would otherwise
- * drop the field, and the route would publish to everyone.
+ * A `preValidation` hook that rejects a `to` field other than `all` on routes that take no audience.
+ * Validation would otherwise drop the field, and the route would publish to everyone.
  */
 export async function rejectRestrictedAudience({
   query,

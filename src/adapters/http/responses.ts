@@ -1,6 +1,6 @@
 /**
- * Multi-object responses: streams that last while the client listens, and the single JSON objects that replace them for clients
- * that do not accept streams.
+ * Multi-object responses: streams that last while the client listens, and the single JSON objects that
+ * replace them for clients that do not accept streams.
  */
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { Download, GetEvent, Hit, NumberedEvent, SearchEvent } from '../../node/api/api.ts'
@@ -17,7 +17,9 @@ export interface SearchResult {
   done: SearchDoneEvent
 }
 
-/** Sends streamed responses, and stops each when the server closes, the client disconnects or its source ends. */
+/**
+ * Sends streamed responses, and stops each when the server closes, the client disconnects or its source ends.
+ */
 export class StreamedResponses {
   /** Aborts when the server closes. */
   readonly closing: AbortSignal
@@ -38,15 +40,18 @@ export class StreamedResponses {
   }
 
   /**
-   * Stops a response immediately. An event stream ends normally; any other response is aborted, so that it cannot be mistaken for
-   * a complete one.
+   * Stops a response immediately. An event stream ends normally; any other response is aborted, so that it
+   * cannot be mistaken for a complete one.
    */
   interrupt(reply: FastifyReply): void {
     this.#controllers.get(reply)?.abort(new HttpError('not-authorised', 'this session has ended'))
     if (!String(reply.getHeader('content-type')).startsWith('text/event-stream')) reply.raw.destroy()
   }
 
-  /** Sends an event stream. @throws an error that `events` throws immediately; later errors become the last event */
+  /**
+   * Sends an event stream.
+   * @throws an error that `events` throws immediately; later errors become the last event
+   */
   async sendEvents(
     reply: FastifyReply,
     signal: AbortSignal,
@@ -83,7 +88,10 @@ export class StreamedResponses {
   }
 }
 
-/** Whether the client accepts an event stream. The same URL responds with events or with one object, depending on that. */
+/**
+ * Whether the client accepts an event stream. The same URL responds with events or with one object, depending
+ * on that.
+ */
 export function acceptsEventStream(request: FastifyRequest): boolean {
   return (request.headers.accept ?? '').includes('text/event-stream')
 }
@@ -130,7 +138,10 @@ async function* asEvents<T extends { type: string }>(
   for await (const data of events) yield { data }
 }
 
-/** Converts the node's events to server-sent events with ids for Last-Event-ID, and adds the time `at` to each event's fields. */
+/**
+ * Converts the node's events to server-sent events with ids for Last-Event-ID, and adds the time `at` to each
+ * event's fields.
+ */
 export async function* withEventIds(events: AsyncIterable<NumberedEvent>): AsyncGenerator<ServerSentEvent> {
   for await (const { id, at, event } of events) {
     const data = { ...event, at }

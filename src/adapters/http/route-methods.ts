@@ -1,5 +1,6 @@
 /**
- * Tracks the methods that each path allows, for the Allow header of a 405 response (RFC 9110, section 15.5.6).
+ * Tracks the methods that each path allows, for the Allow header of a 405 response (RFC 9110, section
+ * 15.5.6).
  */
 import type { RouteOptions } from 'fastify'
 

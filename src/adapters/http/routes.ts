@@ -1,6 +1,6 @@
 /**
- * Handlers of the operations that need more than one call to the node. If an operation can stream, the Accept header selects the
- * format.
+ * Handlers of the operations that need more than one call to the node. If an operation can stream, the Accept
+ * header selects the format.
  */
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { Download, DownloadState, NodeApi } from '../../node/api/api.ts'
@@ -33,7 +33,8 @@ export function nodeHandlers(responses: StreamedResponses, { contentPath, roleOf
     states: DownloadState[]
   ): Promise<{ downloads: Download[] }> => {
     const chosen = node.downloads().filter(({ state }) => states.includes(state))
-    // Pauses or resumes the downloads concurrently, because pausing them one by one would let queued downloads start.
+    // Pauses or resumes the downloads concurrently, because pausing them one by one would let queued
+    // downloads start.
     await Promise.all(chosen.map(({ id }) => node[change](id)))
     return { downloads: node.downloads() }
   }
@@ -41,7 +42,8 @@ export function nodeHandlers(responses: StreamedResponses, { contentPath, roleOf
   return defineHandlers({
     'GET /events': (request, reply, node) => {
       const signal = responses.abortSignalFor(reply)
-      // A reconnecting EventSource repeats its original URL, so the Last-Event-ID header takes precedence over `since`.
+      // A reconnecting EventSource repeats its original URL, so the Last-Event-ID header takes precedence
+      // over `since`.
       const sinceId = lastEventId(request) ?? request.query.since
       return responses.sendEvents(reply, signal, withEventIds(node.events({ signal, sinceId })))
     },
@@ -93,7 +95,8 @@ export function nodeHandlers(responses: StreamedResponses, { contentPath, roleOf
     'GET /thumbnail': async (request, reply, node) =>
       sendThumbnail(reply, await node.thumbnail(request.query, { signal: responses.abortSignalFor(reply) })),
     'POST /archives': async (request, reply, node) => {
-      // Validate the selection now, because a browser can show an error here, but not once it has navigated to the archive.
+      // Validate the selection now, because a browser can show an error here, but not once it has navigated
+      // to the archive.
       await node.selectFiles(request.body, { signal: responses.abortSignalFor(reply) })
       return { path: contentPath(request, archives.add(request.body)) }
     },
@@ -129,8 +132,8 @@ export function nodeHandlers(responses: StreamedResponses, { contentPath, roleOf
     },
     'POST /content/:cid/prefetch': async (request, reply, node) => {
       const wanted = { target: request.params.cid, ...request.query, preview: true, ahead: true }
-      // The access code of a `p2pnode send` transfer is refused, because prefetching its file would notify the sender that the
-      // file has arrived.
+      // The access code of a `p2pnode send` transfer is refused, because prefetching its file would notify
+      // the sender that the file has arrived.
       if (parseTarget(wanted.target).kind !== 'link')
         throw badInputError('cid', 'only a cid or a p2p: link can be prefetched')
 
@@ -182,7 +185,9 @@ export function nodeHandlers(responses: StreamedResponses, { contentPath, roleOf
   })
 }
 
-/** Makes the node leave the network once the response has been sent, because leaving also stops this server. */
+/**
+ * Makes the node leave the network once the response has been sent, because leaving also stops this server.
+ */
 export function leaveNetworkAfterReply(
   node: NodeApi,
   request: FastifyRequest,

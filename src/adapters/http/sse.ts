@@ -1,8 +1,8 @@
 /**
  * Streamed responses: server-sent events, and long JSON lists.
  *
- * Both are pull-based: nothing is requested from the node until the client has consumed what was sent. Format of the events: HTML
- * Living Standard, section 9.2.
+ * Both are pull-based: nothing is requested from the node until the client has consumed what was sent. Format
+ * of the events: HTML Living Standard, section 9.2.
  */
 import { Readable } from 'node:stream'
 import { FIRST_EVENT_WAIT_MS } from './constants.ts'
@@ -18,9 +18,9 @@ const CHUNK_BYTES = 64 * 1024
 const ENTRIES_PER_CHUNK = 256
 
 /**
- * Returns a body of server-sent events. Unless `signal` has aborted, an error in `events` ends the stream with two events:
- * `failed`, then `error`, which a browser's EventSource cannot distinguish from a lost connection. A client that closes the
- * source on `failed` never receives `error`.
+ * Returns a body of server-sent events. Unless `signal` has aborted, an error in `events` ends the stream
+ * with two events: `failed`, then `error`, which a browser's EventSource cannot distinguish from a lost
+ * connection. A client that closes the source on `failed` never receives `error`.
  *
  * @param heartbeatMs - idle time after which a comment is sent
  */
@@ -53,8 +53,8 @@ export function eventStream(
 }
 
 /**
- * Returns a body of the form `{"<name>":[…]}`, written as the items arrive. An error truncates the body, so that it is not valid
- * JSON.
+ * Returns a body of the form `{"<name>":[…]}`, written as the items arrive. An error truncates the body, so
+ * that it is not valid JSON.
  */
 export function listStream<T>(name: string, items: AsyncIterator<T>, summary: object = {}): Readable {
   async function* parts(): AsyncGenerator<string> {
@@ -76,7 +76,10 @@ export function listStream<T>(name: string, items: AsyncIterator<T>, summary: ob
   return Readable.from(parts(), { objectMode: false, highWaterMark: CHUNK_BYTES })
 }
 
-/** Requests the first item and waits briefly for it, so that an immediate error is thrown here, before an HTTP status is sent. */
+/**
+ * Requests the first item and waits briefly for it, so that an immediate error is thrown here, before an HTTP
+ * status is sent.
+ */
 export async function prefetchFirst<T>(items: AsyncIterable<T>): Promise<AsyncIterator<T>> {
   const iterator = items[Symbol.asyncIterator]()
   const first = iterator.next()

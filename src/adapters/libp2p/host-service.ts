@@ -1,5 +1,6 @@
 /**
- * A service on a libp2p host. Its listeners, timers and protocols end when it stops. It cannot be started again.
+ * A service on a libp2p host. Its listeners, timers and protocols end when it stops. It cannot be started
+ * again.
  */
 import type { Libp2p, Libp2pEvents } from '@libp2p/interface'
 import type { Protocol, Protocols, RequestProtocol, Responder, StreamHandler } from './protocols.ts'

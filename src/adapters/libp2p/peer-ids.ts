@@ -1,6 +1,6 @@
 /**
- * Converts peer keys to libp2p's PeerIds. Results are cached, because parsing one, and libp2p's conversion back to text for each
- * lookup, both need base58 arithmetic.
+ * Converts peer keys to libp2p's PeerIds. Results are cached, because parsing one, and libp2p's conversion
+ * back to text for each lookup, both need base58 arithmetic.
  */
 import type { PeerId } from '@libp2p/interface'
 import { peerIdFromString } from '@libp2p/peer-id'

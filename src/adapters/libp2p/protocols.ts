@@ -1,5 +1,6 @@
 /**
- * The registry of this project's stream protocols. It applies the access check to every inbound stream, and logs every failure.
+ * The registry of this project's stream protocols. It applies the access check to every inbound stream, and
+ * logs every failure.
  */
 import type { Connection, Libp2p, Stream } from '@libp2p/interface'
 import type { PeerKey } from '../../base/ports.ts'
@@ -48,7 +49,10 @@ export class Protocols {
     this.#options = options
   }
 
-  /** Registers a stream handler. The stream is reset if `handler` rejects; otherwise the handler must close it. */
+  /**
+   * Registers a stream handler. The stream is reset if `handler` rejects; otherwise the handler must close
+   * it.
+   */
   async handle(protocol: Protocol, handler: StreamHandler): Promise<void> {
     const { id, maxStreams, maxOutboundStreams = maxStreams } = protocol
     const registered = new AbortController()

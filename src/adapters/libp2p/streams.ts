@@ -1,7 +1,7 @@
 /**
- * Frames and raw bytes over a libp2p stream, with back-pressure in both directions. Only this module handles stream events,
- * because js-libp2p 3 loses data or leaks memory under many other call orders (attaching a reader late, treating `drain` as free
- * buffer space, treating the end of a stream as success).
+ * Frames and raw bytes over a libp2p stream, with back-pressure in both directions. Only this module handles
+ * stream events, because js-libp2p 3 loses data or leaks memory under many other call orders (attaching a
+ * reader late, treating `drain` as free buffer space, treating the end of a stream as success).
  */
 
 import type { Stream, StreamCloseEvent, StreamMessageEvent } from '@libp2p/interface'
@@ -10,14 +10,20 @@ import { Uint8ArrayList } from 'uint8arraylist'
 import { chunkAppender } from '../../base/read-buffers.ts'
 import { WireError } from '../../wire/errors.ts'
 
-/** The number of unread bytes at which a stream is paused. Below yamux's read buffer size, and above one block plus its header. */
+/**
+ * The number of unread bytes at which a stream is paused. Below yamux's read buffer size, and above one block
+ * plus its header.
+ */
 const READ_HIGH_BYTES = 1025 * 1024
 /**
- * Writing resumes when a stream has at most this many unsent bytes. Above zero, so that the connection does not go idle between
- * writes.
+ * Writing resumes when a stream has at most this many unsent bytes. Above zero, so that the connection does
+ * not go idle between writes.
  */
 const WRITE_LOW_BYTES = 256 * 1024
-/** The polling interval of a waiting reader or writer, in ms, so that an event that libp2p fails to emit cannot cause a hang. */
+/**
+ * The polling interval of a waiting reader or writer, in ms, so that an event that libp2p fails to emit
+ * cannot cause a hang.
+ */
 const RECHECK_MS = 5_000
 /** The maximum size of a frame's varint length prefix. Four bytes can encode more than any frame limit. */
 const MAX_VARINT_BYTES = 4
@@ -76,7 +82,8 @@ export function setInterceptor(stream: Stream, interceptor: Interceptor): void {
 /**
  * Reads and writes frames (an unsigned varint length, then that many bytes) and raw bytes between frames.
  *
- * Construct it before the first `await` after the stream opens. It supports one reader and one writer at a time.
+ * Construct it before the first `await` after the stream opens. It supports one reader and one writer at a
+ * time.
  */
 export class FrameStream {
   readonly stream: Stream
@@ -113,8 +120,8 @@ export class FrameStream {
   }
 
   /**
-   * Reads exactly `length` bytes. Returns the chunks as they were received, without copying, or a single buffer if `into` is
-   * given.
+   * Reads exactly `length` bytes. Returns the chunks as they were received, without copying, or a single
+   * buffer if `into` is given.
    *
    * @throws StreamError `truncated` if the stream ends early
    */
@@ -161,8 +168,9 @@ export class FrameStream {
   }
 
   /**
-   * Sends unframed bytes, with all parts in one `send`. Resolves when the stream can accept more data. The parts must not be
-   * reused. They are all queued together, so their total size should not be much more than one block.
+   * Sends unframed bytes, with all parts in one `send`. Resolves when the stream can accept more data. The
+   * parts must not be reused. They are all queued together, so their total size should not be much more than
+   * one block.
    */
   async writeRaw(parts: readonly Uint8Array[], options: WriteOptions = {}): Promise<void> {
     if (parts.length === 0) return
@@ -234,8 +242,8 @@ export class FrameStream {
 
   #resumeIfPaused(): void {
     if (this.stream.readStatus !== 'paused') return
-    // `resume` dispatches the buffered data. Pausing during that dispatch would withhold the window update and leave the
-    // connection idle.
+    // `resume` dispatches the buffered data. Pausing during that dispatch would withhold the window update
+    // and leave the connection idle.
     this.#resuming = true
     try {
       this.stream.resume()
@@ -281,8 +289,8 @@ export class FrameStream {
   }
 
   /**
-   * Waits until a chunk is available. Returns true at a clean end of stream: the peer closed its write side and `where` is
-   * undefined.
+   * Waits until a chunk is available. Returns true at a clean end of stream: the peer closed its write side
+   * and `where` is undefined.
    */
   async #waitForBytes(options: StreamWaitOptions, where: string | undefined): Promise<boolean> {
     const start = performance.now()
@@ -306,8 +314,9 @@ export class FrameStream {
   }
 
   /**
-   * Waits until the write buffer has capacity. A `drain` event alone is not enough: it fires on every window update, however
-   * small, so a peer that opens its window byte by byte would make the buffer grow without limit.
+   * Waits until the write buffer has capacity. A `drain` event alone is not enough: it fires on every window
+   * update, however small, so a peer that opens its window byte by byte would make the buffer grow without
+   * limit.
    */
   async #waitForCapacity(options: WriteOptions): Promise<void> {
     let start = performance.now()
@@ -339,7 +348,9 @@ export class FrameStream {
     throw new StreamError({ code: 'reset', message }, { cause: this.#error })
   }
 
-  /** Sleeps until woken or aborted, for at most `RECHECK_MS`. Throws if `timeoutMs` has elapsed since `start`. */
+  /**
+   * Sleeps until woken or aborted, for at most `RECHECK_MS`. Throws if `timeoutMs` has elapsed since `start`.
+   */
   async #sleep(
     options: StreamWaitOptions,
     start: number,

@@ -1,6 +1,6 @@
 /**
- * Detects that the data folder of a running node was deleted, moved or replaced. Further writes would leave partial state behind,
- * which a later start would mistake for the complete state.
+ * Detects that the data folder of a running node was deleted, moved or replaced. Further writes would leave
+ * partial state behind, which a later start would mistake for the complete state.
  */
 import { statSync } from 'node:fs'
 import { resolve, sep } from 'node:path'
@@ -27,7 +27,10 @@ export class DataFolderGuard implements Disposable {
     this.isFolderLost()
   }
 
-  /** @throws if `path` is inside a data folder that was deleted, moved, emptied or replaced while its node was running */
+  /**
+   * @throws if `path` is inside a data folder that was deleted, moved, emptied or replaced while its node was
+   * running
+   */
   static checkWritable(path: string): void {
     const inside = resolve(path) + sep
     for (const folder of guards)
@@ -51,7 +54,8 @@ export class DataFolderGuard implements Disposable {
       this.#hadEssentials ||= hasEssentials
       return inodeOf(this.#path) !== this.#inode || hasEssentials !== this.#hadEssentials
     } catch {
-      // A disk error does not show that the data folder is missing. Writes to the folder report that error themselves.
+      // A disk error does not show that the data folder is missing. Writes to the folder report that error
+      // themselves.
       return false
     }
   }

@@ -1,8 +1,9 @@
 /**
  * Limits the pending calls to one network disk, and fails them when it stops responding.
  *
- * A file system call cannot be cancelled, and occupies its thread until the disk responds. Its caller is released with an error,
- * and further calls fail immediately until all abandoned ones have ended, so that a retry never overlaps them.
+ * A file system call cannot be cancelled, and occupies its thread until the disk responds. Its caller is
+ * released with an error, and further calls fail immediately until all abandoned ones have ended, so that a
+ * retry never overlaps them.
  */
 import { statfs } from 'node:fs/promises'
 
@@ -11,13 +12,16 @@ const REASON = 'disk-not-responding'
 const THREADS = Number(process.env.UV_THREADPOOL_SIZE) || 4
 const MAX_CALLS = 4
 /**
- * The time without a response is counted in timer ticks of this length, so that a suspended or busy process does not time out the
- * disk.
+ * The time without a response is counted in timer ticks of this length, so that a suspended or busy process
+ * does not time out the disk.
  */
 const TICK_MS = 500
 const PROBE_AFTER_MS = 1_000
 const TIMEOUT_MS = { usual: 8_000, stopping: 2_000, max: 128_000 }
-/** A disk that repeatedly stalls again within this time after recovering is considered slow, and gets a longer timeout. */
+/**
+ * A disk that repeatedly stalls again within this time after recovering is considered slow, and gets a longer
+ * timeout.
+ */
 const RELAPSE_MS = 5_000
 
 /** The `DiskGate`s with a waiting or running call. */
@@ -90,8 +94,8 @@ export class DiskGate {
   }
 
   /**
-   * Starts waiting calls. A disk gets a second thread only while most of libuv's thread pool is free, and never the pool's last
-   * thread, unless the pool has only one.
+   * Starts waiting calls. A disk gets a second thread only while most of libuv's thread pool is free, and
+   * never the pool's last thread, unless the pool has only one.
    */
   #startWaiting(): void {
     for (const start of this.#waiting) {
@@ -149,8 +153,8 @@ export class DiskGate {
   }
 
   /**
-   * Checks whether the disk still responds, in which case a long call is merely slow. `statfs` is never served from a cache, and
-   * an error also counts as a response.
+   * Checks whether the disk still responds, in which case a long call is merely slow. `statfs` is never
+   * served from a cache, and an error also counts as a response.
    */
   async #probe(): Promise<void> {
     if (this.#isProbing || usedThreads >= THREADS / 2) return
@@ -160,8 +164,8 @@ export class DiskGate {
   }
 
   #giveUp(): void {
-    // Records an outage only if a call to this disk is running. Otherwise other disks have taken all threads, and no response
-    // would ever end the outage.
+    // Records an outage only if a call to this disk is running. Otherwise other disks have taken all threads,
+    // and no response would ever end the outage.
     if (this.#running > 0) this.#outage = Promise.withResolvers()
     this.#waiting.clear()
     for (const reject of this.#callers) reject(this.hungDiskError)
@@ -173,8 +177,8 @@ export function isHungDiskError(error: unknown): boolean {
 }
 
 /**
- * A `catch` handler for calls whose failure means that the file does not exist. Rethrows the error of a hung disk, because the
- * file may well exist then.
+ * A `catch` handler for calls whose failure means that the file does not exist. Rethrows the error of a hung
+ * disk, because the file may well exist then.
  */
 export function rethrowIfHung(error: unknown): undefined {
   if (isHungDiskError(error)) throw error
@@ -186,8 +190,8 @@ export function onDiskRecovered(listener: (mount: string) => void, signal: Abort
 }
 
 /**
- * Shortens the timeout of unresponsive disks until the result is disposed, because a stopping node has only seconds to save its
- * state.
+ * Shortens the timeout of unresponsive disks until the result is disposed, because a stopping node has only
+ * seconds to save its state.
  */
 export function shortenDiskTimeouts(): Disposable {
   stoppingNodes++

@@ -1,6 +1,6 @@
 /**
- * Reads the mount table to find the network disk that a path is on (local disks have no `DiskGate`), and which file attributes
- * are stable across mounts.
+ * Reads the mount table to find the network disk that a path is on (local disks have no `DiskGate`), and
+ * which file attributes are stable across mounts.
  */
 import { type BigIntStats, readFileSync, type Stats } from 'node:fs'
 import { readlink } from 'node:fs/promises'
@@ -9,12 +9,18 @@ import { DiskGate } from './disk-gate.ts'
 
 const MOUNT_TABLE = '/proc/self/mountinfo'
 const NETWORK_TYPES = /^(nfs4?|cifs|smb3|9p|afs|autofs|ceph|coda|drvfs|lustre|virtiofs|vboxsf|fuse(\..+)?)$/
-/** File systems that assign inode numbers in order of access. FUSE drivers may do so, and SMB does without the `serverino` option. */
+/**
+ * File systems that assign inode numbers in order of access. FUSE drivers may do so, and SMB does without the
+ * `serverino` option.
+ */
 const RENUMBERING_TYPES = /^(vfat|msdos|exfat|vboxsf|fuse(blk)?(\..+)?)$/
 const SMB_TYPES = /^(cifs|smb3)$/
 /** File systems that keep the ctime only in memory. */
 const FAT_TYPES = /^(vfat|msdos|exfat)$/
-/** Matches the volume of a path on macOS or Windows. Without a mount table, any volume except the system volume may be a network disk. */
+/**
+ * Matches the volume of a path on macOS or Windows. Without a mount table, any volume except the system
+ * volume may be a network disk.
+ */
 const VOLUME = /^(\/Volumes\/[^/]+|[ABD-Z]:\\|\\\\[^\\]+\\[^\\]+)/i
 const TABLE_TTL_MS = 1_000
 const FOLDER_TTL_MS = 10_000
@@ -42,8 +48,8 @@ export interface StableFileAttributes {
 const ALL_STABLE: StableFileAttributes = { inode: true, ctime: true }
 
 /**
- * Returns which attributes of a file survive a remount. Without a birth time the inode number does not count as stable, because a
- * new file can reuse the number of a deleted file.
+ * Returns which attributes of a file survive a remount. Without a birth time the inode number does not count
+ * as stable, because a new file can reuse the number of a deleted file.
  */
 export function stableAttributesOf({
   dev,
@@ -59,7 +65,10 @@ export function stableAttributesOf({
   return birthtimeMs ? stable : { ...stable, inode: false }
 }
 
-/** Runs one file system call through the `DiskGate` of its disk. @param followsLink - false for a call such as `lstat` */
+/**
+ * Runs one file system call through the `DiskGate` of its disk.
+ * @param followsLink - false for a call such as `lstat`
+ */
 export function runThroughDiskGate<T>(path: string, call: () => Promise<T>, followsLink = true): Promise<T> {
   if (networkMounts()?.length === 0) return call()
   return diskGateOf(path, followsLink).then(gate => (gate === undefined ? call() : gate.run(call)))
@@ -82,7 +91,8 @@ export function diskGateOfRealPath(real: string): DiskGate | undefined {
 
 /** The mount point or volume of a path without symlinks. */
 export function mountOf(real: string): string {
-  // Rereads the mount table once per event-loop tick, because the caller may persist the result and it must not be stale.
+  // Rereads the mount table once per event-loop tick, because the caller may persist the result and it must
+  // not be stale.
   if (!isTableFresh) {
     tableReadAt = -Infinity
     isTableFresh = true
@@ -102,8 +112,8 @@ export function hungDiskErrors(): Error[] {
 }
 
 /**
- * Resolves the symlinks of a folder one component at a time, because `realpath` would access a disk before its `DiskGate` is
- * known.
+ * Resolves the symlinks of a folder one component at a time, because `realpath` would access a disk before
+ * its `DiskGate` is known.
  */
 function realFolder(folder: string): Promise<string> {
   if (dirname(folder) === folder) return Promise.resolve(folder)
@@ -123,8 +133,8 @@ async function followLink(path: string, links: { left: number }): Promise<string
   const gate = diskGateOfRealPath(path)
   const isMountPoint = gate !== diskGateOfRealPath(dirname(path))
   if (isMountPoint || links.left <= 0) return path
-  // A `readlink` error is ignored: either the path is not a symlink, or the caller's own file system call will get the same
-  // error.
+  // A `readlink` error is ignored: either the path is not a symlink, or the caller's own file system call
+  // will get the same error.
   const target = await (gate?.run(() => readlink(path)) ?? readlink(path)).catch(() => undefined)
   if (target === undefined) return path
   links.left--
@@ -134,8 +144,8 @@ async function followLink(path: string, links: { left: number }): Promise<string
 }
 
 /**
- * Returns the network mounts; undefined on a system without a mount table. The kernel serves the table from memory; its format is
- * in proc(5).
+ * Returns the network mounts; undefined on a system without a mount table. The kernel serves the table from
+ * memory; its format is in proc(5).
  */
 function networkMounts(): typeof mounts {
   // The clock goes back when a test network's virtual time ends.
@@ -160,14 +170,16 @@ function networkMounts(): typeof mounts {
     // There is no mount table, or no file descriptor is free at the moment.
     return mounts
   }
-  // Retains the devices that the mount table does not list, so that each causes only one extra read of the table.
+  // Retains the devices that the mount table does not list, so that each causes only one extra read of the
+  // table.
   devices = new Map([...[...devices].filter(([, stable]) => stable === ALL_STABLE), ...listed])
   mountPoints = [...topmost.keys()].sort((a, b) => b.length - a.length)
   const inUse = new Map<string, DiskGate>()
   mounts = []
   for (const [path, device] of topmost) {
     if (device === undefined || path === '/') continue
-    // Bind mounts of one disk share a gate. The key includes the path, because a later disk may reuse the device number.
+    // Bind mounts of one disk share a gate. The key includes the path, because a later disk may reuse the
+    // device number.
     const gate = inUse.get(device) ?? gateFor(`${device} ${path}`, path)
     inUse.set(device, gate)
     mounts.push({ prefix: `${path}/`, gate })

@@ -9,8 +9,8 @@ import { exitViaExec } from './programs.ts'
 export function forceExitIfDiskHangs(): void {
   process.once('exit', code => {
     if (!hasPendingDiskCalls()) return
-    // Replacing the process image (execve) keeps the exit code, but is unavailable on Windows and blocks until open files are
-    // closed. In those cases the process kills itself instead.
+    // Replacing the process image (execve) keeps the exit code, but is unavailable on Windows and blocks
+    // until open files are closed. In those cases the process kills itself instead.
     if (process.platform === 'win32' || hasOpenNetworkFile())
       process.removeAllListeners('SIGTERM').kill(process.pid, 'SIGTERM')
     exitViaExec(code)

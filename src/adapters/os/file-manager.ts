@@ -1,5 +1,6 @@
 /**
- * Selects a file or folder in the desktop's file manager. The general opener is never used, because it would run a peer's program.
+ * Selects a file or folder in the desktop's file manager. The general opener is never used, because it would
+ * run a peer's program.
  */
 import { win32 } from 'node:path'
 import { pathToFileURL } from 'node:url'

@@ -1,18 +1,23 @@
 /**
- * Limits heap growth. On a machine with plenty of memory, V8 otherwise lets garbage grow to several times the live heap before it
- * collects.
+ * Limits heap growth. On a machine with plenty of memory, V8 otherwise lets garbage grow to several times the
+ * live heap before it collects.
  */
 
 /** The active growth limits, in percent. The lowest applies. */
 const limits: number[] = []
 let isAllowed = false
 
-/** Enables heap limits. The V8 flag affects the whole process, so only the CLI calls this, never the library. */
+/**
+ * Enables heap limits. The V8 flag affects the whole process, so only the CLI calls this, never the library.
+ */
 export function allowHeapLimits(): void {
   isAllowed = true
 }
 
-/** Limits heap growth between two collections, until the result is disposed. Has no effect if the user has set `--heap-growing-percent`. */
+/**
+ * Limits heap growth between two collections, until the result is disposed. Has no effect if the user has set
+ * `--heap-growing-percent`.
+ */
 export function limitHeapGrowth(percent = 30): Disposable {
   limits.push(percent)
   apply()

@@ -1,6 +1,6 @@
 /**
- * Starts programs, always by an absolute path. Given a bare name, Windows searches the current folder first, and other systems do
- * if PATH has a relative or empty entry. That folder may hold files from peers.
+ * Starts programs, always by an absolute path. Given a bare name, Windows searches the current folder first,
+ * and other systems do if PATH has a relative or empty entry. That folder may hold files from peers.
  */
 import childProcess from 'node:child_process'
 import { accessSync, constants, statSync } from 'node:fs'
@@ -17,14 +17,18 @@ const WINDOWS_ABSOLUTE = /^([a-z]:[\\/]|\\\\)/i
 type Options = Pick<childProcess.SpawnOptions, 'env' | 'shell'>
 type Start = (program: string, args: readonly string[], options: Options) => unknown
 
-/** Counterparts of the node:child_process functions; `run` is the promisified `execFile`. The argument list is required. */
+/**
+ * Counterparts of the node:child_process functions; `run` is the promisified `execFile`. The argument list is
+ * required.
+ */
 export const spawn = withAbsolutePath(() => childProcess.spawn)
 export const run = withAbsolutePath(() => tracked(promisify(childProcess.execFile)))
 export const runSync = withAbsolutePath(() => childProcess.execFileSync)
 
 /**
- * The absolute path of a program: in System32 on Windows, and elsewhere in an absolute folder of PATH. A program that is not
- * installed gets a path that does not exist, so that starting it fails with ENOENT as usual.
+ * The absolute path of a program: in System32 on Windows, and elsewhere in an absolute folder of PATH. A
+ * program that is not installed gets a path that does not exist, so that starting it fails with ENOENT as
+ * usual.
  */
 export function programPath(program: string, env: NodeJS.ProcessEnv = process.env): string {
   const isWindows = process.platform === 'win32'
@@ -44,7 +48,8 @@ function withAbsolutePath<Original>(original: () => Original): Original {
   const start: Start = (program, args, options = {}) => {
     if (!Array.isArray(args) || options.shell) throw new TypeError('give a list of arguments, and no shell')
     const { env = process.env } = options
-    // Removes relative entries from the child's PATH too, because a script such as xdg-open looks up programs itself.
+    // Removes relative entries from the child's PATH too, because a script such as xdg-open looks up programs
+    // itself.
     const hasRelative = process.platform !== 'win32' && env.PATH?.split(':').some(it => !posix.isAbsolute(it))
     const safe = hasRelative ? { ...env, PATH: searchFolders(env).join(':') } : env
     return (original() as Start)(programPath(program, env), args, { ...options, env: safe })
@@ -74,7 +79,8 @@ function identityOf(folder: string): string {
     const { dev, ino } = statSync(folder, { bigint: true })
     return `${dev} ${ino}`
   } catch {
-    // Identifies the folder by its path if `stat` fails. That is safe, because no program can be found in such a folder.
+    // Identifies the folder by its path if `stat` fails. That is safe, because no program can be found in
+    // such a folder.
     return folder
   }
 }
@@ -89,15 +95,18 @@ function isExecutable(path: string): boolean {
   }
 }
 
-/** A V8 flag for each process that runs a node. Without it, the young generation grows to 128 MiB (docs/decisions/019). */
+/**
+ * A V8 flag for each process that runs a node. Without it, the young generation grows to 128 MiB
+ * (docs/decisions/019).
+ */
 export const HEAP_FLAG = '--max-semi-space-size=8'
 
 /** Environment for each process that runs a node. Without it, glibc retains free memory for each thread. */
 export const MALLOC_ENV = { MALLOC_ARENA_MAX: '2' }
 
 /**
- * Replaces the process image with a shell that exits with `code`, which ends all threads without waiting for them. Not available
- * on Windows.
+ * Replaces the process image with a shell that exits with `code`, which ends all threads without waiting for
+ * them. Not available on Windows.
  */
 export function exitViaExec(code: number): void {
   process.execve?.('/bin/sh', ['sh', '-c', `exit ${code}`], {})

@@ -1,6 +1,6 @@
 /**
- * Renames files, retrying while another program has them open. Windows refuses to rename or replace an open file, and virus
- * scanners and indexers briefly open every new one.
+ * Renames files, retrying while another program has them open. Windows refuses to rename or replace an open
+ * file, and virus scanners and indexers briefly open every new one.
  */
 import { lstatSync, renameSync } from 'node:fs'
 import { rename } from 'node:fs/promises'
@@ -47,7 +47,9 @@ export async function retryWhileFileInUse<T>(attempt: () => T | Promise<T>, repl
   }
 }
 
-/** Returns a function that gives the delay after a failure, or throws if no further attempt should be made. */
+/**
+ * Returns a function that gives the delay after a failure, or throws if no further attempt should be made.
+ */
 function retryDelays(replaced: string | undefined): (error: unknown) => number {
   let failures = 0
   return error => {

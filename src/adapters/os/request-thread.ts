@@ -1,6 +1,6 @@
 /**
- * A worker thread that serves requests. It starts with the first request and ends after an idle period, so an idle node has no
- * such thread.
+ * A worker thread that serves requests. It starts with the first request and ends after an idle period, so an
+ * idle node has no such thread.
  */
 import { parentPort, type Worker } from 'node:worker_threads'
 import { setRealTimeout, trackBackgroundWork } from './background-work.ts'
@@ -39,7 +39,10 @@ export class RequestThread<Request, Result, Notice = never> {
     this.#idleMs = idleMs
   }
 
-  /** The requests whose callers have not received a reply. In virtual time, that happens later than the thread's response. */
+  /**
+   * The requests whose callers have not received a reply. In virtual time, that happens later than the
+   * thread's response.
+   */
   get pendingCount(): number {
     return this.#awaitedCount
   }
@@ -48,7 +51,10 @@ export class RequestThread<Request, Result, Notice = never> {
     return this.#worker !== undefined
   }
 
-  /** Starts the thread if it is not running. Call it ahead of expected work, because startup takes about 100 ms. */
+  /**
+   * Starts the thread if it is not running. Call it ahead of expected work, because startup takes about 100
+   * ms.
+   */
   start(): void {
     if (this.#worker !== undefined || this.#isStopped) return
     const worker = takeSpareWorker(this.#script) ?? startWorker(this.#script, this.#maxHeapMb)

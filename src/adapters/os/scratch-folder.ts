@@ -10,7 +10,9 @@ import type { Writable } from 'node:stream'
 import { spawn } from './programs.ts'
 
 const PID_NAMESPACE = '/proc/self/ns/pid'
-/** Both cleanup scripts wait for the end of standard input, then delete the folder given as their argument. */
+/**
+ * Both cleanup scripts wait for the end of standard input, then delete the folder given as their argument.
+ */
 const SHELL_CLEANER = `trap '' HUP INT TERM; read _; command -p rm -rf -- "$0"`
 const NODE_CLEANER = `process.stdin.resume().on('close', () => fs.rmSync(process.argv[1], { recursive: true, force: true }))`
 
@@ -21,7 +23,9 @@ export interface ScratchFolder extends AsyncDisposable {
   path: string
 }
 
-/** Creates a folder with mode 0700. A helper process deletes it if this process dies before disposing of it. */
+/**
+ * Creates a folder with mode 0700. A helper process deletes it if this process dies before disposing of it.
+ */
 export async function scratchFolder(parent: string = tmpdir()): Promise<ScratchFolder> {
   await mkdir(parent, { recursive: true })
   const path = await mkdtemp(join(parent, `${prefix()}${process.pid}-`))
@@ -32,7 +36,8 @@ export async function scratchFolder(parent: string = tmpdir()): Promise<ScratchF
     stdio: ['pipe', 'ignore', 'ignore'],
     windowsHide: true
   })
-  // If the helper cannot start, e.g. without a shell, `removeAbandonedScratchFolders` cleans up after a crash.
+  // If the helper cannot start, e.g. without a shell, `removeAbandonedScratchFolders` cleans up after a
+  // crash.
   cleaner.on('error', () => undefined).unref()
   if (cleaner.pid !== undefined) pipes.add(cleaner.stdin.once('close', () => pipes.delete(cleaner.stdin)))
   return {
@@ -43,8 +48,9 @@ export async function scratchFolder(parent: string = tmpdir()): Promise<ScratchF
 }
 
 /**
- * Returns extra `stdio` entries for a child process that writes to scratch folders. If this process dies, the folders are then
- * deleted only after the child has exited too, so that it cannot create files during or after the deletion.
+ * Returns extra `stdio` entries for a child process that writes to scratch folders. If this process dies, the
+ * folders are then deleted only after the child has exited too, so that it cannot create files during or
+ * after the deletion.
  */
 export function scratchFolderPipes(): Writable[] {
   return [...pipes].filter(pipe => !pipe.destroyed)
@@ -61,8 +67,8 @@ export async function removeAbandonedScratchFolders(parent: string = tmpdir()): 
 }
 
 /**
- * Returns a folder name prefix that differs between users, and between containers that share a temporary folder but not their
- * process ids.
+ * Returns a folder name prefix that differs between users, and between containers that share a temporary
+ * folder but not their process ids.
  */
 function prefix(): string {
   // The hostname is not enough, because a container may have the same one as its host.

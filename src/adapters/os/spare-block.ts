@@ -1,7 +1,7 @@
 /**
- * Writes small files on a full disk, which refuses a new file but still allows renaming and overwriting an existing one. The
- * downgrade barriers (files that keep old releases from using a data folder) also work when empty, so each can give up its disk
- * block to one small file.
+ * Writes small files on a full disk, which refuses a new file but still allows renaming and overwriting an
+ * existing one. The downgrade barriers (files that keep old releases from using a data folder) also work when
+ * empty, so each can give up its disk block to one small file.
  */
 import {
   closeSync,
@@ -18,8 +18,8 @@ import { TEMPORARY_SUFFIX } from './atomic-write.ts'
 import { renameFileSync } from './rename.ts'
 
 /**
- * The text of a downgrade barrier, the file that replaces each legacy store. Versions up to 0.2.0 ignore `format.json`, but fail
- * on such a file.
+ * The text of a downgrade barrier, the file that replaces each legacy store. Versions up to 0.2.0 ignore
+ * `format.json`, but fail on such a file.
  */
 export const DOWNGRADE_BARRIER_TEXT = `This data folder needs p2pnode 0.5.0 or newer.
 Do not delete this file: it keeps older versions from publishing private files.
@@ -35,7 +35,8 @@ export function isNoSpaceError(error: unknown): boolean {
 /**
  * Creates a file of mode 0600 in the disk block of the placeholder file `barrier`.
  *
- * @throws `failure`, the error of the ordinary write, if it is not a disk-full error, or the file still cannot be written
+ * @throws `failure`, the error of the ordinary write, if it is not a disk-full error, or the file still
+ * cannot be written
  */
 export function writeUsingReservedSpace(
   path: string,
@@ -58,7 +59,10 @@ export function writeUsingReservedSpace(
   }
 }
 
-/** Deletes a file, if it exists. If the placeholder file `barrier` is empty, it takes over the deleted file's disk block. */
+/**
+ * Deletes a file, if it exists. If the placeholder file `barrier` is empty, it takes over the deleted file's
+ * disk block.
+ */
 export function deleteAndReserveSpace(path: string, barrier: string | undefined): void {
   try {
     if (barrier !== undefined && sizeOf(barrier) === 0 && sizeOf(path)) {

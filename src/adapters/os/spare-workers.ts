@@ -1,6 +1,7 @@
 /**
- * Idle worker threads that wait for their next user. A process that starts hundreds of short-lived nodes, as a test suite does,
- * would otherwise spend a third of its CPU time on starting threads. A running node keeps none, because each takes 20 MB.
+ * Idle worker threads that wait for their next user. A process that starts hundreds of short-lived nodes, as
+ * a test suite does, would otherwise spend a third of its CPU time on starting threads. A running node keeps
+ * none, because each takes 20 MB.
  */
 import type { Worker } from 'node:worker_threads'
 

@@ -1,5 +1,6 @@
 /**
- * Swaps two files atomically through the optional package fs-native-extensions: `RENAME_EXCHANGE` on Linux, `RENAME_SWAP` on macOS.
+ * Swaps two files atomically through the optional package fs-native-extensions: `RENAME_EXCHANGE` on Linux,
+ * `RENAME_SWAP` on macOS.
  */
 import { statfsSync } from 'node:fs'
 import { debuglog } from 'node:util'
@@ -9,8 +10,8 @@ import { nativeExtensions } from './native-extensions.ts'
 export type SwapFiles = (a: string, b: string) => boolean
 
 /**
- * The local Linux file systems on which files are swapped, by `f_type`. Others are excluded, because a FUSE driver could ignore
- * `RENAME_EXCHANGE` and overwrite a file.
+ * The local Linux file systems on which files are swapped, by `f_type`. Others are excluded, because a FUSE
+ * driver could ignore `RENAME_EXCHANGE` and overwrite a file.
  */
 const FILE_SYSTEMS = {
   btrfs: 0x9123683e,

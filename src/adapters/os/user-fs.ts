@@ -1,5 +1,6 @@
 /**
- * `node:fs/promises` for every path outside the data folder. Each call goes through the `DiskGate` of its disk.
+ * `node:fs/promises` for every path outside the data folder. Each call goes through the `DiskGate` of its
+ * disk.
  */
 import fs, { type FileHandle } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -63,8 +64,8 @@ export function exists(path: string): Promise<boolean> {
 }
 
 /**
- * Like `rm` with `recursive` and `force`, but sequential on a network disk, where `rm` would start calls for all files
- * concurrently.
+ * Like `rm` with `recursive` and `force`, but sequential on a network disk, where `rm` would start calls for
+ * all files concurrently.
  */
 export async function removeTree(path: string): Promise<void> {
   if ((await diskGateOf(path, false)) === undefined)

@@ -18,7 +18,9 @@ export interface CandidateRows {
   last: number | undefined
 }
 
-/** @param wanted - reduces the maximum number of candidates, for queries that nearly every candidate matches */
+/**
+ * @param wanted - reduces the maximum number of candidates, for queries that nearly every candidate matches
+ */
 export function searchCandidates(
   sql: PreparedStatements,
   query: ParsedQuery,
@@ -52,15 +54,16 @@ function candidateIds(
 }
 
 /**
- * Returns the entry rows with a cid. If there are thousands, returns only some, but at least one per provider.
+ * Returns the entry rows with a cid. If there are thousands, returns only some, but at least one per
+ * provider.
  *
  * @param providers - an upper bound on the number of providers in the store
  */
 export function rowsByCid(sql: PreparedStatements, cid: string, providers: number): EntryRow[] {
   const bytes = cidToBytes(cid)
   const rows = sql.byCid.all(bytes, MAX_CANDIDATES) as unknown as EntryRow[]
-  // Skips the `firstsByCid` query if possible, because it reads every row with the cid, and this node's own store may have a
-  // million.
+  // Skips the `firstsByCid` query if possible, because it reads every row with the cid, and this node's own
+  // store may have a million.
   if (rows.length < MAX_CANDIDATES || providers === 1) return rows
   const firsts = sql.firstsByCid.all(bytes) as unknown as EntryRow[]
   const ids = new Set(rows.map(([id]) => id))

@@ -1,8 +1,8 @@
 import type { DatabaseSync, DatabaseSyncOptions } from 'node:sqlite'
 
 /**
- * Opens a database. Loads `node:sqlite` lazily, because on an old Node an import would fail before the library can report the
- * version it needs.
+ * Opens a database. Loads `node:sqlite` lazily, because on an old Node an import would fail before the
+ * library can report the version it needs.
  */
 export function connect(path: string, options: DatabaseSyncOptions = {}): DatabaseSync {
   const database = new (process.getBuiltinModule('node:sqlite').DatabaseSync)(path, options)

@@ -31,8 +31,8 @@ const BUSY_MS = 2_000
 /** Interval between attempts to move the database from its in-memory fallback back to disk. */
 const RETRY_MS = 60_000
 /**
- * Switches a database to a rollback journal. It takes an exclusive lock meanwhile, because only an exclusive connection can read
- * an existing write-ahead log without shared memory.
+ * Switches a database to a rollback journal. It takes an exclusive lock meanwhile, because only an exclusive
+ * connection can read an existing write-ahead log without shared memory.
  */
 const ROLLBACK_JOURNAL =
   'pragma locking_mode = exclusive; pragma journal_mode = truncate; pragma locking_mode = normal'
@@ -44,13 +44,19 @@ const opened = new Map<string, Set<DatabaseFile>>()
 export interface DatabaseOptions {
   /** The element at index N upgrades `user_version` N. Each runs in its own transaction. */
   migrations: ReadonlyArray<string | ((connection: DatabaseSync) => void)>
-  /** `full`: every commit survives a power cut. `normal`: the latest may be lost. `off`: the file may be damaged. */
+  /**
+   * `full`: every commit survives a power cut. `normal`: the latest may be lost. `off`: the file may be
+   * damaged.
+   */
   synchronous: 'full' | 'normal' | 'off'
   /** Whether the database may be replaced by an empty one. */
   isRebuildable?: boolean | undefined
   /** Whether other connections may use the file, unless the disk is too full for that. */
   isShared?: boolean | undefined
-  /** Whether another connection may write at any time. Each commit under `guardWrite` must then set a new `application_id`. */
+  /**
+   * Whether another connection may write at any time. Each commit under `guardWrite` must then set a new
+   * `application_id`.
+   */
   isWrittenUnannounced?: boolean | undefined
   /** With `isShared`: uses a rollback journal instead of the write-ahead log, which needs shared memory. */
   lacksSharedMemory?: boolean | undefined
@@ -58,7 +64,10 @@ export interface DatabaseOptions {
   busyMs?: number | undefined
   /** Runs on each new connection, after the migrations. */
   onOpen?: ((connection: DatabaseSync) => void) | undefined
-  /** Receives the path to which a damaged file was moved. Nothing exists at that path if the file had been deleted. */
+  /**
+   * Receives the path to which a damaged file was moved. Nothing exists at that path if the file had been
+   * deleted.
+   */
   onCorrupt?: ((path: string, error: unknown) => void) | undefined
   /** Receives the error that made the database fall back to memory. */
   onProblem?: ((error: unknown) => void) | undefined
@@ -77,13 +86,16 @@ export class DatabaseFile implements Disposable {
   #problem: Error | undefined
   #retryAt = 0
   #stamp: ExternalChangeDetector | undefined
-  /** The last seen `data_version` or `application_id`. It reveals overwritten shared memory, which the file's metadata does not. */
+  /**
+   * The last seen `data_version` or `application_id`. It reveals overwritten shared memory, which the file's
+   * metadata does not.
+   */
   #version: unknown
   #writers = 0
   #isVerified = false
   /**
-   * Whether the last check of the database files for external changes threw, so that the next check cannot distinguish this
-   * node's writes from external ones.
+   * Whether the last check of the database files for external changes threw, so that the next check cannot
+   * distinguish this node's writes from external ones.
    */
   #isUnsure = false
 
@@ -95,8 +107,8 @@ export class DatabaseFile implements Disposable {
   }
 
   /**
-   * Checks the open databases in a folder. Call it regularly, so that idle ones also detect changes to their files and switch
-   * from the in-memory fallback back to their files.
+   * Checks the open databases in a folder. Call it regularly, so that idle ones also detect changes to their
+   * files and switch from the in-memory fallback back to their files.
    */
   static checkAll(folder: string, onError: (error: unknown) => void): void {
     for (const database of [...(opened.get(resolve(folder)) ?? [])])
@@ -107,7 +119,10 @@ export class DatabaseFile implements Disposable {
       }
   }
 
-  /** Whether the database exists; false until the first write. An empty file, which a full disk may leave, does not count. */
+  /**
+   * Whether the database exists; false until the first write. An empty file, which a full disk may leave,
+   * does not count.
+   */
   get exists(): boolean {
     return this.#connection !== undefined || Boolean(statSync(this.path, { throwIfNoEntry: false })?.size)
   }
@@ -126,7 +141,10 @@ export class DatabaseFile implements Disposable {
     return this.#problem
   }
 
-  /** The connection, opened if necessary. This getter does no recovery, so use it inside `runWithRecovery` or `write`. */
+  /**
+   * The connection, opened if necessary. This getter does no recovery, so use it inside `runWithRecovery` or
+   * `write`.
+   */
   get connection(): DatabaseSync {
     return this.#connection ?? this.#switchTo(this.path)
   }
@@ -141,7 +159,9 @@ export class DatabaseFile implements Disposable {
     return this.#prepareStatement(text, true)
   }
 
-  /** Calls `run`. If the database turns out to be damaged, moves it aside and repeats `run` on a new database. */
+  /**
+   * Calls `run`. If the database turns out to be damaged, moves it aside and repeats `run` on a new database.
+   */
   runWithRecovery<Result>(run: () => Result): Result {
     this.verify()
     try {
@@ -183,8 +203,8 @@ export class DatabaseFile implements Disposable {
   }
 
   /**
-   * Returns a guard to hold during every commit; any other change to the files counts as damage. Both acquiring and releasing it
-   * may set the files aside.
+   * Returns a guard to hold during every commit; any other change to the files counts as damage. Both
+   * acquiring and releasing it may set the files aside.
    */
   guardWrite(): Disposable {
     this.#check()
@@ -218,8 +238,9 @@ export class DatabaseFile implements Disposable {
 
   #fallBackToMemory(error: unknown): void {
     const { isRebuildable, onProblem } = this.#options
-    // Falls back to memory only if no record is lost, or the database can be rebuilt. If opening failed on a full disk, the file
-    // is empty, because opening writes only to a file without tables. After any other failure to open, it may have records.
+    // Falls back to memory only if no record is lost, or the database can be rebuilt. If opening failed on a
+    // full disk, the file is empty, because opening writes only to a file without tables. After any other
+    // failure to open, it may have records.
     const isCopyComplete = this.isOpen || isDiskFull(error) || !this.exists
     if (!isTransientDiskError(error) || this.#problem !== undefined || !(isCopyComplete || isRebuildable))
       throw error
@@ -235,7 +256,10 @@ export class DatabaseFile implements Disposable {
     onProblem?.(error)
   }
 
-  /** Whether an error means that the database is damaged. While opening, an unexpected schema also counts as damage. */
+  /**
+   * Whether an error means that the database is damaged. While opening, an unexpected schema also counts as
+   * damage.
+   */
   isCorruptionError(error: unknown): boolean {
     return this.#connection === undefined ? isCorruptionOrSchemaError(error) : isCorruptionError(error)
   }
@@ -247,8 +271,8 @@ export class DatabaseFile implements Disposable {
   }
 
   /**
-   * Replaces the database file with its in-memory fallback, if there is one. @throws if the disk still fails; the fallback stays
-   * in use
+   * Replaces the database file with its in-memory fallback, if there is one.
+   * @throws if the disk still fails; the fallback stays in use
    */
   restoreFromMemory(): void {
     if (this.#problem === undefined) return
@@ -285,7 +309,8 @@ export class DatabaseFile implements Disposable {
   }
 
   /**
-   * Compares the database files with their last recorded metadata, and recovers if another program has changed them.
+   * Compares the database files with their last recorded metadata, and recovers if another program has
+   * changed them.
    *
    * @returns false if the files were set aside
    */
@@ -316,8 +341,8 @@ export class DatabaseFile implements Disposable {
   }
 
   /**
-   * Whether SQLite may have written to the database file, which in WAL mode only a checkpoint does. A long write-ahead log also
-   * counts, because it indicates a failed checkpoint, e.g. on a full disk.
+   * Whether SQLite may have written to the database file, which in WAL mode only a checkpoint does. A long
+   * write-ahead log also counts, because it indicates a failed checkpoint, e.g. on a full disk.
    */
   #mayHaveCheckpointed(): boolean {
     const { log, checkpointed } = this.#pragma('wal_checkpoint(noop)') ?? {}
@@ -325,8 +350,8 @@ export class DatabaseFile implements Disposable {
   }
 
   /**
-   * Rewrites the database from the open connection, which can still read the deleted or replaced files, so that no record is
-   * lost.
+   * Rewrites the database from the open connection, which can still read the deleted or replaced files, so
+   * that no record is lost.
    */
   #restoreFromConnection(error: Error): boolean {
     let aside = ''
@@ -409,8 +434,8 @@ export class DatabaseFile implements Disposable {
   }
 
   /**
-   * Opens with fallbacks: a disk may not support shared memory, and a full disk may also lack the space to switch to a rollback
-   * journal.
+   * Opens with fallbacks: a disk may not support shared memory, and a full disk may also lack the space to
+   * switch to a rollback journal.
    */
   #open(path: string, options: DatabaseOptions): [connection: DatabaseSync, isShared: boolean] {
     const { isShared = false, lacksSharedMemory } = options

@@ -16,8 +16,8 @@ export function isInMemoryPath(path: string): boolean {
 }
 
 /**
- * Creates the database file with mode 0600, because it lists the user's files. SQLite gives its auxiliary files the same
- * permissions.
+ * Creates the database file with mode 0600, because it lists the user's files. SQLite gives its auxiliary
+ * files the same permissions.
  */
 export function createDatabaseFile(path: string): void {
   if (isInMemoryPath(path)) return
@@ -27,7 +27,8 @@ export function createDatabaseFile(path: string): void {
   try {
     closeSync(openSync(path, 'a', 0o600))
   } catch {
-    // The error is ignored: SQLite then fails to open the file too, with an error code that the callers handle.
+    // The error is ignored: SQLite then fails to open the file too, with an error code that the callers
+    // handle.
   }
 }
 
@@ -56,7 +57,10 @@ export function deleteDatabase(path: string): void {
   for (const suffix of DATABASE_FILE_SUFFIXES) rmSync(path + suffix, { force: true })
 }
 
-/** Whether an error while opening means that the database is unusable: damage, or SQLITE_ERROR from an unexpected schema. */
+/**
+ * Whether an error while opening means that the database is unusable: damage, or SQLITE_ERROR from an
+ * unexpected schema.
+ */
 export function isCorruptionOrSchemaError(error: unknown): boolean {
   return isCorruptionError(error) || codeOf(error) === 1
 }
@@ -66,13 +70,19 @@ export function isCorruptionError(error: unknown): boolean {
   return [11, 26].includes(codeOf(error))
 }
 
-/** Whether an error may be temporary: the disk is full, read-only or failing, or another connection has locked the file. */
+/**
+ * Whether an error may be temporary: the disk is full, read-only or failing, or another connection has locked
+ * the file.
+ */
 export function isTransientDiskError(error: unknown): boolean {
   // SQLITE_BUSY, _LOCKED, _READONLY, _IOERR, _FULL, _CANTOPEN
   return [5, 6, 8, 10, 13, 14].includes(codeOf(error))
 }
 
-/** SQLITE_IOERR_SHMOPEN, _SHMSIZE, _SHMMAP: the write-ahead log cannot get its shared memory, as on a full disk. */
+/**
+ * SQLITE_IOERR_SHMOPEN, _SHMSIZE, _SHMMAP: the write-ahead log cannot get its shared memory, as on a full
+ * disk.
+ */
 export function isSharedMemoryError(error: unknown): boolean {
   return [4_618, 4_874, 5_386].includes((error as { errcode?: number } | undefined)?.errcode ?? 0)
 }

@@ -1,6 +1,6 @@
 /**
- * `placed.db`: the index of local copies (what downloads and updates of followed folders have written to disk) and their files.
- * It is created by the first write, and set aside when it is damaged.
+ * `placed.db`: the index of local copies (what downloads and updates of followed folders have written to
+ * disk) and their files. It is created by the first write, and set aside when it is damaged.
  */
 
 import { basename } from 'node:path'
@@ -188,7 +188,8 @@ export class SqliteDownloadedFileIndex implements DownloadedFileIndex, Placement
     this.#ensureOpen()
     this.#withErrorHandling(() => {
       using _durable = this.#withFullSync()
-      // Rewrites `user_version` to force a sync, because SQLite syncs its log only for a commit that writes a page.
+      // Rewrites `user_version` to force a sync, because SQLite syncs its log only for a commit that writes a
+      // page.
       this.#file.connection.exec(`pragma user_version = ${MIGRATIONS.length}`)
     })
     return () => undefined
@@ -381,7 +382,10 @@ export class SqliteDownloadedFileIndex implements DownloadedFileIndex, Placement
   }
 }
 
-/** Migration: gives each downloaded folder a placement. Those in the download list are completed from their records. */
+/**
+ * Migration: gives each downloaded folder a placement. Those in the download list are completed from their
+ * records.
+ */
 function addPlacements(connection: DatabaseSync): void {
   connection.exec(
     'create table placements (number integer primary key, copy text not null unique, json text not null) strict'

@@ -56,13 +56,13 @@ insert into entry_words (entry_words, rank) values ('crisismerge', 1000);
 /** A covering index for the totals of a folder. */
 const PATH_INDEX = 'create index entry_by_path on entry (owner, path, page, size, modified)'
 /**
- * The write-ahead log size, in pages (16 MiB), at which a writer checkpoints. The maintenance thread makes most checkpoints, but
- * cannot catch up under constant writes.
+ * The write-ahead log size, in pages (16 MiB), at which a writer checkpoints. The maintenance thread makes
+ * most checkpoints, but cannot catch up under constant writes.
  */
 const CHECKPOINT_PAGES = 4_096
 /**
- * SQLite page cache sizes. The store of member catalogs (those of the other group members) is far larger than any cache, so it
- * relies on the operating system's cache.
+ * SQLite page cache sizes. The store of member catalogs (those of the other group members) is far larger than
+ * any cache, so it relies on the operating system's cache.
  */
 const CACHE_KIB = { cached: 8_000, kept: 1_000 }
 

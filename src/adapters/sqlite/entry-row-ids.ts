@@ -1,10 +1,10 @@
 /**
- * The row ids of the entries that a store has read or written, so that an entry is recognised when it is stored again in another
- * catalog page.
+ * The row ids of the entries that a store has read or written, so that an entry is recognised when it is
+ * stored again in another catalog page.
  *
- * The ids are private fields of the entry objects, so other code cannot see them and they are collected with the entries. A
- * `WeakMap` would do the same, but with a million keys it stalls for seconds when it grows, and takes a quarter of the time
- * needed to fill a store.
+ * The ids are private fields of the entry objects, so other code cannot see them and they are collected with
+ * the entries. A `WeakMap` would do the same, but with a million keys it stalls for seconds when it grows,
+ * and takes a quarter of the time needed to fill a store.
  */
 import type { Entry } from '../../wire/entry.ts'
 
@@ -18,7 +18,10 @@ export class EntryRowIds {
   }
 }
 
-/** A base class whose constructor returns its argument, so that the private fields of a subclass are added to that object. */
+/**
+ * A base class whose constructor returns its argument, so that the private fields of a subclass are added to
+ * that object.
+ */
 class ReturnsArgument {
   constructor(entry: object) {
     // biome-ignore lint/correctness/noConstructorReturn: this is all that the class is for

@@ -1,8 +1,9 @@
 /**
  * Stores entries in SQLite, and their words in its full-text index.
  *
- * All queries run synchronously on the caller's thread: a search reads a bounded number of candidates, newest first, and matches
- * them in JavaScript. Slow work (deleting, merging, waiting for the disk) runs in the maintenance thread.
+ * All queries run synchronously on the caller's thread: a search reads a bounded number of candidates, newest
+ * first, and matches them in JavaScript. Slow work (deleting, merging, waiting for the disk) runs in the
+ * maintenance thread.
  */
 
 import { randomBytes, randomInt } from 'node:crypto'
@@ -40,11 +41,17 @@ import { PageWriter } from './page-writer.ts'
 import { buildFtsQuery } from './row-words.ts'
 import { type EntryRow, entryOf, type PreparedStatements, prepareStatements } from './statements.ts'
 
-/** Extra search candidates to read, because some belong to dropped catalog pages or only seem to have the requested extension. */
+/**
+ * Extra search candidates to read, because some belong to dropped catalog pages or only seem to have the
+ * requested extension.
+ */
 const SPARE_CANDIDATES = 100
 
 export interface SqliteEntryStoreOptions {
-  /** Whether the entries persist across node restarts. If the disk fails, they are deleted instead of being moved to memory. */
+  /**
+   * Whether the entries persist across node restarts. If the disk fails, they are deleted instead of being
+   * moved to memory.
+   */
   isKept?: boolean
   /** Whether the file is on a network disk. */
   onNetwork?: boolean
@@ -106,7 +113,8 @@ export class SqliteEntryStore implements MemberCatalogStore {
         opening,
         onPagePurged: page => this.#droppedCounts.delete(page)
       })
-    // Deletes the temporary file left by a node that exited while writing its in-memory database back to the disk.
+    // Deletes the temporary file left by a node that exited while writing its in-memory database back to the
+    // disk.
     if (path !== undefined) rmSync(`${path}-draft`, { force: true })
     if (!isKept) deleteDatabase(this.#file.path)
     this.#file.open()
@@ -181,7 +189,8 @@ export class SqliteEntryStore implements MemberCatalogStore {
     const numbers = only?.map(each => this.#writer.numbers.get(each) as number)
     const isInexact =
       query.phrases.length + query.excluded.length + query.cids.length > 0 || query.words.some(prefixOf)
-    // The index has matched plain words exactly. The path is split into words only for conditions that the index cannot evaluate.
+    // The index has matched plain words exactly. The path is split into words only for conditions that the
+    // index cannot evaluate.
     const needsWords = isInexact || query.words.some(word => splitIntoTokens(word)[0] !== word)
     const isSelective =
       isInexact || query.minSize > 0 || Number.isFinite(query.maxSize) || Number.isFinite(query.newerThan)
@@ -293,7 +302,9 @@ export class SqliteEntryStore implements MemberCatalogStore {
     this.#writeWithRecovery(() => this.#write(change))
   }
 
-  /** Runs one step of the open batch. If it fails, replays the entire batch on a new or in-memory database. */
+  /**
+   * Runs one step of the open batch. If it fails, replays the entire batch on a new or in-memory database.
+   */
   #writeWithRecovery(write: () => void): void {
     try {
       write()

@@ -1,5 +1,6 @@
 /**
- * Detects that another program has deleted, replaced or overwritten the files of an open database, which SQLite does not notice.
+ * Detects that another program has deleted, replaced or overwritten the files of an open database, which
+ * SQLite does not notice.
  *
  * The files are never opened here, because closing a descriptor would release SQLite's locks.
  */
@@ -29,7 +30,8 @@ export class ExternalChangeDetector {
   /**
    * Compares the files' metadata with that of the previous call.
    *
-   * @param isOwnChange - whether SQLite may have changed the database (0), its log (1) or its shared memory (2) since then
+   * @param isOwnChange - whether SQLite may have changed the database (0), its log (1) or its shared memory
+   * (2) since then
    */
   detectChange(isOwnChange: (file: number) => boolean): 'deleted' | 'replaced' | 'overwritten' | undefined {
     const earlier = this.#last
@@ -40,8 +42,8 @@ export class ExternalChangeDetector {
       if (now === undefined) return 'deleted'
       // On FAT, an empty file may get a new inode number when its first byte is written.
       if (now.ino !== before.ino && before.size > 0n) return 'replaced'
-      // A shorter file is legitimate only for the write-ahead log, which SQLite truncates. The shared memory's mtime is ignored,
-      // because readers also write to it.
+      // A shorter file is legitimate only for the write-ahead log, which SQLite truncates. The shared
+      // memory's mtime is ignored, because readers also write to it.
       if (now.size < before.size && (file !== 1 || !isOwnChange(file))) return 'overwritten'
       if (this.#trustsTimes && file !== 2 && now.mtimeNs !== before.mtimeNs && !isOwnChange(file))
         return 'overwritten'

@@ -1,5 +1,6 @@
 /**
- * The SQLite stores: the index of this node's files, the entries of peers, and the records of downloaded and published files.
+ * The SQLite stores: the index of this node's files, the entries of peers, and the records of downloaded and
+ * published files.
  */
 
 export { SqliteDownloadedFileIndex } from './downloaded-file-index.ts'

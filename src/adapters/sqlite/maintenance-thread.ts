@@ -1,6 +1,7 @@
 /**
- * Schedules database maintenance, and manages the thread that runs it. One thread serves all databases of the process, because it
- * takes 10 MB and 100 ms to start. It starts on demand and ends after an idle period, so an idle node has no such thread.
+ * Schedules database maintenance, and manages the thread that runs it. One thread serves all databases of the
+ * process, because it takes 10 MB and 100 ms to start. It starts on demand and ends after an idle period, so
+ * an idle node has no such thread.
  */
 import type { Worker } from 'node:worker_threads'
 import { setRealTimeout, trackBackgroundWork } from '../os/background-work.ts'
@@ -12,8 +13,8 @@ import type { MaintenanceEvent, MaintenanceRequest } from './maintenance-worker.
 const WRITES_PER_RUN = 64
 const MAX_DELAY_MS = 60_000
 /**
- * Maintenance is requested immediately when this many entries of dropped catalog pages remain in the index, because they slow
- * down searches.
+ * Maintenance is requested immediately when this many entries of dropped catalog pages remain in the index,
+ * because they slow down searches.
  */
 const MAX_DROPPED_ENTRIES = 200
 /** Idle time after which the thread ends, in ms. */
@@ -79,7 +80,8 @@ class MaintenanceThread {
     const worker = startWorker(workerScript('maintenance-worker', import.meta))
     worker.unref()
     worker.on('message', message => this.#onMessage(message))
-    // Without the maintenance thread the databases merely grow. The next request for maintenance starts a new thread.
+    // Without the maintenance thread the databases merely grow. The next request for maintenance starts a new
+    // thread.
     worker.on('error', () => {
       if (this.#worker === worker) this.#worker = undefined
     })

@@ -1,6 +1,6 @@
 /**
- * The worker thread that maintains databases while other threads use them. It runs one short slice of work per database,
- * round-robin.
+ * The worker thread that maintains databases while other threads use them. It runs one short slice of work
+ * per database, round-robin.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { parentPort } from 'node:worker_threads'
@@ -18,12 +18,16 @@ export type MaintenanceEvent =
   | { kind: 'idle' }
 
 /**
- * Delay between two short steps of database maintenance, in ms, so that the thread that uses the database can get the write lock.
+ * Delay between two short steps of database maintenance, in ms, so that the thread that uses the database can
+ * get the write lock.
  */
 const SLICE_DELAY_MS = 3
 /** Delay before retrying after a disk error, in ms. */
 const RETRY_MS = 5_000
-/** While a database still needs maintenance, its write-ahead log is checkpointed after this many maintenance steps. */
+/**
+ * While a database still needs maintenance, its write-ahead log is checkpointed after this many maintenance
+ * steps.
+ */
 const SLICES_PER_CHECKPOINT = 100
 
 interface OpenDatabase {
@@ -57,8 +61,8 @@ function send(message: MaintenanceEvent): void {
 }
 
 /**
- * Opens a database, or returns undefined if that is not possible now. Damage is left for the owning thread to detect and recover
- * from.
+ * Opens a database, or returns undefined if that is not possible now. Damage is left for the owning thread to
+ * detect and recover from.
  */
 function openForWork(path: string, opening: OpenOptions): OpenDatabase | undefined {
   try {

@@ -1,6 +1,6 @@
 /**
- * Periodic maintenance of an entry database, in slices of a few ms: deletes the entries of dropped pages, merges the full-text
- * index, and checkpoints the write-ahead log.
+ * Periodic maintenance of an entry database, in slices of a few ms: deletes the entries of dropped pages,
+ * merges the full-text index, and checkpoints the write-ahead log.
  */
 import type { DatabaseSync, StatementSync } from 'node:sqlite'
 import { inTransaction } from './database.ts'

@@ -1,5 +1,6 @@
 /**
- * An in-memory index of the stored catalog pages, about 300 bytes each, so that most lookups need no SQL statement.
+ * An in-memory index of the stored catalog pages, about 300 bytes each, so that most lookups need no SQL
+ * statement.
  */
 import type { PeerKey } from '../../base/ports.ts'
 import type { PageSummary } from '../../catalog/index.ts'

@@ -1,5 +1,6 @@
 /**
- * Inserts catalog pages into the tables, and drops them. An entry that only moves to another page keeps its row.
+ * Inserts catalog pages into the tables, and drops them. An entry that only moves to another page keeps its
+ * row.
  */
 import type { PeerKey } from '../../base/ports.ts'
 import { setMostRecent } from '../../base/set-most-recent.ts'
@@ -12,11 +13,14 @@ import { entryIndexTerms, providerTerm } from './row-words.ts'
 import type { PreparedStatements } from './statements.ts'
 
 /**
- * Providers without catalog pages are deleted when the provider count reaches this number plus twice the count after the last
- * cleanup.
+ * Providers without catalog pages are deleted when the provider count reaches this number plus twice the
+ * count after the last cleanup.
  */
 const PROVIDER_SLACK = 1_000
-/** The number of entries whose index terms are cached. When many peers download the same content, they all announce the same paths. */
+/**
+ * The number of entries whose index terms are cached. When many peers download the same content, they all
+ * announce the same paths.
+ */
 const MAX_RECENT_WORDS = 1_024
 
 export class PageWriter {
@@ -32,7 +36,9 @@ export class PageWriter {
   #nextEntry: number
   #nextPage: number
 
-  /** @param onDropped - called with a dropped page and the number of its entries that are still in the index */
+  /**
+   * @param onDropped - called with a dropped page and the number of its entries that are still in the index
+   */
   constructor(sql: PreparedStatements, pages: PageIndex, onDropped: (page: number, entries: number) => void) {
     this.#sql = sql
     this.#pages = pages
@@ -56,7 +62,8 @@ export class PageWriter {
     })
     const before = this.#pages.get(provider, hash)
     if (before !== undefined) this.drop(before)
-    // The sum of two sizes can exceed the largest safe integer, which could not be read back from the database.
+    // The sum of two sizes can exceed the largest safe integer, which could not be read back from the
+    // database.
     const bytes = Math.min(
       entries.reduce((sum, { size }) => sum + size, 0),
       Number.MAX_SAFE_INTEGER
@@ -74,7 +81,8 @@ export class PageWriter {
     if (known.size === 0) return { id: fresh, moved: known }
     const rows = this.#sql.pagesOf.all(JSON.stringify([...known])) as unknown as Array<[number, number]>
     for (const [, before] of rows) this.#pages.decrementLiveEntries(before)
-    // A page that only gained entries keeps its id. Otherwise one new file would rewrite up to 256 rows all over the table.
+    // A page that only gained entries keeps its id. Otherwise one new file would rewrite up to 256 rows all
+    // over the table.
     const emptied = rows.map(([, before]) => this.#pages.byId(before)).find(page => page?.live === 0)
     const id = emptied?.id ?? fresh
     if (emptied !== undefined) {

@@ -1,6 +1,6 @@
 /**
- * Bounds the cost of prefix queries. FTS5 reads every occurrence of a prefix before it returns the first row, but reads whole
- * words lazily.
+ * Bounds the cost of prefix queries. FTS5 reads every occurrence of a prefix before it returns the first row,
+ * but reads whole words lazily.
  */
 import { prefixOf } from '../../catalog/index.ts'
 import type { PreparedStatements } from './statements.ts'
@@ -12,7 +12,10 @@ const MAX_COMPLETIONS = 24
 const MAX_PREFIXES = 4
 const LAST_CHARACTER = '\u{10ffff}'
 
-/** Returns the index terms to look up for each prefix in `words`. Prefixes that are expensive to look up are omitted. */
+/**
+ * Returns the index terms to look up for each prefix in `words`. Prefixes that are expensive to look up are
+ * omitted.
+ */
 export function expandCheapPrefixes(
   sql: Pick<PreparedStatements, 'occurrence'>,
   words: readonly string[]

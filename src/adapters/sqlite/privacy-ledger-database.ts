@@ -1,8 +1,8 @@
 /**
  * `private.db`: its schema, and changes that take effect immediately and become durable later.
  *
- * Changes accumulate in an open transaction. If that cannot be written to disk, the changes are replayed on an in-memory copy,
- * which replaces the file when there is free space again.
+ * Changes accumulate in an open transaction. If that cannot be written to disk, the changes are replayed on
+ * an in-memory copy, which replaces the file when there is free space again.
  */
 import { randomUUID } from 'node:crypto'
 import { existsSync, statSync } from 'node:fs'
@@ -20,8 +20,8 @@ import { DatabaseFile } from './database-file.ts'
 const PAGE_BYTES = 4_096
 
 /**
- * `json` has the fields that no query needs. In `paths`, `key` is the path in NFC, and `owner` is a download's id or the record's
- * `kind`.
+ * `json` has the fields that no query needs. In `paths`, `key` is the path in NFC, and `owner` is a
+ * download's id or the record's `kind`.
  */
 const SCHEMA = `
   create table state (id integer primary key, json text not null);
@@ -50,7 +50,10 @@ export interface PrivacyLedgerState {
   hasRecords: boolean
   hasPaths: boolean
   doubt?: PrivacyLedgerGap | undefined
-  /** The version of the records last imported from the outside node, the temporary node for transfers outside a group. */
+  /**
+   * The version of the records last imported from the outside node, the temporary node for transfers outside
+   * a group.
+   */
   outside?: [jsonStamp: string, revision: string] | undefined
 }
 
@@ -59,8 +62,8 @@ export class PrivacyLedgerDatabase {
   state: PrivacyLedgerState = { commits: 0, revision: '', hasRecords: false, hasPaths: false }
   readonly #file: DatabaseFile
   /**
-   * Whether the file is locked only while in use. True after `close`, and in the temporary node for transfers outside a group,
-   * whose ledger the main node reads.
+   * Whether the file is locked only while in use. True after `close`, and in the temporary node for transfers
+   * outside a group, whose ledger the main node reads.
    */
   #locksBriefly: boolean
   readonly #run = randomUUID()
@@ -98,8 +101,8 @@ export class PrivacyLedgerDatabase {
   open(): void {
     const { path } = this
     this.#wrapErrors('read', () => {
-      // After a disk error, the ledger is rewritten from memory to a `-draft` file. Renames that file if a crash prevented the
-      // rename.
+      // After a disk error, the ledger is rewritten from memory to a `-draft` file. Renames that file if a
+      // crash prevented the rename.
       if (!existsSync(path) && existsSync(`${path}-draft`)) {
         deleteDatabase(path)
         renameFileSync(`${path}-draft`, path)
@@ -115,7 +118,8 @@ export class PrivacyLedgerDatabase {
         if (json !== undefined) this.state = JSON.parse(json as unknown as string)
       } catch (error) {
         if (error instanceof SyntaxError) this.#file.quarantine(error)
-        // Opening the database writes only to a file without tables, so a full disk means that there is no state to load.
+        // Opening the database writes only to a file without tables, so a full disk means that there is no
+        // state to load.
         else if (!isDiskFull(error)) throw error
       }
     })

@@ -26,8 +26,8 @@ import { isBusy, isCorruptionError } from './database.ts'
 import { PrivacyLedgerDatabase, type PrivacyLedgerState } from './privacy-ledger-database.ts'
 
 /**
- * Retry limits for reading the privacy ledger of the outside node (the temporary node for transfers outside a group), which locks
- * it while recording a download.
+ * Retry limits for reading the privacy ledger of the outside node (the temporary node for transfers outside a
+ * group), which locks it while recording a download.
  */
 const OUTSIDE_BUSY = { attempts: 1_200, ms: 50 }
 
@@ -105,7 +105,8 @@ export class SqlitePrivacyLedgerStore implements PrivacyLedgerStore {
       database.updateState({ hasPaths: hasPaths || this.hasPaths })
       this.#imported = json
     }
-    // If the disk is full, the changes made while opening the privacy ledger are made again at the next start.
+    // If the disk is full, the changes made while opening the privacy ledger are made again at the next
+    // start.
     await this.flush().catch(error => debug('cannot store the private ledger: %s', error))
   }
 
@@ -197,8 +198,8 @@ export class SqlitePrivacyLedgerStore implements PrivacyLedgerStore {
   }
 
   /**
-   * Imports the records of the temporary node for transfers outside a group. Its JSON files are read first, because that node
-   * removes them after importing them into its database at its next start.
+   * Imports the records of the temporary node for transfers outside a group. Its JSON files are read first,
+   * because that node removes them after importing them into its database at its next start.
    */
   #importOutsideRecords(folder: string): void {
     const [jsonStamp = '', revision = ''] = this.#database.state.outside ?? []
@@ -318,8 +319,8 @@ export class SqlitePrivacyLedgerStore implements PrivacyLedgerStore {
 
   arrivalTimeOf(cid: string): number | undefined {
     const [begun] = this.#database.read<[number]>('select number from arrivals where cid = ?', cid)[0] ?? []
-    // Earlier releases recorded no arrival times. Without a recorded time, any file that lacks a birth time makes the result 0
-    // (unknown).
+    // Earlier releases recorded no arrival times. Without a recorded time, any file that lacks a birth time
+    // makes the result 0 (unknown).
     const sql = `select min(iif(is_undated or born = '0', ?, cast(born as integer) / 1000000)) from files where cid = ? and cid <> ''`
     const born = this.#database.read<[number | null]>(sql, begun ?? 0, cid)[0]?.[0] ?? begun
     return born && Math.min(born, begun ?? born)
@@ -367,7 +368,10 @@ export class SqlitePrivacyLedgerStore implements PrivacyLedgerStore {
     this.#writeLocation(location, true)
   }
 
-  /** Writes a file location. If the file is lost, the row keeps its recorded disk, because that disk may only be unmounted. */
+  /**
+   * Writes a file location. If the file is lost, the row keeps its recorded disk, because that disk may only
+   * be unmounted.
+   */
   #writeLocation({ path, id, number, modified, at, isLost, name }: FileLocation, replaces: boolean): void {
     const update = `update set disk = iif(?7, disk, ?2), id = ?3, number = ?4, modified = ?5, at = ?6, is_lost = ?7, name = ?8
       where (disk, id, number, modified, is_lost, name) is not (iif(?7, disk, ?2), ?3, ?4, ?5, ?7, ?8)`

@@ -1,5 +1,6 @@
 /**
- * `published.db`: the paths that each share has published, and the folder that the cid in each share link referred to.
+ * `published.db`: the paths that each share has published, and the folder that the cid in each share link
+ * referred to.
  */
 import type { PublishedPathStore } from '../../node/files/share/share-ports.ts'
 import type { FolderId } from '../../wire/follow-message.ts'
@@ -21,7 +22,10 @@ const SCHEMA = `
   ) strict;
 `
 
-/** The index on cids is created on first use: most nodes never need it, and it makes publishing several times slower. */
+/**
+ * The index on cids is created on first use: most nodes never need it, and it makes publishing several times
+ * slower.
+ */
 const CID_INDEX = 'create index if not exists published_by_cid on published (share, cid)'
 
 export interface PublishedPathStoreOptions {

@@ -1,11 +1,14 @@
 /**
- * `restricted.db`: the cids that other nodes share privately with this node. It is created by the first write.
+ * `restricted.db`: the cids that other nodes share privately with this node. It is created by the first
+ * write.
  */
 import { stoppingError } from '../../node/api/errors.ts'
 import type { RestrictedCid, RestrictedCidStore } from '../../node/network/restricted/ports.ts'
 import { DatabaseFile } from './database-file.ts'
 
-/** `peers` is a space-separated list. The `select` fails if an existing table of that name has other columns. */
+/**
+ * `peers` is a space-separated list. The `select` fails if an existing table of that name has other columns.
+ */
 const SCHEMA = `
   create table if not exists restricted (cid text primary key, name text, peers text not null) strict;
   select cid, name, peers from restricted limit 0;
@@ -17,7 +20,8 @@ export class SqliteRestrictedCidStore implements RestrictedCidStore {
 
   /** @param onCorrupt - receives the path to which a damaged file was moved */
   constructor(path: string, onCorrupt?: (path: string, error: unknown) => void) {
-    // Creates the schema in `onOpen`, because a migration would write to existing files, which must stay readable on a full disk.
+    // Creates the schema in `onOpen`, because a migration would write to existing files, which must stay
+    // readable on a full disk.
     this.#file = new DatabaseFile(path, {
       migrations: [],
       synchronous: 'full',

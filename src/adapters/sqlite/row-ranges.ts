@@ -1,6 +1,6 @@
 /**
- * Divides the `placed.db` rows of each local copy (the files that a download or follow wrote) into rowid ranges, and tracks which
- * ranges change.
+ * Divides the `placed.db` rows of each local copy (the files that a download or follow wrote) into rowid
+ * ranges, and tracks which ranges change.
  */
 import type { DatabaseSync } from 'node:sqlite'
 import { ENTRIES_PER_FILTER } from '../../catalog/index.ts'
@@ -9,7 +9,8 @@ import type { RowRange } from '../../node/files/downloaded-files/downloaded-file
 export class RowRanges {
   readonly #database: DatabaseSync
   /**
-   * The rowid ranges by the id of their local copy, then by first rowid. Covers only local copies that were passed to `rangesOf`.
+   * The rowid ranges by the id of their local copy, then by first rowid. Covers only local copies that were
+   * passed to `rangesOf`.
    */
   readonly #blocks = new Map<number, Map<number, RowRange>>()
 

@@ -33,8 +33,8 @@ export function termsOf(words: readonly string[], looseWords: readonly string[])
 }
 
 /**
- * Returns the query in FTS5 syntax, or undefined if the index cannot narrow it. The FTS5 query finds every matching entry, and
- * may find false positives.
+ * Returns the query in FTS5 syntax, or undefined if the index cannot narrow it. The FTS5 query finds every
+ * matching entry, and may find false positives.
  *
  * @param prefixes - the terms to look up for each prefix; the caller checks the prefixes that are not listed
  */
@@ -66,7 +66,8 @@ export function buildFtsQuery(
 }
 
 /**
- * Returns the FTS5 expression for one word, or undefined if the index cannot narrow the candidates by this word.
+ * Returns the FTS5 expression for one word, or undefined if the index cannot narrow the candidates by this
+ * word.
  *
  * @param scope - the prefix of the terms to look up; the keys of `prefixes` have it too
  */

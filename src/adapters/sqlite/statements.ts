@@ -54,7 +54,8 @@ export function prepareStatements(database: DatabaseSync) {
     pagesOf: rows('select e.id, e.page from json_each(?) n cross join entry e on e.id = n.value'),
     moveEntries: prepare('update entry set page = ? where id in (select value from json_each(?))'),
 
-    // Reads all entries of a page in one query, a third cheaper than one by one. Rows are in the order of the given ids.
+    // Reads all entries of a page in one query, a third cheaper than one by one. Rows are in the order of the
+    // given ids.
     entries: rows(`select ${ENTRY} from json_each(?) n cross join entry e on e.id = n.value order by n.key`),
     // `+?`: with a bare parameter as the limit, SQLite would compile the query again for every call.
     byCid: rows(`select ${ENTRY} from entry e where e.cid = ? limit +?`),
@@ -65,7 +66,8 @@ export function prepareStatements(database: DatabaseSync) {
     ),
     ids: rows('select id from entry where id < ? order by id desc limit +?'),
     idsByCid: rows('select id from entry where cid = ? and +id < ? order by +id desc limit +?'),
-    // The cast is needed because JavaScript numbers are bound as floats, and FTS5 ignores a rowid limit that is not an integer.
+    // The cast is needed because JavaScript numbers are bound as floats, and FTS5 ignores a rowid limit that
+    // is not an integer.
     idsByWords: rows(
       'select rowid from entry_words where entry_words match ? and rowid < cast(? as integer) order by rowid desc limit +?'
     ),

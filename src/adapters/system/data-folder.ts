@@ -1,8 +1,8 @@
 /**
  * The data folder, which is created on first start and locked while a node runs.
  *
- * It is locked through the peer store, by LevelDB's own lock and the store guard. The operating system releases both locks even
- * if the process crashes.
+ * It is locked through the peer store, by LevelDB's own lock and the store guard. The operating system
+ * releases both locks even if the process crashes.
  */
 
 import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs'
@@ -22,8 +22,8 @@ import { PeerStore } from './peer-store.ts'
 import { lockStore, StoreInUseError } from './store-guard.ts'
 
 /**
- * LevelDB IO errors that indicate corruption: a file listed in its manifest is missing, or a table is truncated. All other IO
- * errors indicate a disk or permission problem.
+ * LevelDB IO errors that indicate corruption: a file listed in its manifest is missing, or a table is
+ * truncated. All other IO errors indicate a disk or permission problem.
  */
 const DAMAGE = /: No such file or directory$|\.(ldb|sst): Invalid argument$/
 
@@ -31,8 +31,8 @@ const DAMAGE = /: No such file or directory$|\.(ldb|sst): Invalid argument$/
 const NO_LOCKS = /No locks available|Function not implemented|Operation not supported/
 
 /**
- * The peer store folders of releases up to 0.4.0, for a group and for the open network. The first that exists is the active
- * store.
+ * The peer store folders of releases up to 0.4.0, for a group and for the open network. The first that exists
+ * is the active store.
  */
 const OLD_STORES = ['group-datastore', 'datastore'] as const
 
@@ -51,9 +51,10 @@ export interface DataFolder {
 }
 
 /**
- * @param onError - receives the error if the format number cannot be stored, which is not fatal: a node must start on a full disk
- * @throws NodeError `conflict` for a newer format, or when another node uses the folder, naming its process; `disk` when it
- *   cannot be used
+ * @param onError - receives the error if the format number cannot be stored, which is not fatal: a node must
+ * start on a full disk
+ * @throws NodeError `conflict` for a newer format, or when another node uses the folder, naming its process;
+ *   `disk` when it cannot be used
  */
 export async function openDataFolder(path: string, onError?: (error: unknown) => void): Promise<DataFolder> {
   const hasFormat = await checkFormatVersion(path)
@@ -81,7 +82,10 @@ export async function openDataFolder(path: string, onError?: (error: unknown) =>
   }
 }
 
-/** Keeps the private key of a data folder inside a project out of git. A folder that also holds the user's files is left alone. */
+/**
+ * Keeps the private key of a data folder inside a project out of git. A folder that also holds the user's
+ * files is left alone.
+ */
 async function hideFromGit(path: string): Promise<void> {
   const isNew = (await readdir(path)).every(name => name in STATE_FILES && name !== '.gitignore')
   if (isNew) await writeFile(dataPath(path, '.gitignore'), '*\n')
@@ -99,9 +103,9 @@ interface Store {
 }
 
 /**
- * Moves the peer store of an earlier release to `peers`, and replaces both old stores with plain files that stop older releases
- * from starting. Opening a store takes the locks that every release uses, so this fails while an older node runs. Each step is
- * safe to repeat.
+ * Moves the peer store of an earlier release to `peers`, and replaces both old stores with plain files that
+ * stop older releases from starting. Opening a store takes the locks that every release uses, so this fails
+ * while an older node runs. Each step is safe to repeat.
  */
 async function retireOldStores(path: string): Promise<DataFolder['damage']> {
   const stores = OLD_STORES.map(name => dataPath(path, name))
@@ -114,8 +118,8 @@ async function retireOldStores(path: string): Promise<DataFolder['damage']> {
       locks.defer(close)
       damage ??= contents.damage
     }
-    // Windows cannot rename a folder with open files, so the locks are released first. If another node takes the lock in between,
-    // its open files make the rename fail.
+    // Windows cannot rename a folder with open files, so the locks are released first. If another node takes
+    // the lock in between, its open files make the rename fail.
     if (process.platform === 'win32') await locks.disposeAsync()
     const peers = dataPath(path, 'peers')
     for (const store of stores) {
@@ -140,7 +144,8 @@ function writeBarrier(path: string): void {
     // Another node has just created its store at this path.
     if (isFolder(path)) throw new StoreInUseError(undefined)
     if (!existsSync(path)) throw error
-    // On a full disk the file that replaces the old store may stay empty, which still stops older releases from starting.
+    // On a full disk the file that replaces the old store may stay empty, which still stops older releases
+    // from starting.
     if ((error as NodeJS.ErrnoException).code !== 'EEXIST') debug('cannot write %s: %s', path, error)
   }
 }
@@ -176,7 +181,10 @@ async function openStore(path: string): Promise<Store> {
   return { contents: { datastore, peers }, close: () => datastore.close().finally(() => guard.dispose()) }
 }
 
-/** Loads LevelDB lazily, so that a missing binary gets a helpful error. classic-level ships none for Windows on ARM. */
+/**
+ * Loads LevelDB lazily, so that a missing binary gets a helpful error. classic-level ships none for Windows
+ * on ARM.
+ */
 async function loadLevel(): Promise<typeof LevelDatastore> {
   try {
     return (await inRequestOrder(import('datastore-level'))).LevelDatastore
@@ -201,7 +209,10 @@ function isDamage(error: unknown): boolean {
   return code === 'LEVEL_CORRUPTION' || (code === 'LEVEL_IO_ERROR' && DAMAGE.test(message))
 }
 
-/** Detects corruption on Windows, where LevelDB's messages are localised and a truncated table is reported without a reason. */
+/**
+ * Detects corruption on Windows, where LevelDB's messages are localised and a truncated table is reported
+ * without a reason.
+ */
 function isWindowsDamage(error: unknown, store: string): boolean {
   const { code, message } = reasonOf(error as Error)
   if (process.platform !== 'win32' || code !== 'LEVEL_IO_ERROR') return false

@@ -1,6 +1,6 @@
 /**
- * `format.json`: the newest format version that a data folder may contain. It keeps an older release from opening a folder that
- * it would misread.
+ * `format.json`: the newest format version that a data folder may contain. It keeps an older release from
+ * opening a folder that it would misread.
  */
 import { readFile } from 'node:fs/promises'
 import { conflictError, NodeError } from '../../node/api/errors.ts'
@@ -8,7 +8,10 @@ import { dataPath } from '../../node/stored-state.ts'
 import { writeAtomically } from '../os/atomic-write.ts'
 import { packageVersion } from './version.ts'
 
-/** The current format number. Increment it when an earlier release would misread the folder: docs/reference/data-folder.md. */
+/**
+ * The current format number. Increment it when an earlier release would misread the folder:
+ * docs/reference/data-folder.md.
+ */
 export const DATA_FORMAT_VERSION = 6
 
 /** The flags which record that `private.db` and `reshare-rules.json` were created. */
@@ -32,7 +35,8 @@ export async function checkFormatVersion(folder: string): Promise<boolean> {
 /**
  * Writes `format.json`. The folder must be locked.
  *
- * @param created - records that a store exists, so that its later absence is detected as data loss. Earlier flags are retained.
+ * @param created - records that a store exists, so that its later absence is detected as data loss. Earlier
+ * flags are retained.
  */
 export async function writeFormatVersion(folder: string, created?: StoreFlag): Promise<void> {
   const before = await readFormat(folder)
@@ -45,7 +49,8 @@ export async function writeFormatVersion(folder: string, created?: StoreFlag): P
 }
 
 /**
- * Whether `format.json` records a store. Unlike a `DataLossMarker`, this flag survives a backup of only the JSON files.
+ * Whether `format.json` records a store. Unlike a `DataLossMarker`, this flag survives a backup of only the
+ * JSON files.
  *
  * @throws NodeError `disk`
  */

@@ -28,7 +28,10 @@ export function localDoctorChecks(
   }
 }
 
-/** Returns why a folder is not writable (e.g. it belongs to root) or, if it does not exist yet, why it cannot be created. */
+/**
+ * Returns why a folder is not writable (e.g. it belongs to root) or, if it does not exist yet, why it cannot
+ * be created.
+ */
 export async function whyNotWritable(path: string): Promise<Problem | undefined> {
   try {
     await access(path, constants.W_OK)

@@ -1,9 +1,11 @@
 /**
- * A lock that is taken before LevelDB's own, which is unsafe within one process: LevelDB compares paths as text, and refuses a
- * second opener by closing the lock file, which on POSIX releases the first opener's lock.
+ * A lock that is taken before LevelDB's own, which is unsafe within one process: LevelDB compares paths as
+ * text, and refuses a second opener by closing the lock file, which on POSIX releases the first opener's
+ * lock.
  *
- * The guard is an exclusive transaction on an empty SQLite file. SQLite tracks locks by inode for the whole process, across
- * threads and copies of this module, and keeps a refused opener's descriptor open until the lock is released.
+ * The guard is an exclusive transaction on an empty SQLite file. SQLite tracks locks by inode for the whole
+ * process, across threads and copies of this module, and keeps a refused opener's descriptor open until the
+ * lock is released.
  */
 import {
   accessSync,
@@ -67,8 +69,9 @@ export function lockStore(store: string): Disposable {
 }
 
 /**
- * Whether the process that `pid` named has certainly given up a store: the lock is free, or was since taken by another process.
- * False if the lock cannot be tested. The test is one read, which a node that is starting waits for, and it creates no file.
+ * Whether the process that `pid` named has certainly given up a store: the lock is free, or was since taken
+ * by another process. False if the lock cannot be tested. The test is one read, which a node that is starting
+ * waits for, and it creates no file.
  */
 export function isStoreAbandoned(store: string, pid: number): boolean {
   const owner = ownerIn(join(store, 'OWNER'))
@@ -99,7 +102,8 @@ function tryLock(path: string, mayRepair = true): DatabaseSync | undefined {
     const code = errorCodeOf(error)
     if (code === SQLITE_BUSY) return undefined
     if (!mayRepair || !DAMAGED.includes(code)) throw error
-    // The lock file is damaged. SQLite could read it, so no process holds the lock and it is safe to truncate.
+    // The lock file is damaged. SQLite could read it, so no process holds the lock and it is safe to
+    // truncate.
     truncateSync(path)
     return tryLock(path, false)
   }
@@ -122,9 +126,9 @@ function ownerIn(file: string): number | undefined {
 }
 
 /**
- * Whether a process has the lock file open (Linux only). An embedding program that reads the lock files, e.g. to back up the data
- * folder, releases both locks, but its open descriptor still shows that it uses the store. Windows locks belong to a handle, and
- * are not released.
+ * Whether a process has the lock file open (Linux only). An embedding program that reads the lock files, e.g.
+ * to back up the data folder, releases both locks, but its open descriptor still shows that it uses the
+ * store. Windows locks belong to a handle, and are not released.
  */
 function hasOpen(pid: number, path: string): boolean {
   if (process.platform !== 'linux') return false

@@ -1,7 +1,7 @@
 /**
- * Identifies the remote peer of a TLS connection, per the libp2p TLS specification, sections Peer Authentication and libp2p
- * Public Key Extension. The library's own check accepts any number of certificates, and finds the extension only if it is the
- * first.
+ * Identifies the remote peer of a TLS connection, per the libp2p TLS specification, sections Peer
+ * Authentication and libp2p Public Key Extension. The library's own check accepts any number of certificates,
+ * and finds the extension only if it is the first.
  */
 import type { X509Certificate } from 'node:crypto'
 import { publicKeyFromProtobuf } from '@libp2p/crypto/keys'
@@ -37,7 +37,8 @@ interface PeerProof {
 /**
  * @param certificate - the certificate that the remote peer presented
  * @param expected - the expected peer id, if known
- * @throws InvalidCryptoExchangeError for a certificate that violates the specification, UnexpectedPeerError for another peer's
+ * @throws InvalidCryptoExchangeError for a certificate that violates the specification, UnexpectedPeerError
+ * for another peer's
  */
 export async function peerOfCertificate(
   certificate: X509Certificate | undefined,
@@ -46,8 +47,8 @@ export async function peerOfCertificate(
   if (certificate === undefined) refuse('the peer presented no certificate')
   // `issuerCertificate` is any further certificate that the peer sent, even an unrelated one.
   if (certificate.issuerCertificate !== undefined) refuse('the peer presented more than one certificate')
-  // The start date is not checked. Other implementations set it to an hour before their own time, so it would only reject
-  // peers whose clock is ahead of ours; the signatures below prove the identity.
+  // The start date is not checked. Other implementations set it to an hour before their own time, so it would
+  // only reject peers whose clock is ahead of ours; the signatures below prove the identity.
   if (certificate.validToDate.getTime() < Date.now()) refuse('the peer certificate has expired')
   if (!certificate.verify(certificate.publicKey)) refuse('the peer certificate is not self-signed')
   const { certificateKey, peerKey, signature } = proofIn(certificate.raw)

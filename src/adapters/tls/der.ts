@@ -1,5 +1,6 @@
 /**
- * A minimal DER (ITU-T X.690) codec, enough to locate the fields of a certificate that OpenSSL has already parsed.
+ * A minimal DER (ITU-T X.690) codec, enough to locate the fields of a certificate that OpenSSL has already
+ * parsed.
  */
 import { InvalidCryptoExchangeError } from '@libp2p/interface'
 
@@ -19,7 +20,10 @@ export interface DerValue {
   encoded: Uint8Array
 }
 
-/** Parses consecutive DER values. @throws InvalidCryptoExchangeError if a value extends past the end of `bytes` */
+/**
+ * Parses consecutive DER values.
+ * @throws InvalidCryptoExchangeError if a value extends past the end of `bytes`
+ */
 export function readDer(bytes: Uint8Array): DerValue[] {
   const values: DerValue[] = []
   for (let at = 0; at < bytes.length; ) {

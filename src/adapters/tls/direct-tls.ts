@@ -1,9 +1,11 @@
 /**
- * TLS for libp2p, run directly on the TCP socket's native handle. https://github.com/libp2p/specs/blob/master/tls/tls.md
+ * TLS for libp2p, run directly on the TCP socket's native handle.
+ * https://github.com/libp2p/specs/blob/master/tls/tls.md
  *
- * The `@libp2p/tls` package runs TLS over a JavaScript stream, through which every record passes twice. For a plain TCP
- * connection, `node:tls` can take over the socket, so that encryption and decryption stay in native code. Other connections, such
- * as relayed ones, are wrapped in a stream, and use the same certificate and checks.
+ * The `@libp2p/tls` package runs TLS over a JavaScript stream, through which every record passes twice. For a
+ * plain TCP connection, `node:tls` can take over the socket, so that encryption and decryption stay in native
+ * code. Other connections, such as relayed ones, are wrapped in a stream, and use the same certificate and
+ * checks.
  */
 import { constants } from 'node:crypto'
 import type { Socket } from 'node:net'
@@ -34,8 +36,8 @@ const NO_MUXER = 'libp2p'
 
 export interface DirectTlsOptions {
   /**
-   * Called for each TCP socket that TLS takes over from a libp2p connection. That connection receives no more of the socket's
-   * data.
+   * Called for each TCP socket that TLS takes over from a libp2p connection. That connection receives no more
+   * of the socket's data.
    */
   onSocketDetached?: (socket: Socket) => void
   /** Creates the certificate that this node presents. By default it is generated from the host's key. */
@@ -55,8 +57,8 @@ class DirectTls implements ConnectionEncrypter {
   readonly #components: TLSComponents
   readonly #options: DirectTlsOptions
   /**
-   * The TLS context. It is cached, because the spec allows one certificate for all connections of a host, and generating a
-   * certificate takes longer than the handshake.
+   * The TLS context. It is cached, because the spec allows one certificate for all connections of a host, and
+   * generating a certificate takes longer than the handshake.
    */
   #context: Promise<SecureContext> | undefined
 
@@ -130,8 +132,9 @@ class DirectTls implements ConnectionEncrypter {
       // Spec, Handshake Protocol: TLS 1.3 or later.
       minVersion: 'TLSv1.3',
       maxVersion: 'TLSv1.3',
-      // Without this option, OpenSSL aborts any handshake in which the client presents a session ticket, because resumption needs
-      // a session id context. With it, a ticket refers to the server's session cache. There is none, so a full handshake follows.
+      // Without this option, OpenSSL aborts any handshake in which the client presents a session ticket,
+      // because resumption needs a session id context. With it, a ticket refers to the server's session
+      // cache. There is none, so a full handshake follows.
       secureOptions: constants.SSL_OP_NO_TICKET
     })
   }
@@ -146,7 +149,8 @@ class DirectTls implements ConnectionEncrypter {
     const options: TLSSocketOptions = {
       secureContext,
       isServer,
-      // Spec, Peer Authentication: both peers present a self-signed certificate, which `peerOfCertificate` verifies.
+      // Spec, Peer Authentication: both peers present a self-signed certificate, which `peerOfCertificate`
+      // verifies.
       requestCert: true,
       rejectUnauthorized: false,
       ALPNProtocols: [...muxers, NO_MUXER]
@@ -186,7 +190,8 @@ async function handshake(socket: TLSSocket, signal: AbortSignal | undefined): Pr
   socket.once('secure', resolve).once('error', reject).once('close', onClose)
   try {
     await abortable(promise, signal)
-    // `secure` is emitted from within an OpenSSL call, and closing the connection during that call crashes the process.
+    // `secure` is emitted from within an OpenSSL call, and closing the connection during that call crashes
+    // the process.
     await setImmediate()
   } finally {
     socket.off('secure', resolve).off('error', reject).off('close', onClose)

@@ -1,6 +1,7 @@
 /**
- * Generates this node's certificate. The certificate of `@libp2p/tls` is valid from an hour before its creation, so a peer whose
- * clock is more than an hour behind rejects it. This is the same certificate with a validity that does not depend on any clock.
+ * Generates this node's certificate. The certificate of `@libp2p/tls` is valid from an hour before its
+ * creation, so a peer whose clock is more than an hour behind rejects it. This is the same certificate with a
+ * validity that does not depend on any clock.
  */
 import { sign, X509Certificate } from 'node:crypto'
 import type { PrivateKey } from '@libp2p/interface'

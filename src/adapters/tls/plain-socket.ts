@@ -6,13 +6,14 @@ import { TLSSocket } from 'node:tls'
 import type { MessageStream } from '@libp2p/interface'
 
 /**
- * Detaches the socket from the connection, which then receives no more data. The connection still gets the socket's end, error
- * and timeout events, and can close or reset it.
+ * Detaches the socket from the connection, which then receives no more data. The connection still gets the
+ * socket's end, error and timeout events, and can close or reset it.
  *
- * Must be called in the same event-loop tick in which the connection is handed over, or bytes that arrive in between are lost.
+ * Must be called in the same event-loop tick in which the connection is handed over, or bytes that arrive in
+ * between are lost.
  *
- * @returns undefined if the connection is not plain TCP (WebSocket, in-memory, TCP with a pre-shared key), or has buffered data
- *   in either direction; the connection is then unchanged
+ * @returns undefined if the connection is not plain TCP (WebSocket, in-memory, TCP with a pre-shared key), or
+ *   has buffered data in either direction; the connection is then unchanged
  */
 export function takeSocket(connection: MessageStream): Socket | undefined {
   const { socket } = connection as { socket?: unknown }

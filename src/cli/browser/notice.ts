@@ -1,6 +1,6 @@
 /**
- * Shows a message or prompt in the browser to a user who started the program without a terminal. Every user of the web interface
- * has a browser. The notice is served on loopback, so it needs no writable folder.
+ * Shows a message or prompt in the browser to a user who started the program without a terminal. Every user
+ * of the web interface has a browser. The notice is served on loopback, so it needs no writable folder.
  */
 import { once } from 'node:events'
 import type { AddressInfo } from 'node:net'

@@ -11,7 +11,10 @@ const OPENERS: Partial<Record<NodeJS.Platform, [command: string, ...args: string
   win32: ['rundll32', 'url.dll,FileProtocolHandler']
 }
 
-/** Opens `target`, which other users can see in the process list. Returns false if there is no display or no opener. */
+/**
+ * Opens `target`, which other users can see in the process list. Returns false if there is no display or no
+ * opener.
+ */
 export async function showInBrowser(target: string, { env, platform }: ProcessContext): Promise<boolean> {
   const [command, ...args] = OPENERS[platform] ?? ['xdg-open']
   if (command === 'xdg-open' && !env.DISPLAY && !env.WAYLAND_DISPLAY) return false

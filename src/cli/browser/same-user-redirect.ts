@@ -1,8 +1,9 @@
 /**
- * Hands a secret URL to a browser that cannot read our files, without putting it on a command line. Linux only.
+ * Hands a secret URL to a browser that cannot read our files, without putting it on a command line. Linux
+ * only.
  *
- * The browser gets the address of a redirect on loopback. Other users can see that address, but the redirect responds only to
- * a socket that belongs to the same user, and only once.
+ * The browser gets the address of a redirect on loopback. Other users can see that address, but the redirect
+ * responds only to a socket that belongs to the same user, and only once.
  */
 import { once } from 'node:events'
 import { readFile } from 'node:fs/promises'
@@ -11,7 +12,10 @@ import { endianness } from 'node:os'
 
 export const SOCKET_TABLE = '/proc/net/tcp'
 const LOOPBACK_HEX = endianness() === 'LE' ? '0100007F' : '7F000001'
-/** The code of an established connection in /proc/net/tcp. Sockets in other states may be listed there with uid 0. */
+/**
+ * The code of an established connection in /proc/net/tcp. Sockets in other states may be listed there with
+ * uid 0.
+ */
 const ESTABLISHED = '01'
 
 export interface SameUserRedirect extends Disposable {

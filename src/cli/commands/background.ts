@@ -42,7 +42,10 @@ export async function fetchStartupInfo({ client, dataFolder }: Context): Promise
   return { ready: { peerId, nickname, addresses, api: node.url, data: dataFolder }, shares, group }
 }
 
-/** Returns the warnings of a node that does not log to this terminal, except those that `printLanNotices` prints. */
+/**
+ * Returns the warnings of a node that does not log to this terminal, except those that `printLanNotices`
+ * prints.
+ */
 export async function fetchStartupWarnings({ client }: Context): Promise<string[]> {
   const node = await client()
   const { warnings } = await node.request('GET /status')

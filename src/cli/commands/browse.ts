@@ -20,7 +20,10 @@ import { formatDate } from '../render/units.ts'
 
 /** Above this many files, a terminal shows one folder at a time. */
 const MAX_SHOWN_FILES = 1_000
-/** The number of entries buffered per write. A JSON list with fewer entries is printed completely or not at all. */
+/**
+ * The number of entries buffered per write. A JSON list with fewer entries is printed completely or not at
+ * all.
+ */
 const JSON_CHUNK = 10_000
 /** The width of a CIDv1 with sha2-256. */
 const CID_COLUMNS = 59
@@ -74,7 +77,10 @@ interface Printer {
   end(summary: BrowseSummary): void
 }
 
-/** Prints one JSON object on one line. A failure leaves it unclosed, so that no program mistakes it for the complete list. */
+/**
+ * Prints one JSON object on one line. A failure leaves it unclosed, so that no program mistakes it for the
+ * complete list.
+ */
 function jsonPrinter(screen: OutputStream): Printer {
   const parts = ['{"entries":[']
   let count = 0
@@ -113,7 +119,10 @@ function rowPrinter(screen: OutputStream): Printer {
   }
 }
 
-/** Formats an entry. On a terminal, the path is shortened to fit the line and the cid is omitted, because the row number suffices. */
+/**
+ * Formats an entry. On a terminal, the path is shortened to fit the line and the cid is omitted, because the
+ * row number suffices.
+ */
 function entryRow(
   [row, size, modified, cid, path]: EntryCells,
   { isTTY, columns = 0 }: OutputStream

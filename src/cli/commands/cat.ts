@@ -31,7 +31,8 @@ export async function cat(
       await write(proc.stdout, bytes)
     return EXIT_CODES.done
   }
-  // The process must survive a broken stdout pipe, because the node still has to delete the data that it buffered for `cat`.
+  // The process must survive a broken stdout pipe, because the node still has to delete the data that it
+  // buffered for `cat`.
   proc.outlivesOutput = true
   const noteSilence = (): NodeJS.Timeout =>
     setTimeout(() => out.note(t`waiting for the sender`), SENDER_IDLE_NOTICE_MS)
@@ -65,7 +66,8 @@ async function* bytesOf(
   const isSecret = query.confirm === false
   let named = target
   const onTag = (etag = ''): void => {
-    // An interrupted stream is resumed by cid, because a search result number or name may refer to another file by then.
+    // An interrupted stream is resumed by cid, because a search result number or name may refer to another
+    // file by then.
     if (!isSecret && !/^(p2pe?|download):/i.test(target)) named = /^"(\w+)"$/.exec(etag)?.[1] ?? named
   }
   for (let at = start, before = -1; ; ) {
@@ -76,8 +78,8 @@ async function* bytesOf(
       }
       return
     } catch (error) {
-      // If the node's response breaks off, the rest of the file is requested again. That either succeeds or reveals the actual
-      // error.
+      // If the node's response breaks off, the rest of the file is requested again. That either succeeds or
+      // reveals the actual error.
       if (!(error instanceof CliError) || error.code !== 'cut' || at === before) throw error
       before = at
     }

@@ -63,7 +63,8 @@ async function set(context: Context, name: string, words: string[] | null): Prom
   const text = words?.join(' ') ?? null
   const value = isPath && text !== null ? parsePathInput(name, text, proc) : text
   const node = await runningNode(context)
-  // Fetches the running node's settings to detect a release that lacks this setting. The API description does not list settings.
+  // Fetches the running node's settings to detect a release that lacks this setting. The API description does
+  // not list settings.
   const known = (await node?.request('GET /settings'))?.settings
   const isSaved = SETTING_ROWS.some(row => row.name === name && row.savedAs !== undefined)
   if (isSaved && known?.every(each => each.name !== name)) throw nodeTooOldError(`the setting ${name}`)

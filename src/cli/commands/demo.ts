@@ -1,5 +1,6 @@
 /**
- * demo: runs a few real nodes, each in its own process, that share, search and download while the user watches.
+ * demo: runs a few real nodes, each in its own process, that share, search and download while the user
+ * watches.
  */
 import type { Command } from 'commander'
 import type { ActionRunner, Context } from '../context.ts'

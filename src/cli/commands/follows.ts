@@ -22,7 +22,9 @@ import { formatCount } from '../render/units.ts'
 import { SAME_FOLDER_HELP } from './transfers.ts'
 
 const MAX_SHOWN_PATHS = 10
-/** How long `follow` waits for the first update of an existing folder, to report the files that it removes. */
+/**
+ * How long `follow` waits for the first update of an existing folder, to report the files that it removes.
+ */
 const FIRST_UPDATE_MS = 5_000
 const POLL_MS = 100
 const MAY_HAVE_NEW_ORIGIN = new Set<Follow['obstacle']>(['author-unreachable', 'not-shared', 'unavailable'])
@@ -188,7 +190,10 @@ function followText(follow: Follow): string {
     .join('')
 }
 
-/** Returns the lines that describe a followed folder, beginning with its state. The lines are not sanitised for printing. */
+/**
+ * Returns the lines that describe a followed folder, beginning with its state. The lines are not sanitised
+ * for printing.
+ */
 export function followDetails(follow: Follow): string[] {
   const { author, obstacle, conflicts, skipped, renamed } = follow
   const { edited = [], waiting = [], unavailable = [], extra = [], kept = [] } = follow
@@ -247,7 +252,10 @@ export function followDetails(follow: Follow): string[] {
   ]
 }
 
-/** Returns the lines about the files that a follow has moved to the trash. The lines are not sanitised for printing. */
+/**
+ * Returns the lines about the files that a follow has moved to the trash. The lines are not sanitised for
+ * printing.
+ */
 function removalLines({ removed }: Follow): string[] {
   if (removed === undefined) return []
 

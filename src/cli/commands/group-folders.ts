@@ -1,5 +1,6 @@
 /**
- * The commands for folders that every member adds to: `group folder ls`, `create`, `join`, `leave` and `move`.
+ * The commands for folders that every member adds to: `group folder ls`, `create`, `join`, `leave` and
+ * `move`.
  */
 
 import { existsSync } from 'node:fs'

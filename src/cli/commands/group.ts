@@ -1,5 +1,6 @@
 /**
- * Private groups: group, and group create, internet, invite, join, members, hide, remove, backup, restore, leave.
+ * Private groups: group, and group create, internet, invite, join, members, hide, remove, backup, restore,
+ * leave.
  */
 
 import type { Command } from 'commander'
@@ -310,8 +311,8 @@ async function join(context: Context, words: string[], { force, yes }: AskingFla
 }
 
 /**
- * Awaits a request that switches the node to another network. Ctrl-C ends only the wait, because the node does not abandon the
- * change.
+ * Awaits a request that switches the node to another network. Ctrl-C ends only the wait, because the node
+ * does not abandon the change.
  */
 async function awaitNetworkChange<T>({ out, signal }: Context, request: Promise<T>): Promise<T> {
   try {
@@ -560,7 +561,9 @@ function warnStillListed({ out }: Context): void {
   )
 }
 
-/** Leaves the group without a running node, for a node that cannot start because its group file is damaged. */
+/**
+ * Leaves the group without a running node, for a node that cannot start because its group file is damaged.
+ */
 async function leaveStopped(context: Context): Promise<void> {
   const { dataFolder, out } = context
   const { GroupStorage } = await import('../../daemon/core/group-storage.ts')

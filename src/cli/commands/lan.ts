@@ -26,7 +26,10 @@ export function addLanCommands(program: Command, run: ActionRunner): void {
     .action(run((context: Context, subnet?: string) => change(context, 'forget', subnet)))
 }
 
-/** Prints the networks trusted since `startedAt` and the node's LAN warnings, for commands that depend on the LAN. */
+/**
+ * Prints the networks trusted since `startedAt` and the node's LAN warnings, for commands that depend on the
+ * LAN.
+ */
 export async function printLanNotices({ client, out }: Context, startedAt: number): Promise<void> {
   const { networks = [], warnings = [] } =
     (await undefinedIfUnavailable((await client()).request('GET /lan'))) ?? {}

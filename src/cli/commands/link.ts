@@ -48,7 +48,10 @@ async function link({ client, out, proc }: Context, typed: string) {
   else out.note('the terminal is too small for a QR code of this link')
 }
 
-/** Refuses a transfer code, key or invitation without echoing it, unless a shared file or folder has that name. */
+/**
+ * Refuses a transfer code, key or invitation without echoing it, unless a shared file or folder has that
+ * name.
+ */
 async function refuseUnsharedSecret(node: ApiClient, target: string, proc: ProcessContext): Promise<void> {
   const { parseQueryOrTarget } = await import('../../typed/parse-target.ts')
   if (!['code', 'encrypted', 'invitation', 'fragment'].includes(parseQueryOrTarget(target).kind)) return
@@ -69,7 +72,10 @@ async function pasted(proc: ProcessContext): Promise<string> {
   return text
 }
 
-/** Returns the cid in a link, an IPFS URL or a bare cid; undefined for other text, such as a share or file name. */
+/**
+ * Returns the cid in a link, an IPFS URL or a bare cid; undefined for other text, such as a share or file
+ * name.
+ */
 async function cidIn(text: string): Promise<string | undefined> {
   const { parsePastedLink } = await import('../../content/index.ts')
   try {
@@ -79,7 +85,10 @@ async function cidIn(text: string): Promise<string | undefined> {
   }
 }
 
-/** Returns shorter forms of a link for a small QR code, both without the name: with one address, and with none. */
+/**
+ * Returns shorter forms of a link for a small QR code, both without the name: with one address, and with
+ * none.
+ */
 async function shorterLinks(text: string): Promise<string[]> {
   const { formatPlainLink, parsePastedLink } = await import('../../content/index.ts')
   const { name: _, ...link } = parsePastedLink(text)

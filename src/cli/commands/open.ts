@@ -28,7 +28,10 @@ import { findOlderNode, upgradeNode, warnOfOlderNode } from '../upgrade.ts'
 const FILE = 'open.html'
 /** The lifetime of a login code, ms. */
 const BROWSER_WAIT_MS = 60_000
-/** The maximum number of start attempts while another process locks the data folder and its node does not respond. */
+/**
+ * The maximum number of start attempts while another process locks the data folder and its node does not
+ * respond.
+ */
 const MAX_STARTS = 6
 const RETRY_MS = 1_000
 
@@ -75,7 +78,10 @@ async function open(context: Context, flags: OpenFlags): Promise<number> {
   return EXIT_CODES.done
 }
 
-/** Starts a background node, with the flags and proxy settings of the login service if this data folder has one. */
+/**
+ * Starts a background node, with the flags and proxy settings of the login service if this data folder has
+ * one.
+ */
 async function startNode(context: Context, flags: OpenFlags): Promise<void> {
   const { out, dataFolder, proc, signal } = context
   out.note('starting a node in the background')
@@ -84,13 +90,14 @@ async function startNode(context: Context, flags: OpenFlags): Promise<void> {
   const options = daemonOptions({}, dataFolder, proc)
   const args = entry?.args ?? startArguments(options)
   const variables = startEnvVariables(options)
-  // Starts the node through launchd only if it needs no environment variables, which the launchd agent's file omits. If launchd
-  // fails, `spawnNode` below tries again and reports any error.
+  // Starts the node through launchd only if it needs no environment variables, which the launchd agent's file
+  // omits. If launchd fails, `spawnNode` below tries again and reports any error.
   if (flags.desktop && proc.platform === 'darwin' && Object.keys(variables).length === 0)
     await startSessionAgent(context, args, () => runningNode(context)).catch((error: Error) =>
       out.warn(`launchd did not start the node: ${escapeForTerminal(error.message)}`)
     )
-  // Retries, because another process may be starting the node (a second double click, or login) or stopping it (Ctrl-C).
+  // Retries, because another process may be starting the node (a second double click, or login) or stopping
+  // it (Ctrl-C).
   for (let attempt = 1; (await runningNode(context)) === undefined; attempt++)
     await spawnNode(context, args, { ...(await service.nodeEnvVariables()), ...variables }).catch(error => {
       const isTaken = /another node.* uses the data folder/.test(errorReport(error).message)
@@ -118,13 +125,19 @@ async function offerUpgrade(context: Context): Promise<void> {
   if (choice === 0) await upgradeNode(context, true)
 }
 
-/** Whether the browser may be a snap, which cannot read hidden folders or /tmp. snapd stores each snap's data in `~/snap`. */
+/**
+ * Whether the browser may be a snap, which cannot read hidden folders or /tmp. snapd stores each snap's data
+ * in `~/snap`.
+ */
 function usesSnaps({ platform, home, env }: ProcessContext): boolean {
   const hasSnaps = existsSync(join(home, 'snap')) || /\/snap\/bin(:|$)/.test(env.PATH ?? '')
   return platform === 'linux' && hasSnaps && existsSync(SOCKET_TABLE)
 }
 
-/** Writes a redirect page that only its owner can read, because other users could see the login code in a command's arguments. */
+/**
+ * Writes a redirect page that only its owner can read, because other users could see the login code in a
+ * command's arguments.
+ */
 async function writeRedirectPage(url: string, dataFolder: string): Promise<string> {
   const path = dataPath(dataFolder, FILE)
   const link = escapeMarkup(url)

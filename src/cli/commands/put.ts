@@ -1,5 +1,6 @@
 /**
- * put: shares a file or folder and has other nodes store replicas, so that it stays available while this node is offline.
+ * put: shares a file or folder and has other nodes store replicas, so that it stays available while this node
+ * is offline.
  */
 
 import { basename } from 'node:path'
@@ -84,7 +85,8 @@ async function put(
         for (const warning of event.warnings ?? []) out.warn(escapeForTerminal(warning))
       orderedCid = event.cid
 
-      // The node keeps replicating after Ctrl-C, so an encrypted link, which contains the key, is printed before waiting.
+      // The node keeps replicating after Ctrl-C, so an encrypted link, which contains the key, is printed
+      // before waiting.
       const isLinkDue = event.type === 'done' || flags.encrypt === true
       if (!hasPrintedLink && event.link !== undefined && isLinkDue) {
         proc.stdout.write(`${event.link}\n`)

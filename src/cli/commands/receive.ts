@@ -17,7 +17,10 @@ import { escapeForTerminal } from '../render/safe-text.ts'
 import { formatPercent } from '../render/units.ts'
 import { printUrlWithQrCode } from './send.ts'
 
-/** Flags that apply only to transfer codes. They are accepted so that `send` and `receive` can be given the same flags. */
+/**
+ * Flags that apply only to transfer codes. They are accepted so that `send` and `receive` can be given the
+ * same flags.
+ */
 const CODE_FLAGS = ['outside', 'rendezvous']
 
 interface UploadProgress {
@@ -56,7 +59,8 @@ async function receive(context: Context, dir: string | undefined, flags: Command
   if (flags.outside === true || flags.rendezvous !== undefined)
     context.out.note(t`the receive command does not use a code, so --outside and --rendezvous have no effect`)
   const totals = { files: 0, bytes: 0, refused: 0 }
-  // Uploaded files are recorded as private in the data folder, so a node with a temporary data folder cannot be used.
+  // Uploaded files are recorded as private in the data folder, so a node with a temporary data folder cannot
+  // be used.
   await withNode(context, { ...flags, outside: false }, node => receiveUploads(context, node, body, totals))
   const done = { type: 'done', ...totals }
   context.out.event(done)

@@ -1,5 +1,6 @@
 /**
- * replicas: lists, drops and restores this node's replicas on other nodes, and manages those it stores for them.
+ * replicas: lists, drops and restores this node's replicas on other nodes, and manages those it stores for
+ * them.
  */
 
 import { basename } from 'node:path'
@@ -139,7 +140,8 @@ function nameOf({ name, path, isEncrypted }: Replica): string {
 }
 
 /**
- * Formats when `put` stored a replica (local time) and whether its content is outdated, e.g. `2026-03-01 14:05:09 old`.
+ * Formats when `put` stored a replica (local time) and whether its content is outdated, e.g.
+ * `2026-03-01 14:05:09 old`.
  */
 function versionOf({ putAt, isOld, hasChanged }: Replica): string {
   if (putAt === undefined) return ''

@@ -262,7 +262,10 @@ async function showSimilar(
   throw new CliError('not-running', 'the node stopped during the search')
 }
 
-/** Repeats a search without results with its words as prefixes. The matches go to stderr, so that scripts still see no result. */
+/**
+ * Repeats a search without results with its words as prefixes. The matches go to stderr, so that scripts
+ * still see no result.
+ */
 async function retryWithPrefixes(
   { client, out, proc }: Context,
   request: SearchQuery,
@@ -361,7 +364,8 @@ async function* printHits(
       else if (event.type === 'hit' || hits.has(event.row)) hits.set(event.row, event)
 
       if (all && hits.size >= MAX_LISTED_ROWS) {
-        // From MAX_LISTED_ROWS hits on, the node does not group hits into result rows, so they are printed ungrouped.
+        // From MAX_LISTED_ROWS hits on, the node does not group hits into result rows, so they are printed
+        // ungrouped.
         rows = undefined
         print()
       }

@@ -168,7 +168,8 @@ async function send(context: Context, typed: string[], flags: SendFlags) {
       progress.show(describeProgress(event, flags))
     }
   } catch (error) {
-    // Ctrl-C is the normal way to end --keep, or the wait after a complete transfer in case a browser repeats the download.
+    // Ctrl-C is the normal way to end --keep, or the wait after a complete transfer in case a browser repeats
+    // the download.
     const isNormalEnd = (keep || hasSentAll) && signal.aborted
     if (!isNormalEnd) throw error
 
@@ -188,8 +189,8 @@ async function send(context: Context, typed: string[], flags: SendFlags) {
 }
 
 /**
- * Prints the bootstrap flags on a separate line, because scripts and the web interface read everything after `get` on the first
- * line as the code.
+ * Prints the bootstrap flags on a separate line, because scripts and the web interface read everything after
+ * `get` on the first line as the code.
  */
 function noteBootstrap({ out, proc }: Context, command: string, { bootstrap }: SendFlags): void {
   const flags = [bootstrap ?? []].flat().map(address => ` --bootstrap ${shellQuote(String(address), proc)}`)
@@ -205,7 +206,10 @@ function noteDht({ out }: Context, nodes: readonly string[]): void {
   )
 }
 
-/** Lists the files that were skipped or renamed, even with --quiet, because the user may delete the originals afterwards. */
+/**
+ * Lists the files that were skipped or renamed, even with --quiet, because the user may delete the originals
+ * afterwards.
+ */
 function showSkippedAndRenamed(
   { out, proc }: Context,
   { errors = [], renamed = [] }: Extract<SendEvent, { type: 'code' }>

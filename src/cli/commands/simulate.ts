@@ -1,6 +1,6 @@
 /**
- * simulate: runs the node's real search code on thousands of virtual nodes and compares strategies. Needs no running node or
- * data.
+ * simulate: runs the node's real search code on thousands of virtual nodes and compares strategies. Needs no
+ * running node or data.
  */
 
 import { existsSync } from 'node:fs'
@@ -50,7 +50,10 @@ const STRATEGY_NAMES = 'auto, wide, exhaustive, index, flood-1 to flood-7, or al
 /** The number that pino gives to the level `warn`. */
 const LOG_LEVEL_WARN = 40
 const DEFAULT_QUERIES = 100
-/** The interval between yields to the event loop, in ms, so that Ctrl-C is handled. A single query may take longer. */
+/**
+ * The interval between yields to the event loop, in ms, so that Ctrl-C is handled. A single query may take
+ * longer.
+ */
 const YIELD_INTERVAL_MS = 50
 
 export function addSimulateCommand(program: Command, run: ActionRunner): void {

@@ -94,7 +94,10 @@ async function start(context: Context, flags: RunFlags) {
   }
 }
 
-/** Starts the daemon with an API for toggling start at login, and repairs the autostart entry after an upgrade. */
+/**
+ * Starts the daemon with an API for toggling start at login, and repairs the autostart entry after an
+ * upgrade.
+ */
 async function startWithLoginService(
   context: Context,
   options: DaemonOptions,
@@ -166,7 +169,10 @@ export async function runNode(
   return EXIT_CODES.done
 }
 
-/** Polls until the node has a public address, then prints it. A router maps the port only after the ready text is printed. */
+/**
+ * Polls until the node has a public address, then prints it. A router maps the port only after the ready text
+ * is printed.
+ */
 function printPublicAddress({ proc }: Context, { node, ready }: RunningDaemon): Disposable {
   const timer = setInterval(() => {
     const { addresses, reach } = node.status()
@@ -178,7 +184,9 @@ function printPublicAddress({ proc }: Context, { node, ready }: RunningDaemon): 
   return timer.unref()
 }
 
-/** Logs uncaught errors, which are bugs in this program or a library, instead of letting them crash the node. */
+/**
+ * Logs uncaught errors, which are bugs in this program or a library, instead of letting them crash the node.
+ */
 export function logUncaughtErrors(out: Context['out']): Disposable {
   const onBug = (error: unknown): void =>
     out.note(`internal error, please report it: ${Error.isError(error) ? error.stack : error}`)
@@ -189,8 +197,8 @@ export function logUncaughtErrors(out: Context['out']): Disposable {
 }
 
 /**
- * Awaits a starting node, or returns undefined if `signal` aborts. The node is then stopped as soon as it has started, or
- * abandoned after a timeout.
+ * Awaits a starting node, or returns undefined if `signal` aborts. The node is then stopped as soon as it has
+ * started, or abandoned after a timeout.
  */
 export async function awaitStartUnlessAborted(
   starting: Promise<RunningDaemon>,

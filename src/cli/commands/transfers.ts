@@ -28,7 +28,10 @@ import { clearUploads, listUploads } from './uploads.ts'
 
 const debug = debuglog('p2pnode')
 
-/** The default `--timeout` when `get` is given several search result rows. The node applies its own default only to a single target. */
+/**
+ * The default `--timeout` when `get` is given several search result rows. The node applies its own default
+ * only to a single target.
+ */
 const ROW_TIMEOUT_MS = 30_000
 const RESTRICTED_LINK = /[+?&]restricted=1/
 
@@ -161,12 +164,16 @@ async function targetOf(
   if (bootstrap.length > 0)
     flags.bootstrap = [...(Array.isArray(flags.bootstrap) ? flags.bootstrap : []), ...bootstrap]
   if (rendezvous.length > 0) flags.rendezvous ??= rendezvous
-  // With an Internet code, the receiver connects under a separate identity, so it needs no temporary node outside its group.
+  // With an Internet code, the receiver connects under a separate identity, so it needs no temporary node
+  // outside its group.
   if (isInternetCode) Object.assign(flags, { isInternet: true, outside: false })
   return { target: target.text, isSent: target.kind === 'code' }
 }
 
-/** Whether a person reads the output. Scripts rely on `-o` merging folders, and on the numbers of rows that were not shown. */
+/**
+ * Whether a person reads the output. Scripts rely on `-o` merging folders, and on the numbers of rows that
+ * were not shown.
+ */
 function isInteractive({ proc, out }: Context): boolean {
   return proc.stdout.isTTY === true && !out.json
 }
@@ -205,7 +212,8 @@ async function get(context: Context, words: string[], flags: GetFlags): Promise<
     await checkAdapters(flags, client)
     return await download(context, { client, owner: 'user' }, body, false)
   } catch (error) {
-    // `get` joins its arguments into one path, so that spaces need no quotes. The user may have meant several paths.
+    // `get` joins its arguments into one path, so that spaces need no quotes. The user may have meant several
+    // paths.
     const areSeveralPaths = words.length > 1 && words.every(word => word.includes('/'))
     if (areSeveralPaths && error instanceof CliError && error.reason === 'path-missing')
       error.message = t`these words were read as one path, which was not found; get one path at a time, or several rows by number`
@@ -240,7 +248,10 @@ async function update(context: Context, typed: string[], flags: Pick<GetFlags, '
   })
 }
 
-/** Queues the selected search result rows in one batch, then watches each download by its id. A failed download does not stop the rest. */
+/**
+ * Queues the selected search result rows in one batch, then watches each download by its id. A failed
+ * download does not stop the rest.
+ */
 async function getRows(context: Context, rows: SelectedRow[], flags: GetFlags): Promise<number> {
   const { out, signal, proc } = context
   // Two search results may have the same name, and the second would replace the first.
@@ -361,7 +372,8 @@ function removalText({ state, isFolder, bytesDone, path }: Download): string {
 }
 
 /**
- * Returns the id of the download with this id, short id or name. Unmatched text is returned unchanged, for the node to reject.
+ * Returns the id of the download with this id, short id or name. Unmatched text is returned unchanged, for
+ * the node to reject.
  *
  * @param actsOn - the states that the command applies to; all by default
  */

@@ -1,6 +1,6 @@
 /**
- * The commands for this node's values (`value add`, `ls`, `rm`) and for network-wide aggregates (`sum`, `count`, `mean`, `min`,
- * `max`).
+ * The commands for this node's values (`value add`, `ls`, `rm`) and for network-wide aggregates (`sum`,
+ * `count`, `mean`, `min`, `max`).
  */
 import type { Command } from 'commander'
 import type { ApiClient } from '../../client/client.ts'
@@ -149,7 +149,10 @@ async function queryAggregates(
   )
 }
 
-/** Returns sanitised lines that report how many nodes an answer covers and which connections between nodes failed. */
+/**
+ * Returns sanitised lines that report how many nodes an answer covers and which connections between nodes
+ * failed.
+ */
 function remarks(answer: AggregateAnswer): string[] {
   const { nodes, trusted, exact, complete, failedLinks, moreFailedLinks, elapsedMs, ageMs } = answer
   const parts = [

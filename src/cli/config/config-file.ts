@@ -73,7 +73,10 @@ export async function readConfig(file: string, proc: ProcessContext): Promise<Ma
   return new Map([...settings].map(([name, setting]) => [envVariableOf(name), setting]))
 }
 
-/** Whether a file is YAML: it has a YAML or JSON extension, starts like JSON, or contains `---` or a multi-line list or map. */
+/**
+ * Whether a file is YAML: it has a YAML or JSON extension, starts like JSON, or contains `---` or a
+ * multi-line list or map.
+ */
 function isYaml(path: string, text: string): boolean {
   return /\.(ya?ml|json)$/i.test(path) || /^\s*\{/.test(text) || /^(?:---|[\w-]+:[ \t]*\n[ \t-])/m.test(text)
 }
@@ -137,7 +140,10 @@ function joinAddresses(settings: Map<string, Setting>, proc: ProcessContext): vo
   }
 }
 
-/** Adds defaults so that several nodes on one machine need only `ip` and `port`, and nodes on loopback stay off the LAN. */
+/**
+ * Adds defaults so that several nodes on one machine need only `ip` and `port`, and nodes on loopback stay
+ * off the LAN.
+ */
 function addCourseDefaults(
   settings: Map<string, Setting>,
   host: Setting | undefined,

@@ -7,7 +7,10 @@ import { type PathContext, parsePathInput } from '../input/paths.ts'
 import type { ProcessContext } from '../process-context.ts'
 import { type ConfigEntry, type ConfigValue, configError } from './entries.ts'
 
-/** `${NAME}`, `${NAME:-default}`, `$NAME`, `$env:NAME` and `%NAME%`. Without braces, only upper case names count. */
+/**
+ * `${NAME}`, `${NAME:-default}`, `$NAME`, `$env:NAME` and `%NAME%`. Without braces, only upper case names
+ * count.
+ */
 const VARIABLE = /\$\{(\w+)(?::-([^{}]*))?\}|\$env:(\w+)|\$([A-Z_][A-Z0-9_]*)\b|%([A-Z_][A-Z0-9_]*)%/g
 const NONE = /^(?:null|nil|none)$/i
 
@@ -15,7 +18,10 @@ export interface ConfigValueContext {
   /** The file, line and setting name, for error messages. */
   field: string
   env: ProcessContext['env']
-  /** The base for resolving paths. Relative paths start at the config file's folder, because a service may be started anywhere. */
+  /**
+   * The base for resolving paths. Relative paths start at the config file's folder, because a service may be
+   * started anywhere.
+   */
   pathContext: PathContext
 }
 
@@ -27,8 +33,8 @@ export function expandedValuesOf({ values }: ConfigEntry, context: ConfigValueCo
 }
 
 /**
- * Resolves an entry's values to absolute paths. An existing file with exactly the written name overrides any other
- * interpretation.
+ * Resolves an entry's values to absolute paths. An existing file with exactly the written name overrides any
+ * other interpretation.
  */
 export function pathsOf(
   { values, isList }: ConfigEntry,

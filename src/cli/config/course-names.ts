@@ -1,6 +1,6 @@
 /**
- * Translates the setting names that are common in students' course projects: `ip` and `port`, `directory`, and a superpeer or
- * seed.
+ * Translates the setting names that are common in students' course projects: `ip` and `port`, `directory`,
+ * and a superpeer or seed.
  */
 import { isIP } from 'node:net'
 import { DEFAULT_PORT } from '../../node/api/typed-values.ts'
@@ -10,7 +10,10 @@ const PEER_SECTION = new RegExp(`^(?:${PEER})$`)
 const PEER_NAME = new RegExp(`^(?:${PEER})(?:-(ip|host|port|address|addr|url))?$`)
 const DIRECTORY = /^(?:(?:shared?|files?)-)?(?:directory|dir|folder)$/
 
-/** Sections that describe this node. In any other, `directory` or `port` may mean something else, such as logs or a database. */
+/**
+ * Sections that describe this node. In any other, `directory` or `port` may mean something else, such as logs
+ * or a database.
+ */
 const OWN_SECTION =
   /^(|(this-|my-)?(peer|node)-?\d*|p2p(node)?|network|config|settings|default|general|main|local|self|client|files?|shared?s?)$/
 
@@ -21,7 +24,10 @@ export const HOST_PORT_SETTINGS = [
   { name: 'api', host: 'api-ip', port: 'api-port', anyHost: '127.0.0.1' }
 ] as const
 
-/** Maps a name in a section to its setting, or to the host or port part of an address. Other names are returned unchanged. */
+/**
+ * Maps a name in a section to its setting, or to the host or port part of an address. Other names are
+ * returned unchanged.
+ */
 export function canonicalName(section: string, name: string): string {
   const isPart = /^(ip|host|port|address|addr|url)$/.test(name)
   const isPeerSection = PEER_SECTION.test(section)
@@ -37,8 +43,8 @@ export function canonicalName(section: string, name: string): string {
 }
 
 /**
- * Whether a setting applies to this node, given its section. Used for names that `canonicalName` translates and for all YAML
- * keys.
+ * Whether a setting applies to this node, given its section. Used for names that `canonicalName` translates
+ * and for all YAML keys.
  */
 export function isForThisNode(section: string, canonical: string): boolean {
   if (PEER_SECTION.test(section)) return /^(bootstrap|seed-ip|seed-port)$/.test(canonical)

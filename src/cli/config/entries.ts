@@ -28,7 +28,9 @@ export function configError(message: string): CliError {
   return new CliError('usage', message, { field: 'config' })
 }
 
-/** Normalises a setting name: `uploadRate`, `upload_rate` and `P2PNODE_UPLOAD_RATE` all become `upload-rate`. */
+/**
+ * Normalises a setting name: `uploadRate`, `upload_rate` and `P2PNODE_UPLOAD_RATE` all become `upload-rate`.
+ */
 export function normaliseSettingName(name: string): string {
   return name
     .trim()

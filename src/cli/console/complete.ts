@@ -80,7 +80,10 @@ async function completePath(text: string, { pathContext }: CompletionSources): P
   }
 }
 
-/** Deduplicates and limits the candidates. Names that need escaping are dropped, because they cannot be inserted into the line. */
+/**
+ * Deduplicates and limits the candidates. Names that need escaping are dropped, because they cannot be
+ * inserted into the line.
+ */
 function usableCandidates(names: readonly string[]): string[] {
   return [...new Set(names)].filter(name => escapeForTerminal(name) === name).slice(0, MAX_CANDIDATES)
 }

@@ -131,7 +131,10 @@ async function runCommand(session: Session, args: readonly string[]): Promise<vo
   })
 }
 
-/** Creates the process context for one command, which appends its output below the prompt and cannot read the user's input. */
+/**
+ * Creates the process context for one command, which appends its output below the prompt and cannot read the
+ * user's input.
+ */
 function commandProcessContext(session: Session, signal: AbortSignal): ProcessContext {
   const { env, platform, home, terminal, stdout, stderr } = session.context.proc
   const { isTTY = false, columns = 0, rows = 0 } = stdout
@@ -153,7 +156,10 @@ function commandProcessContext(session: Session, signal: AbortSignal): ProcessCo
   }
 }
 
-/** Reads the next command, or a command's missing argument. On a dumb terminal, a line that ends in Tab lists the completions. */
+/**
+ * Reads the next command, or a command's missing argument. On a dumb terminal, a line that ends in Tab lists
+ * the completions.
+ */
 async function readLine(session: Session, needed: ArgumentKind | undefined): Promise<string | undefined> {
   const { context, input, language } = session
   const prompts = { numbers: t`numbers> `, path: t`path> `, words: t`words> `, row: t`row> ` }

@@ -1,6 +1,6 @@
 /**
- * Reads the user's input line by line: with editing and completion on a terminal that can move its cursor, and unprocessed from a
- * dumb terminal or a pipe.
+ * Reads the user's input line by line: with editing and completion on a terminal that can move its cursor,
+ * and unprocessed from a dumb terminal or a pipe.
  */
 import { createInterface, type Interface } from 'node:readline'
 import type { ProcessContext } from '../process-context.ts'
@@ -9,7 +9,10 @@ import type { Completions } from './complete.ts'
 
 /** The number of history lines that the Up key can recall. */
 const HISTORY_LINES = 200
-/** The time after which Enter cancels a running command, in ms. An earlier empty line is treated as type-ahead. */
+/**
+ * The time after which Enter cancels a running command, in ms. An earlier empty line is treated as
+ * type-ahead.
+ */
 const CANCELLABLE_AFTER_MS = 1_000
 
 export type Completer = (line: string) => Promise<Completions>
@@ -33,7 +36,8 @@ export class LineInput implements Disposable {
     this.isInteractive = stdin.isTTY === true
     this.#canEdit =
       this.isInteractive && stdout.isTTY === true && !(isDumb(proc.env.TERM) && platform !== 'win32')
-    // On a dumb terminal readline would disable even Backspace, so the terminal's own line editing is used instead.
+    // On a dumb terminal readline would disable even Backspace, so the terminal's own line editing is used
+    // instead.
     this.#reader = createInterface({
       input: stdin,
       terminal: this.#canEdit,
@@ -48,12 +52,16 @@ export class LineInput implements Disposable {
       .on('close', () => this.#onClose())
   }
 
-  /** Aborts on Ctrl-C when readline receives it as a keypress. Otherwise Ctrl-C sends SIGINT to the process. */
+  /**
+   * Aborts on Ctrl-C when readline receives it as a keypress. Otherwise Ctrl-C sends SIGINT to the process.
+   */
   get interruptSignal(): AbortSignal {
     return this.#interrupt.signal
   }
 
-  /** Whether Tab is an ordinary character (on a dumb terminal), so that completion happens only after Enter. */
+  /**
+   * Whether Tab is an ordinary character (on a dumb terminal), so that completion happens only after Enter.
+   */
   get isTabLiteral(): boolean {
     return this.isInteractive && !this.#canEdit
   }
@@ -73,7 +81,10 @@ export class LineInput implements Disposable {
     })
   }
 
-  /** Runs `work`. If it takes long and the input is interactive, calls `showHint` and lets an empty line abort it. */
+  /**
+   * Runs `work`. If it takes long and the input is interactive, calls `showHint` and lets an empty line abort
+   * it.
+   */
   async runCancellable(showHint: () => void, work: (cancel: AbortSignal) => Promise<void>): Promise<void> {
     const cancel = new AbortController()
     const timer = setTimeout(() => {

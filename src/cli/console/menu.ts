@@ -1,6 +1,6 @@
 /**
- * The console's menu and line parser. A line starts with a menu number, a menu word in either language, a CLI command, or a
- * prefix of a menu word in the user's language.
+ * The console's menu and line parser. A line starts with a menu number, a menu word in either language, a CLI
+ * command, or a prefix of a menu word in the user's language.
  */
 import { parseQueryOrTarget } from '../../typed/parse-target.ts'
 import { foldCaseAndAccents } from '../input/values.ts'
@@ -163,7 +163,8 @@ export function shellArgs(command: CommandId, rest: string): string[] {
   const isSingleArgument = takes !== undefined && takes !== 'names' && !/(^|\s)--\w/.test(rest)
   if (!isSingleArgument || (takes === 'row' && /^["'“].*["'”]\s+-\w/.test(rest)))
     return [...shell, ...partsOf(rest)]
-  // In a query, quotes mark a phrase. A path's quotes are stripped later, unless they are part of a file's name.
+  // In a query, quotes mark a phrase. A path's quotes are stripped later, unless they are part of a file's
+  // name.
   const [only, another] = partsOf(rest)
   return [...shell, '--', takes === 'row' && another === undefined ? (only ?? rest) : rest]
 }

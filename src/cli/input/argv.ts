@@ -1,6 +1,6 @@
 /**
- * Handles the syntax that commander cannot: `start` may be omitted, a search term with one leading dash is an exclusion, and a
- * negative number is a value.
+ * Handles the syntax that commander cannot: `start` may be omitted, a search term with one leading dash is an
+ * exclusion, and a negative number is a value.
  */
 
 /** The global flags that take a value. */
@@ -22,8 +22,8 @@ const TAG_PHRASE = /^(-?(?:artist|album|title|text):)([^\s":*]+:?(?: +(?!-\S)[^\
 const INFO_FLAGS = new Set(['-h', '--help', '-V', '--version'])
 
 /**
- * Rewrites the arguments for commander. Inserts `start` if there is no command, or if a non-global flag is in the command's
- * position.
+ * Rewrites the arguments for commander. Inserts `start` if there is no command, or if a non-global flag is in
+ * the command's position.
  */
 export function normaliseArgv(argv: readonly string[]): string[] {
   const at = commandIndex(argv)
@@ -43,9 +43,9 @@ export function normaliseArgv(argv: readonly string[]): string[] {
 }
 
 /**
- * Restores quoted paths that end with a backslash. Windows reads the `\"` of `"C:\My Music\" --to lan` as a literal quote, and
- * passes the single argument `C:\My Music" --to lan`. In the rest of the command line, it reads quoted text as unquoted and vice
- * versa.
+ * Restores quoted paths that end with a backslash. Windows reads the `\"` of `"C:\My Music\" --to lan` as a
+ * literal quote, and passes the single argument `C:\My Music" --to lan`. In the rest of the command line, it
+ * reads quoted text as unquoted and vice versa.
  */
 export function restoreTrailingBackslashes(argv: readonly string[]): string[] {
   const words: string[] = []
@@ -70,8 +70,8 @@ export function hasJsonFlag(argv: readonly string[]): boolean {
 }
 
 /**
- * Joins arguments into a query. A single argument is the whole query. Among several, an argument with spaces was quoted in the
- * shell and is a phrase or a filter.
+ * Joins arguments into a query. A single argument is the whole query. Among several, an argument with spaces
+ * was quoted in the shell and is a phrase or a filter.
  */
 export function queryText(words: readonly string[]): string {
   const terms = words.map(word => word.replace(TAG_PHRASE, '$1"$2"'))

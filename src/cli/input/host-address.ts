@@ -1,6 +1,6 @@
 /**
- * Parses an address typed by the user. A single word counts as a host name only if it resolves, because it may be a nickname or a
- * typo.
+ * Parses an address typed by the user. A single word counts as a host name only if it resolves, because it
+ * may be a nickname or a typo.
  */
 import { lookup } from 'node:dns/promises'
 import { abortable } from '../../base/abort.ts'

@@ -25,8 +25,8 @@ export interface TargetInput {
 }
 
 /**
- * Parses the share link, transfer code or name in a command's arguments. A code or name may span several words. `-` reads the
- * text from stdin, which other users of this machine cannot see.
+ * Parses the share link, transfer code or name in a command's arguments. A code or name may span several
+ * words. `-` reads the text from stdin, which other users of this machine cannot see.
  *
  * @throws CliError `usage`
  */
@@ -41,8 +41,8 @@ export async function readTargetInput(
   const target = parseTarget(text)
   const [first = '', ...rest] = words
   const isRows = /^[\d ]+$/.test(text)
-  // An argument after a complete share link or search result number may be a destination without `-o`, and must not be dropped
-  // silently.
+  // An argument after a complete share link or search result number may be a destination without `-o`, and
+  // must not be dropped silently.
   if (rest.length > 0 && (isRows || (target.kind !== 'code' && parseTarget(first).text === target.text))) {
     const shown = target.kind === 'link' || isRows ? ` '${rest.join(' ')}'` : ''
     const advice = isRows ? `; to download several rows, use: get ${words.join(',')}` : ''
@@ -59,7 +59,9 @@ export async function readTargetInput(
   }
 }
 
-/** Reads all lines of a paste or pipe. A pipe that stays open counts as finished when it pauses after a line. */
+/**
+ * Reads all lines of a paste or pipe. A pipe that stays open counts as finished when it pauses after a line.
+ */
 export async function readPaste({
   stdin,
   signal

@@ -1,5 +1,6 @@
 /**
- * Decides whether commas separate paths or are part of one path. Wrongly splitting "Photos, public" would share "Photos".
+ * Decides whether commas separate paths or are part of one path. Wrongly splitting "Photos, public" would
+ * share "Photos".
  */
 import { existsSync } from 'node:fs'
 import { isAbsolute } from 'node:path'

@@ -1,6 +1,6 @@
 /**
- * Default folders, and parsing of paths that the user typed, pasted or dropped into a terminal. A relative path is resolved
- * against the caller's working directory, never the node's.
+ * Default folders, and parsing of paths that the user typed, pasted or dropped into a terminal. A relative
+ * path is resolved against the caller's working directory, never the node's.
  */
 import { existsSync, readFileSync } from 'node:fs'
 import { join, resolve, sep } from 'node:path'
@@ -35,7 +35,8 @@ export function defaultDownloadsFolder({ env, platform, home }: UserEnvironment)
   } catch {
     return fallback
   }
-  // Per user-dirs.dirs(5), the value is an absolute path or begins with $HOME/. The home folder itself means "disabled".
+  // Per user-dirs.dirs(5), the value is an absolute path or begins with $HOME/. The home folder itself means
+  // "disabled".
   const [, isInHome, path] = /^\s*XDG_DOWNLOAD_DIR="(\$HOME)?\/([^"\n]+)"/m.exec(text) ?? []
   if (path === undefined) return fallback
   const localised = join(isInHome === undefined ? '/' : home, path, 'p2pnode')
@@ -49,12 +50,13 @@ export interface PathContext extends Pick<UserEnvironment, 'platform' | 'home'> 
 }
 
 /**
- * Resolves `text` to an absolute path. No shell has processed a flag such as `--data=~/p2p`, a variable in a service file or a
- * console line, so this function handles `~`, quotes, backslash escapes, `file:` URLs and Windows line endings. An existing file
- * with the literal name takes precedence.
+ * Resolves `text` to an absolute path. No shell has processed a flag such as `--data=~/p2p`, a variable in a
+ * service file or a console line, so this function handles `~`, quotes, backslash escapes, `file:` URLs and
+ * Windows line endings. An existing file with the literal name takes precedence.
  *
  * @param field - the flag or variable, for the error message
- * @throws CliError for an empty path, e.g. from an unset script variable, and for a `file:` URL of another machine
+ * @throws CliError for an empty path, e.g. from an unset script variable, and for a `file:` URL of another
+ * machine
  */
 export function parsePathInput(field: string, text: string, context: PathContext): string {
   const { cwd, home, platform } = context
@@ -68,8 +70,8 @@ export function parsePathInput(field: string, text: string, context: PathContext
   ]
   let path = text
   for (const transform of transforms) {
-    // Checks whether the literal path exists only if it has quotes, `~` or other special syntax, because the disk may be
-    // unresponsive.
+    // Checks whether the literal path exists only if it has quotes, `~` or other special syntax, because the
+    // disk may be unresponsive.
     const isAmbiguous = /^(file:|["'~])|[\r\n]$/i.test(path) || (platform !== 'win32' && path.includes('\\'))
     if (!isAmbiguous || existsSync(resolve(cwd, path))) break
     path = transform(path)
@@ -78,7 +80,10 @@ export function parsePathInput(field: string, text: string, context: PathContext
   return resolve(cwd, path)
 }
 
-/** Like `parsePathInput`, but preserves a trailing slash, because `get -o music/` saves the result inside the folder. */
+/**
+ * Like `parsePathInput`, but preserves a trailing slash, because `get -o music/` saves the result inside the
+ * folder.
+ */
 export function parseOutputPath(field: string, text: string, context: PathContext): string {
   const absolute = parsePathInput(field, text, context)
   return /[/\\]["']?\s*$/.test(text) && !absolute.endsWith(sep) ? absolute + sep : absolute

@@ -11,7 +11,10 @@ export interface SelectedRow {
   isInRange: boolean
 }
 
-/** Parses a list of rows. Returns undefined for a single number or any other text. @throws NodeError `bad-input` */
+/**
+ * Parses a list of rows. Returns undefined for a single number or any other text.
+ * @throws NodeError `bad-input`
+ */
 export function parseRowRanges(text: string): SelectedRow[] | undefined {
   const parts = text.split(/, */).filter(Boolean)
   if (!parts.every(part => /^\d{1,6}(-\d{1,6})?$/.test(part)) || /^\d*$/.test(text)) return undefined

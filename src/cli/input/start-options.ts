@@ -1,6 +1,6 @@
 /**
- * Builds a node's options from flags, environment variables and a config file. A flag overrides a P2PNODE_* variable, which
- * overrides the --config file.
+ * Builds a node's options from flags, environment variables and a config file. A flag overrides a P2PNODE_*
+ * variable, which overrides the --config file.
  */
 import { type Command, Option } from 'commander'
 import { type DaemonOptions, optionsOf } from '../../daemon/core/options.ts'
@@ -82,7 +82,10 @@ export function envVariableOf(name: string): string {
   return `P2PNODE_${name.toUpperCase().replaceAll('-', '_')}`
 }
 
-/** Returns a setting from its environment variable, or else from the config file. An empty variable counts as unset. */
+/**
+ * Returns a setting from its environment variable, or else from the config file. An empty variable counts as
+ * unset.
+ */
 export function settingFromEnvOrConfig(
   variable: string,
   { env, config }: Pick<ProcessContext, 'env' | 'config'>

@@ -12,7 +12,10 @@ import { parsePathInput } from './paths.ts'
 
 type GlobContext = Pick<ProcessContext, 'cwd' | 'home' | 'platform' | 'signal'>
 
-/** On Windows, replaces each path that contains `*` or `?` with its matches. A pattern without a match is kept. */
+/**
+ * On Windows, replaces each path that contains `*` or `?` with its matches. A pattern without a match is
+ * kept.
+ */
 export async function expandWildcards(paths: readonly string[], context: GlobContext): Promise<string[]> {
   const expanded: string[][] = []
   for (const path of paths) {
@@ -23,7 +26,10 @@ export async function expandWildcards(paths: readonly string[], context: GlobCon
   return expanded.flat()
 }
 
-/** Returns the paths that match a pattern, ignoring case. As in a POSIX shell, wildcards do not match hidden files. */
+/**
+ * Returns the paths that match a pattern, ignoring case. As in a POSIX shell, wildcards do not match hidden
+ * files.
+ */
 async function matches(pattern: string, signal: AbortSignal): Promise<string[]> {
   if (!/[*?]/.test(pattern.slice(parse(pattern).root.length))) return [pattern]
   const last = basename(pattern)

@@ -1,6 +1,6 @@
 /**
- * Translates user-facing messages into the console's language. Commands write their messages inline in English, and the English
- * text is the key into the translation tables.
+ * Translates user-facing messages into the console's language. Commands write their messages inline in
+ * English, and the English text is the key into the translation tables.
  */
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { parseChoice } from '../../node/api/typed-values.ts'
@@ -13,14 +13,17 @@ const TABLES: Readonly<Record<Language, Readonly<Record<string, string>>>> = { e
 
 const currentLanguage = new AsyncLocalStorage<Language>()
 
-/** Runs `work`, and all asynchronous work that it starts, in the given language. The default elsewhere is English. */
+/**
+ * Runs `work`, and all asynchronous work that it starts, in the given language. The default elsewhere is
+ * English.
+ */
 export function inLanguage<T>(language: Language, work: () => T): T {
   return currentLanguage.run(language, work)
 }
 
 /**
- * Translates a message into the current language, falling back to English: t`${3} of ${4}` is looked up as `{} of {}`. Values may
- * contain untrusted names; they are sanitised where they are printed.
+ * Translates a message into the current language, falling back to English: t`${3} of ${4}` is looked up as
+ * `{} of {}`. Values may contain untrusted names; they are sanitised where they are printed.
  */
 export function t(text: string | TemplateStringsArray, ...values: readonly (string | number)[]): string {
   const english = typeof text === 'string' ? text : text.join('{}')
@@ -30,7 +33,8 @@ export function t(text: string | TemplateStringsArray, ...values: readonly (stri
 
 /** Formats an integer for the current language. */
 export function formatInteger(n: number): string {
-  // Small integers need no separators, so skip the locale data, which takes as long to load as a command takes to run.
+  // Small integers need no separators, so skip the locale data, which takes as long to load as a command
+  // takes to run.
   return Number.isInteger(n) && Math.abs(n) < 1_000 ? String(n) : n.toLocaleString(language())
 }
 
@@ -39,7 +43,8 @@ function language(): Language {
 }
 
 /**
- * Returns the requested language, else the locale's language by POSIX precedence (Base Definitions, 8.2), else English.
+ * Returns the requested language, else the locale's language by POSIX precedence (Base Definitions, 8.2),
+ * else English.
  *
  * @throws CliError for an unsupported language
  */

@@ -1,6 +1,6 @@
 /**
- * Spanish translations, keyed by the English message. Each `{}` is a placeholder; values are inserted in the same order in both
- * languages.
+ * Spanish translations, keyed by the English message. Each `{}` is a placeholder; values are inserted in the
+ * same order in both languages.
  */
 export const SPANISH: Readonly<Record<string, string>> = {
   // The console

@@ -1,5 +1,6 @@
 /**
- * The commands and flags as a plain tree: the source of the completion scripts, the manual page and the reference pages.
+ * The commands and flags as a plain tree: the source of the completion scripts, the manual page and the
+ * reference pages.
  */
 import { EventEmitter } from 'node:events'
 import type { Argument, Command, Help, Option } from 'commander'
@@ -48,7 +49,10 @@ function argumentOf(argument: Argument): string {
   return argument.required ? `<${name}>` : `[${name}]`
 }
 
-/** Returns the text that was added with `addHelpText`. Commander keeps it only in a listener, which writes it when the help is printed. */
+/**
+ * Returns the text that was added with `addHelpText`. Commander keeps it only in a listener, which writes it
+ * when the help is printed.
+ */
 function notesOf(command: Command): string {
   let notes = ''
   const write = (text: string): void => {

@@ -1,6 +1,6 @@
 /**
- * Generates shell completion scripts. They embed all commands and flags, so completing starts no process. Where no command is
- * expected, the shell completes file names as usual.
+ * Generates shell completion scripts. They embed all commands and flags, so completing starts no process.
+ * Where no command is expected, the shell completes file names as usual.
  */
 import { type CommandInfo, commandPathsOf, type Flag } from './command-tree.ts'
 

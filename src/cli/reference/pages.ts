@@ -66,8 +66,8 @@ function synopsis(path: string, command: CommandInfo): string {
 }
 
 /**
- * Renders a command's flags and notes, omitting any already covered by the global options, the settings page or an earlier
- * command.
+ * Renders a command's flags and notes, omitting any already covered by the global options, the settings page
+ * or an earlier command.
  */
 function details(path: string, { flags, notes }: CommandInfo, described: Described): string[] {
   const firstWith = (text: string): string => {

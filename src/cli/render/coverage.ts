@@ -15,12 +15,15 @@ const NAMED_PEERS = 3
 /** The gaps that an absent peer causes. */
 const ABSENCE_REASONS: ReadonlySet<GapReason> = new Set(['unreachable', 'timeout'])
 
-/** Only a few offline members are named. Those whose member catalog is incomplete come first, and those without one last. */
+/**
+ * Only a few offline members are named. Those whose member catalog is incomplete come first, and those
+ * without one last.
+ */
 const MEMBER_ORDER = { partial: 0, 'no-room': 0, whole: 1, none: 2 } as const
 
 /**
- * Summarises a search's coverage in one line. An absent member is named once: as offline if the state of its member catalog
- * explains what is missing, and otherwise in the gap that it caused.
+ * Summarises a search's coverage in one line. An absent member is named once: as offline if the state of its
+ * member catalog explains what is missing, and otherwise in the gap that it caused.
  */
 export function searchCoverageLine(done: SearchDone, request: SearchQuery): string {
   const { providersWithoutText = 0, unread = 0 } = done.documents ?? {}
@@ -47,7 +50,9 @@ function coveredText(done: SearchDone, request: SearchQuery): string {
   return `${searchedText(done, gaps, request)}; ${t`offline: ${namesOf({ count: members.length, peers: members })}`}`
 }
 
-/** Reports the providers that a search has covered, but the search for similar words after it has left out. */
+/**
+ * Reports the providers that a search has covered, but the search for similar words after it has left out.
+ */
 export function similarGapLine(similar: SearchDone, exact: SearchDone): string | undefined {
   const leftOut = peersLeftOut(similar.gaps, exact.gaps)
   if (leftOut === undefined) return undefined
@@ -86,7 +91,8 @@ function searchedText(done: SearchDone, namedGaps: readonly Gap[], request: Sear
       ? t`some documents on ${namesOf(gap)} have not been read yet`
       : coverageGapText(gap)
   const clauses = namedGaps.map(gap => `${causeOf(gap)}: ${remedyOf(gap, done, request)}`)
-  // A provider with more matches than it returned counts as not searched, so "searched N of M files" would be misleading.
+  // A provider with more matches than it returned counts as not searched, so "searched N of M files" would be
+  // misleading.
   if (gaps.some(({ reason }) => reason === 'more')) return clauses.join('; ')
   const searched =
     covered === providers
@@ -159,7 +165,9 @@ function namesOf({ count: all, peers }: Omit<Gap, 'reason'>): string {
     : names.join(', ')
 }
 
-/** Whether a gap means that this node has no neighbours, rather than that certain providers did not respond. */
+/**
+ * Whether a gap means that this node has no neighbours, rather than that certain providers did not respond.
+ */
 function isCutOffGap({ reason, count }: Gap): boolean {
   return reason === 'unreachable' && count === 0
 }

@@ -12,9 +12,14 @@ import { displayWidth, escapeForTerminal } from './safe-text.ts'
 import { type Column, table } from './table.ts'
 import { formatCount, formatPercent, formatRate } from './units.ts'
 
-/** The length of the id prefix that is shown on a terminal, and that commands accept instead of the full id. */
+/**
+ * The length of the id prefix that is shown on a terminal, and that commands accept instead of the full id.
+ */
 export const SHORT_ID_LENGTH = 6
-/** If the text for a download's state is wider than this, its name and size do not both fit in an 80-column table. */
+/**
+ * If the text for a download's state is wider than this, its name and size do not both fit in an 80-column
+ * table.
+ */
 const LONG_STATE_COLUMNS = 31
 
 const DONE: Column<Download> = {
@@ -45,7 +50,10 @@ const PIPED: readonly Column<Download>[] = [
   PATH
 ]
 
-/** Renders the table, followed by one line per error and, in a terminal, per download whose sources have failed. */
+/**
+ * Renders the table, followed by one line per error and, in a terminal, per download whose sources have
+ * failed.
+ */
 export function downloadTable(downloads: readonly Download[], screen: OutputStream): string {
   const idOf = screen.isTTY ? shortIds(downloads) : ({ id }: Download) => id
   const errors = downloads.flatMap(download => {
@@ -57,7 +65,10 @@ export function downloadTable(downloads: readonly Download[], screen: OutputStre
   return table(downloads, screen.isTTY ? terminalColumns(downloads, idOf) : PIPED, screen) + errors.join('')
 }
 
-/** Returns the display name. A folder that was renamed to avoid a name clash is shown under its saved name, e.g. `Jazz (Queen)`. */
+/**
+ * Returns the display name. A folder that was renamed to avoid a name clash is shown under its saved name,
+ * e.g. `Jazz (Queen)`.
+ */
 export function savedName({ name, path }: Download): string {
   return basename(path).startsWith(`${name} (`) ? basename(path) : name
 }

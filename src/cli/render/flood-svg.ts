@@ -1,5 +1,6 @@
 /**
- * Renders a query flood as an SVG image: rings are hops, lines are forwarded queries, and dashed lines are duplicates.
+ * Renders a query flood as an SVG image: rings are hops, lines are forwarded queries, and dashed lines are
+ * duplicates.
  */
 import { type FloodLayout, layOutFlood, type NodePosition } from '../../base/flood-layout.ts'
 import type { Visit } from '../../node/api/api.ts'
@@ -14,7 +15,9 @@ const CAPTION = { width: 580, height: 132, columns: 60 }
 /** The maximum width of a nickname label, in columns. */
 const NICKNAME_COLUMNS = 12
 const LETTER = { width: 6.2, height: 13 }
-/** The maximum outward bulge of a line between two nodes on the same ring, as a fraction of the ring spacing. */
+/**
+ * The maximum outward bulge of a line between two nodes on the same ring, as a fraction of the ring spacing.
+ */
 const BULGE = 0.4
 /** The widest image that is displayed at full size; wider images are scaled down. */
 const FULL_WIDTH = 900
@@ -85,14 +88,18 @@ function linesOf(plan: FloodLayout, visits: readonly Visit[]): string[] {
   const positionOf = (peer: string): NodePosition =>
     plan.positions.get(peer) ?? (plan.positions.get(plan.asker) as NodePosition)
   return visits.map(({ peer, from, again }) => {
-    // Two nodes often send to each other concurrently. Drawing both lines in one direction makes their dashes coincide.
+    // Two nodes often send to each other concurrently. Drawing both lines in one direction makes their dashes
+    // coincide.
     const [start, end] = again && peer < from ? [peer, from] : [from, peer]
     const path = pathBetween(positionOf(start), positionOf(end), plan.ring)
     return `<path class="${again ? 'again' : 'copy'}" d="${path}"/>`
   })
 }
 
-/** Returns an SVG path that curves around the centre, because a straight line could appear to pass through the origin node. */
+/**
+ * Returns an SVG path that curves around the centre, because a straight line could appear to pass through the
+ * origin node.
+ */
 function pathBetween(a: NodePosition, b: NodePosition, ring: number): string {
   // The origin node is at the centre, so it has no angle of its own.
   const start = a.hops === 0 ? b.angle : a.angle

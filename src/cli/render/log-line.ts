@@ -31,7 +31,8 @@ export function logLine(json: string, withStack: boolean): string {
   const wantsStack = withStack || msg.startsWith(PROGRAMMING_ERROR_PREFIX)
   if (!wantsStack || err?.stack === undefined) return line
 
-  // The stack repeats the message, which may come from a peer. Indentation keeps its lines from passing for log records.
+  // The stack repeats the message, which may come from a peer. Indentation keeps its lines from passing for
+  // log records.
   const stack = err.stack.replace(/\n(?! )/g, '\n    ')
   return `${line}${stack.split('\n').map(escapeForTerminal).join('\n')}\n`
 }

@@ -16,7 +16,10 @@ export interface ShownCells {
   place: string
 }
 
-/** Returns the facts that tell a result from its namesakes, and that its cells lack: its path and its time of day. */
+/**
+ * Returns the facts that tell a result from its namesakes, and that its cells lack: its path and its time of
+ * day.
+ */
 export function namesakeNotes(rows: readonly ShownCells[], width: number): Map<ShownResult, string[]> {
   const notes = new Map(rows.map(({ result }) => [result, [] as string[]]))
   const groupsBy = (keyOf: (row: ShownCells) => string): ShownResult[][] =>
@@ -44,7 +47,10 @@ export function namesakeNotes(rows: readonly ShownCells[], width: number): Map<S
   return notes
 }
 
-/** Returns the results' paths. If one is too wide, the leading and trailing folders that all have in common are omitted. */
+/**
+ * Returns the results' paths. If one is too wide, the leading and trailing folders that all have in common
+ * are omitted.
+ */
 function distinctTitles(group: readonly ShownResult[], width: number): string[] {
   const titles = group.map(result => escapeForTerminal(shownPath(result)) + suffixOf(result))
   if (titles.every(title => displayWidth(title) <= width)) return titles

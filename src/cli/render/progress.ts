@@ -31,7 +31,10 @@ const MIN_BAR_COLUMNS = 4
 const LINE_INTERVAL_MS = 5_000
 /** Every download starts as queued, so that state is reported only after this delay, in ms. */
 const QUEUED_AFTER_MS = 1_000
-/** The rate, in bytes/s, below which a download may count as stalled. Such a rate is only the decaying average of earlier data. */
+/**
+ * The rate, in bytes/s, below which a download may count as stalled. Such a rate is only the decaying average
+ * of earlier data.
+ */
 const STALLED_RATE = 1_000
 
 /** The maximum width of a nickname in a wait reason, in columns. */
@@ -63,7 +66,10 @@ export async function openProgress<Item extends ProgressItem>(
   return screen.isTTY === true ? await barProgress(screen, textOf) : lineProgress(screen, textOf)
 }
 
-/** Returns this node's best position in the sources' queues. Undefined if it is not queued, or a source is serving it. */
+/**
+ * Returns this node's best position in the sources' queues. Undefined if it is not queued, or a source is
+ * serving it.
+ */
 export function queuePosition({ sources }: Pick<Download, 'sources'>): number | undefined {
   const positions = sources.flatMap(({ position }) => position ?? [])
   return positions.length === 0 || sources.some(({ state }) => state === 'active')
@@ -124,8 +130,8 @@ export function stateText({ state, waitReason, reason, waitingFor = [] }: Downlo
 }
 
 /**
- * Describes a download's state for scripts: `queued at ana~7f3k` if that peer is busy, and `waiting for ana~7f3k` if it is
- * offline.
+ * Describes a download's state for scripts: `queued at ana~7f3k` if that peer is busy, and
+ * `waiting for ana~7f3k` if it is offline.
  */
 export function pipedStateText({ state, waitingFor = [] }: Download): string {
   const peers = waitingFor.map(peer => escapeForTerminal(peerName(peer))).join(', ')
@@ -135,8 +141,8 @@ export function pipedStateText({ state, waitingFor = [] }: Download): string {
 
 export function noSourceReason({ sources }: Download): string {
   const isAny = (pattern: RegExp): boolean => sources.some(({ state }) => pattern.test(state))
-  // With several sources, the message does not say that the file was withdrawn, because a source that lacks the data may just be
-  // another downloader.
+  // With several sources, the message does not say that the file was withdrawn, because a source that lacks
+  // the data may just be another downloader.
   if (isAny(/^left: (changed|not-found|refused)/))
     return sources.length > 1
       ? `: ${t`no reachable source has the missing data; looking for another`}`
@@ -184,7 +190,10 @@ async function barProgress<Item extends ProgressItem>(
   }
 }
 
-/** Renders the progress line. On a narrow terminal, the name and the bar are shortened before the status text is. */
+/**
+ * Renders the progress line. On a narrow terminal, the name and the bar are shortened before the status text
+ * is.
+ */
 function barLine(name: string, done: number, text: string, columns: number): string {
   // Four columns are taken by two spaces and the bar's brackets.
   const available = columns - displayWidth(text) - 4

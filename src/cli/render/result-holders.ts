@@ -24,7 +24,10 @@ export function shownPath(result: ShownResult): string {
   return baseNameOf(path) === result.name ? path : result.path
 }
 
-/** Returns a function that names each of `holders` by its nickname, with the end of its PeerId if that is ambiguous. */
+/**
+ * Returns a function that names each of `holders` by its nickname, with the end of its PeerId if that is
+ * ambiguous.
+ */
 export function holderNames(holders: readonly Holder[]): (holder: Holder) => string {
   const keyOf = (holder: Holder): string =>
     (holder.isOwn ? t`this node` : holder.nickname).normalize().toLowerCase()

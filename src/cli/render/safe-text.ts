@@ -1,11 +1,12 @@
 /**
- * Makes untrusted text safe to print. A name may contain any character, including control sequences that a terminal would
- * execute.
+ * Makes untrusted text safe to print. A name may contain any character, including control sequences that a
+ * terminal would execute.
  */
 
 /**
- * Control characters, format characters (bidirectional overrides, zero-width and tags), line separators, and lone surrogates. The
- * two joiners are exempt: emoji and several scripts need them, and they do not move the cursor or reorder text.
+ * Control characters, format characters (bidirectional overrides, zero-width and tags), line separators, and
+ * lone surrogates. The two joiners are exempt: emoji and several scripts need them, and they do not move the
+ * cursor or reorder text.
  */
 const UNSAFE = /[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]/gu
 const JOINERS = new Set(['\u200c', '\u200d'])
@@ -19,7 +20,10 @@ export function escapeForTerminal(text: string): string {
   })
 }
 
-/** Serialises a value as one line of terminal-safe JSON, escaping the unsafe characters that `JSON.stringify` leaves unchanged. */
+/**
+ * Serialises a value as one line of terminal-safe JSON, escaping the unsafe characters that `JSON.stringify`
+ * leaves unchanged.
+ */
 export function jsonLine(value: unknown): string {
   const text = JSON.stringify(value)
   return `${text.replace(UNSAFE, char =>
@@ -44,7 +48,10 @@ function graphemes(text: string): Iterable<Intl.SegmentData> {
   return segmenter.segment(text)
 }
 
-/** Returns the display width of `text` in columns. Approximates Unicode TR 11: East Asian scripts and emoji take two. */
+/**
+ * Returns the display width of `text` in columns. Approximates Unicode TR 11: East Asian scripts and emoji
+ * take two.
+ */
 export function displayWidth(text: string): number {
   if (/^[\x20-\x7e]*$/.test(text)) return text.length
   let columns = 0
@@ -77,7 +84,10 @@ export function shortenMiddle(text: string, columns: number): string {
   return begin + end
 }
 
-/** Joins `parts`, which include their separators, into lines that fit `columns`. A part is split only if it fits no line. */
+/**
+ * Joins `parts`, which include their separators, into lines that fit `columns`. A part is split only if it
+ * fits no line.
+ */
 export function wrap(parts: readonly string[], columns: number): string[] {
   const fits = (text: string): boolean => displayWidth(text.trimEnd()) <= columns
   const pieces = parts.flatMap(part =>
@@ -94,7 +104,10 @@ export function wrap(parts: readonly string[], columns: number): string[] {
   return lines.map(line => line.trimEnd())
 }
 
-/** Wraps a sentence between words. A path that stands alone, or a command, is never split, so that it can be copied. */
+/**
+ * Wraps a sentence between words. A path that stands alone, or a command, is never split, so that it can be
+ * copied.
+ */
 export function wrapProse(text: string, columns: number): string[] {
   if (displayWidth(text) <= columns || /^(\/|[a-z]:\\)/i.test(text)) return [text]
 

@@ -35,8 +35,8 @@ export function searchStageTable(stages: readonly StageReport[]): string {
 }
 
 /**
- * Renders notes on peers and on dropped hits and queries, each prefixed with its stage. Returns an empty string if there are
- * none.
+ * Renders notes on peers and on dropped hits and queries, each prefixed with its stage. Returns an empty
+ * string if there are none.
  */
 export function searchStageNotes(stages: readonly StageReport[]): string {
   return stages

@@ -131,7 +131,10 @@ function pledgeRow(
   ]
 }
 
-/** Joins the parts into as few lines as fit. An overlong part is never split, because the user may want to copy it. */
+/**
+ * Joins the parts into as few lines as fit. An overlong part is never split, because the user may want to
+ * copy it.
+ */
 function wrapParts(parts: readonly string[]): string[] {
   const lines: string[] = []
   for (const part of parts) {
@@ -142,7 +145,10 @@ function wrapParts(parts: readonly string[]): string[] {
   return lines
 }
 
-/** Lists the LAN addresses in the order of the node's addresses, which begin with the interface that has the default route. */
+/**
+ * Lists the LAN addresses in the order of the node's addresses, which begin with the interface that has the
+ * default route.
+ */
 function lanAddresses(addresses: readonly string[], chosen: readonly string[] | undefined): string[] {
   const rankOf = (ip: string): number => {
     const index = addresses.findIndex(address => address.startsWith(`/ip4/${ip}/`))
@@ -156,7 +162,9 @@ function lanAddresses(addresses: readonly string[], chosen: readonly string[] | 
   return found.length > 0 ? found.map(({ address, name }) => `${address} (${name})`) : ['none']
 }
 
-/** Returns the join hint for a public address that the node obtained after startup, e.g. from a port mapping. */
+/**
+ * Returns the join hint for a public address that the node obtained after startup, e.g. from a port mapping.
+ */
 export function newAddressJoinHint(
   known: readonly string[],
   current: readonly string[],
@@ -185,8 +193,8 @@ function overIPv6(addresses: readonly string[], shown: string): string[] {
 /** Returns the commands for joining this node, with a note on where each works. */
 function joinLines(addresses: readonly string[], proc: ProcessContext): string[] {
   const { elsewhere, lan, loopback } = addressesForJoining(addresses)
-  // A node whose first address is public is treated as a server. A server's private addresses usually belong to virtual bridges,
-  // so they are not suggested for joining.
+  // A node whose first address is public is treated as a server. A server's private addresses usually belong
+  // to virtual bridges, so they are not suggested for joining.
   const isServer = addressesForJoining(addresses.slice(0, 1)).elsewhere !== undefined
   const address = (isServer ? elsewhere : lan) ?? elsewhere ?? loopback
   if (address === undefined) return ['unavailable: the node is not listening on any address']

@@ -22,7 +22,10 @@ export interface Column<Row> {
 const MIN_COLUMNS = 12
 const GAP = 2
 
-/** Renders a table with a header line, or an empty string if there are no rows. The width is limited only on a terminal. */
+/**
+ * Renders a table with a header line, or an empty string if there are no rows. The width is limited only on a
+ * terminal.
+ */
 export function table<Row>(
   rows: readonly Row[],
   columns: readonly Column<Row>[],
@@ -46,7 +49,8 @@ interface SizedColumn extends Pick<Column<never>, 'right' | 'spare' | 'cut' | 'i
 }
 
 /**
- * Fits the columns into `maxWidth`, as far as needed: drops empty columns, then those marked `spare`, then narrows the widest.
+ * Fits the columns into `maxWidth`, as far as needed: drops empty columns, then those marked `spare`, then
+ * narrows the widest.
  */
 function fitColumns(all: readonly SizedColumn[], maxWidth: number): readonly SizedColumn[] {
   const isTooWide = (some: readonly SizedColumn[]) =>

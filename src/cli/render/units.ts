@@ -9,7 +9,10 @@ export function formatRate(bytesPerSecond: number): string {
   return `${formatBytes(bytesPerSecond)}/s`
 }
 
-/** Formats rate limits, e.g. `upload 2.0 MiB/s, download 500 KiB/s`. Returns an empty string if there are none. */
+/**
+ * Formats rate limits, e.g. `upload 2.0 MiB/s, download 500 KiB/s`. Returns an empty string if there are
+ * none.
+ */
 export function ratesText({ upload, peerUpload, download }: Partial<TransferRates>): string {
   const limits = [
     [t`upload`, upload],
@@ -33,7 +36,10 @@ export function formatDuration(ms: number): string {
   return `${Math.floor(seconds / 86_400)}d ${Math.floor((seconds % 86_400) / 3_600)}h`
 }
 
-/** Formats a local time, e.g. `2026-05-12 09:30`. Returns an empty string if it is unknown or has no four-digit year. */
+/**
+ * Formats a local time, e.g. `2026-05-12 09:30`. Returns an empty string if it is unknown or has no
+ * four-digit year.
+ */
 export function formatDateTime(ms = NaN): string {
   const local = new Date(ms - new Date(ms).getTimezoneOffset() * 60_000)
   const year = local.getUTCFullYear()

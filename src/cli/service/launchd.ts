@@ -52,9 +52,9 @@ export function launchd(context: ServiceContext): ServiceManager {
 }
 
 /**
- * Starts a node as an agent that lasts until logout, and waits until it is ready or has exited. A detached child process could
- * lose LAN access when the p2pnode application exits, and if the application kept running instead, it could not be opened a
- * second time.
+ * Starts a node as an agent that lasts until logout, and waits until it is ready or has exited. A detached
+ * child process could lose LAN access when the p2pnode application exits, and if the application kept running
+ * instead, it could not be opened a second time.
  */
 export async function startSessionAgent(
   context: ServiceContext,

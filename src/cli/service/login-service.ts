@@ -46,8 +46,8 @@ export class LoginService {
   }
 
   /**
-   * Returns the environment variables for a node started without the service manager. The terminal's values override the stored
-   * ones.
+   * Returns the environment variables for a node started without the service manager. The terminal's values
+   * override the stored ones.
    */
   async nodeEnvVariables(): Promise<EnvVariables> {
     const stored = (await this.entryForDataFolder()) && (await this.manager.envVariables())
@@ -55,10 +55,12 @@ export class LoginService {
   }
 
   /**
-   * Writes the autostart entry and the applications menu entry. Does not start the node or enable a disabled entry.
+   * Writes the autostart entry and the applications menu entry. Does not start the node or enable a disabled
+   * entry.
    *
    * @param args - the flags of `start`
-   * @param variables - defaults to the stored variables, because a repair or an upgrade may run in another environment
+   * @param variables - defaults to the stored variables, because a repair or an upgrade may run in another
+   * environment
    */
   async install(args: readonly string[], variables?: EnvVariables): Promise<void> {
     checkStableProgramPath()

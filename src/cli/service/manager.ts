@@ -22,7 +22,10 @@ export interface LoginEntry {
   node: string | undefined
   /** The flags of `start`, including `--data`. */
   args: string[]
-  /** Whether the entry has a listen address, but was written by a release that gave up if that address came late. */
+  /**
+   * Whether the entry has a listen address, but was written by a release that gave up if that address came
+   * late.
+   */
   isOutdated?: true
 }
 
@@ -32,7 +35,10 @@ export interface ServiceState {
   running: boolean
   /** Whether the node exited with an error. */
   hasFailed: boolean
-  /** Whether the node exited, with any code. Set only for launchd, under which the node exits with 0 after a permanent error. */
+  /**
+   * Whether the node exited, with any code. Set only for launchd, under which the node exits with 0 after a
+   * permanent error.
+   */
   hasExited?: boolean
 }
 

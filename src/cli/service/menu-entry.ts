@@ -13,8 +13,8 @@ import { serviceFolder } from './run-key.ts'
 import { stableNodePath } from './stable-paths.ts'
 
 /**
- * JScript that creates a shortcut. It reads its values from environment variables, so that no path needs quoting. Window style 7
- * is minimised.
+ * JScript that creates a shortcut. It reads its values from environment variables, so that no path needs
+ * quoting. Window style 7 is minimised.
  */
 const SHORTCUT_SCRIPT = `var shell = new ActiveXObject('WScript.Shell')
 var value = shell.Environment('Process')
@@ -64,8 +64,8 @@ export async function writeMenuEntry({ proc, dataFolder, signal }: ServiceContex
   }
   const cscript = (...flags: string[]) =>
     run('cscript', [...flags, script], { env, signal, windowsHide: true })
-  // Forces the JScript engine, because an editor may be associated with .js files. Wine does not support the flag, hence the
-  // retry.
+  // Forces the JScript engine, because an editor may be associated with .js files. Wine does not support the
+  // flag, hence the retry.
   await cscript('//E:JScript').catch(() => cscript())
 }
 
@@ -73,7 +73,10 @@ export function removeMenuEntry(proc: ProcessContext): Promise<void> {
   return rm(menuEntryPath(proc), { recursive: true, force: true })
 }
 
-/** Renders a .desktop file (Desktop Entry Specification 1.5). An argument is quoted first, and then escaped like any other value. */
+/**
+ * Renders a .desktop file (Desktop Entry Specification 1.5). An argument is quoted first, and then escaped
+ * like any other value.
+ */
 export function desktopEntry(command: readonly string[], icon = ICON_PATH): string {
   const value = (text: string): string => text.replaceAll('\\', '\\\\').replaceAll('\n', '\\n')
   const argument = (word: string): string => `"${word.replace(/["`$\\]/g, '\\$&').replaceAll('%', '%%')}"`

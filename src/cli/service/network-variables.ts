@@ -9,7 +9,10 @@ export type EnvVariables = Record<string, string>
 const PROXIES = ['HTTPS_PROXY', 'https_proxy', 'ALL_PROXY', 'all_proxy', 'NO_PROXY', 'no_proxy']
 const CERTIFICATES = ['NODE_EXTRA_CA_CERTS', 'SSL_CERT_FILE', 'SSL_CERT_DIR']
 
-/** Collects the proxy and certificate variables. Paths are made absolute, because a service has a different working directory. */
+/**
+ * Collects the proxy and certificate variables. Paths are made absolute, because a service has a different
+ * working directory.
+ */
 export function networkEnvVariables(proc: Pick<ProcessContext, 'env' | 'cwd'>): EnvVariables {
   const { env } = proc
   const variables: EnvVariables = {}

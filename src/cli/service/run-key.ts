@@ -1,6 +1,7 @@
 /**
- * Starts the node at login through the user's Run registry key on Windows. A command there has at most 260 characters, so it is
- * `service run`, and the node's flags are in a file. Nothing restarts the node after a crash.
+ * Starts the node at login through the user's Run registry key on Windows. A command there has at most 260
+ * characters, so it is `service run`, and the node's flags are in a file. Nothing restarts the node after a
+ * crash.
  */
 
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises'

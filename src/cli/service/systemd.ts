@@ -102,7 +102,10 @@ export function unitPath({ env, home }: Pick<ProcessContext, 'env' | 'home'>): s
   return join(config, 'systemd', 'user', UNIT)
 }
 
-/** Returns the path of the environment file. It is separate because systemd treats the content of a unit as public. */
+/**
+ * Returns the path of the environment file. It is separate because systemd treats the content of a unit as
+ * public.
+ */
 function variablesPath(proc: ProcessContext): string {
   return join(dirname(unitPath(proc)), 'p2pnode.env')
 }
@@ -120,8 +123,9 @@ function parseVariables(text: string): EnvVariables {
 }
 
 /**
- * Renders the unit file. The command is resolved at every start through the installing user's PATH, because an upgrade may move
- * p2pnode or Node. The current Node comes first; if it is removed, any other works, because bin/p2pnode finds a newer one.
+ * Renders the unit file. The command is resolved at every start through the installing user's PATH, because
+ * an upgrade may move p2pnode or Node. The current Node comes first; if it is removed, any other works,
+ * because bin/p2pnode finds a newer one.
  */
 export function unitText(proc: ProcessContext, args: readonly string[], node = process.execPath): string {
   const program =

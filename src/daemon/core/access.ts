@@ -22,7 +22,10 @@ export interface AccessControl {
   services: Service[]
 }
 
-/** @param network - its `host` is a function because the libp2p host needs the policy and is therefore built later */
+/**
+ * @param network - its `host` is a function because the libp2p host needs the policy and is therefore built
+ * later
+ */
 export function createAccessControl(
   { options, clock, log, group }: HostContext,
   network: Pick<AccessPorts, 'runsP2pnode' | 'now'> & {

@@ -1,7 +1,7 @@
 /**
- * The single entry point to a node, for every caller and role. A run lasts from a start to the next stop or restart. The gate
- * prevents use of a stopped run's components, whose outdated state could overwrite that of the next run, or be written to a data
- * folder that another node has since opened.
+ * The single entry point to a node, for every caller and role. A run lasts from a start to the next stop or
+ * restart. The gate prevents use of a stopped run's components, whose outdated state could overwrite that of
+ * the next run, or be written to a data folder that another node has since opened.
  */
 import { abortable } from '../../base/abort.ts'
 import type { GuestApi, NodeApi } from '../../node/api/api.ts'
@@ -15,11 +15,13 @@ export interface NodeAvailability {
   isStopped(): boolean
   /** Returns the error that made the node stop by itself, if any. */
   failure(): NodeError | undefined
-  /** Returns a promise that resolves when restarting has finished, or undefined if no restart is in progress. */
+  /**
+   * Returns a promise that resolves when restarting has finished, or undefined if no restart is in progress.
+   */
   pendingRestart(): Promise<void> | undefined
   /**
-   * Whether a network switch is in progress: from the request to create, join or leave a group until the node runs in its new
-   * network.
+   * Whether a network switch is in progress: from the request to create, join or leave a group until the node
+   * runs in its new network.
    */
   isChangingNetwork(): boolean
   closed: Promise<void>
@@ -45,9 +47,9 @@ export class ApiGate {
   }
 
   /**
-   * Returns the pending restart, so that a caller can await it before calling a synchronous method, which would otherwise throw.
-   * Undefined during a network switch, when requests that would reveal data must be refused rather than carried over into the
-   * next network.
+   * Returns the pending restart, so that a caller can await it before calling a synchronous method, which
+   * would otherwise throw. Undefined during a network switch, when requests that would reveal data must be
+   * refused rather than carried over into the next network.
    */
   pendingRestart(): Promise<void> | undefined {
     return this.#state.isChangingNetwork() ? undefined : this.#state.pendingRestart()
@@ -106,8 +108,8 @@ export class ApiGate {
     signal: AbortSignal | undefined
   ): Promise<Awaited<T>> {
     for (;;) {
-      // Rechecks that the call is allowed after each node restart, because a switch into or out of a group may have been waiting
-      // for the same restart.
+      // Rechecks that the call is allowed after each node restart, because a switch into or out of a group
+      // may have been waiting for the same restart.
       this.#checkAllowed(rule)
       const restarting = this.#state.pendingRestart()
       if (restarting === undefined) break
@@ -127,7 +129,10 @@ export class ApiGate {
     throw new NodeError({ code: 'conflict', field: 'network', reason: 'switching-networks', message })
   }
 
-  /** Adds the cause to a `stopping` error, because the node's components know only that they are stopping, not why. */
+  /**
+   * Adds the cause to a `stopping` error, because the node's components know only that they are stopping, not
+   * why.
+   */
   #withStopCause(error: unknown): unknown {
     if (!hasErrorCode(error, 'stopping')) return error
     const failure = this.#state.failure()
@@ -150,7 +155,10 @@ export class ApiGate {
     })
   }
 
-  /** Leaves the network. Like `stop`, it may be called repeatedly, and resolves when the data folder is released. */
+  /**
+   * Leaves the network. Like `stop`, it may be called repeatedly, and resolves when the data folder is
+   * released.
+   */
   async #leave(options: Parameters<NodeApi['leave']>[0]): Promise<void> {
     const { isStopped, pendingRestart, closed } = this.#state
     while (!isStopped() && pendingRestart() !== undefined) await pendingRestart()
@@ -159,7 +167,10 @@ export class ApiGate {
   }
 }
 
-/** Merges the features' methods into one node API, in which missing methods throw. A later feature may override a method. */
+/**
+ * Merges the features' methods into one node API, in which missing methods throw. A later feature may
+ * override a method.
+ */
 export function mergeFeatureApis(features: ReadonlyArray<{ api: object }>): NodeApi {
   const refuse = (): never => {
     throw temporaryNodeError()

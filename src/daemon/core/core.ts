@@ -1,6 +1,6 @@
 /**
- * The four core functions of a node: discover, announce, search and transfer. They depend on no feature, and every feature builds
- * on them.
+ * The four core functions of a node: discover, announce, search and transfer. They depend on no feature, and
+ * every feature builds on them.
  */
 import { randomBytes } from 'node:crypto'
 import { existsSync } from 'node:fs'

@@ -1,5 +1,6 @@
 /**
- * The interface of a feature, which each `createX` function returns, and the order in which its services start.
+ * The interface of a feature, which each `createX` function returns, and the order in which its services
+ * start.
  */
 
 import type { PeerKey } from '../../base/ports.ts'
@@ -19,7 +20,8 @@ export interface Service {
  * The start phases, in order:
  *
  * - `load`: reads stored lists
- * - `protocols`: registers protocols before the host starts, so that peers learn of all of them on first contact
+ * - `protocols`: registers protocols before the host starts, so that peers learn of all of them on first
+ *   contact
  * - `host`: starts listening
  * - `work`: loads state and resumes work
  * - `peers`: dials peers, once the node is able to respond
@@ -71,7 +73,10 @@ export function withLoadPhaseOnly(
   }
 }
 
-/** Starts the services phase by phase, each phase in the order of `features`. Disposing of `started` stops them in reverse. */
+/**
+ * Starts the services phase by phase, each phase in the order of `features`. Disposing of `started` stops
+ * them in reverse.
+ */
 export async function startFeatures(
   features: readonly Feature[],
   started: AsyncDisposableStack,

@@ -1,8 +1,8 @@
 /**
  * Switches a data folder between the open network and a group.
  *
- * One atomic write commits each network switch: `group.json` to enter, `group-leaving.json` to leave. The other steps are
- * idempotent, and every start completes them before it builds a host.
+ * One atomic write commits each network switch: `group.json` to enter, `group-leaving.json` to leave. The
+ * other steps are idempotent, and every start completes them before it builds a host.
  */
 
 import { existsSync } from 'node:fs'
@@ -35,14 +35,14 @@ import type { Log } from './options.ts'
 const LEAVING = 'group-leaving.json'
 const ARCHIVE = 'left-groups'
 /**
- * The free space required for a switch between the open network and a group, in MiB. With less, the node may be unable to reopen
- * its databases.
+ * The free space required for a switch between the open network and a group, in MiB. With less, the node may
+ * be unable to reopen its databases.
  */
 const SWITCH_MIB = 2
 
 /**
- * Returns the state file that lists the paths which `--share` and the config file must not share again automatically after
- * leaving a group.
+ * Returns the state file that lists the paths which `--share` and the config file must not share again
+ * automatically after leaving a group.
  */
 export function withheldSharesFile(data: string, options: StateFileOptions): JsonFile<string[]> {
   return new JsonFile(
@@ -85,8 +85,8 @@ export class GroupStorage {
   }
 
   /**
-   * Returns the state archived when this data folder last left `group`, including its list of removed members and the founder's
-   * key.
+   * Returns the state archived when this data folder last left `group`, including its list of removed members
+   * and the founder's key.
    */
   async archivedState(group: PeerKey, log: Log): Promise<GroupState | undefined> {
     const names = existsSync(this.#pathOf(ARCHIVE)) ? await readdir(this.#pathOf(ARCHIVE)) : []
@@ -162,8 +162,8 @@ export class GroupStorage {
     move: 'enter' | 'leave',
     files: Required<Pick<StateFileOptions, 'onCorrupt'>>
   ): Promise<void> {
-    // Unfinished downloads are paused when the node joins or leaves a group, because resuming them would reveal their cids to the
-    // new network.
+    // Unfinished downloads are paused when the node joins or leaves a group, because resuming them would
+    // reveal their cids to the new network.
     const downloads = new DiskDownloadStore(this.#pathOf('downloads'), files.onCorrupt)
     for (const { record } of await downloads.load()) {
       if (move === 'leave' && record.owner === 'replica') await downloads.remove(record.id)
@@ -176,7 +176,10 @@ export class GroupStorage {
     }
   }
 
-  /** Sets the origin of the files downloaded in the group to `local`, so that they are neither reshared nor reused in the open network. */
+  /**
+   * Sets the origin of the files downloaded in the group to `local`, so that they are neither reshared nor
+   * reused in the open network.
+   */
   #keepDownloadedFilesPrivate({ onCorrupt }: Required<Pick<StateFileOptions, 'onCorrupt'>>): void {
     const downloadedFiles = new SqliteDownloadedFileIndex(this.#pathOf('placed.db'), onCorrupt)
     try {

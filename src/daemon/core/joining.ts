@@ -1,6 +1,6 @@
 /**
- * Implements the `join` and `join-file` settings: the data folder enters a group before its node starts, so the node never joins
- * the open network.
+ * Implements the `join` and `join-file` settings: the data folder enters a group before its node starts, so
+ * the node never joins the open network.
  */
 import { existsSync } from 'node:fs'
 import { peerIdFromPrivateKey } from '@libp2p/peer-id'
@@ -22,11 +22,15 @@ const MAX_FILE_BYTES = 64 * 1024
 
 const statements = new GroupStatements(GROUP_SIGNER)
 
-/** Joins the group of the configured invitation. Does nothing for a member, unless its invitation was revoked. @throws NodeError */
+/**
+ * Joins the group of the configured invitation. Does nothing for a member, unless its invitation was revoked.
+ * @throws NodeError
+ */
 export async function joinGroupAtStartup(data: DataFolder, options: ParsedOptions, log: Log): Promise<void> {
   const { join, joinFile, mainData } = options
   const folder = new GroupStorage(data.path)
-  // The `join-file` holds a secret invitation, so the user may have deleted it once the node had joined the group.
+  // The `join-file` holds a secret invitation, so the user may have deleted it once the node had joined the
+  // group.
   const isUsedUp = joinFile !== undefined && !existsSync(joinFile) && (await folder.isInGroup())
   if (mainData !== undefined || isUsedUp) return
   const text = join ?? (joinFile && (await readLinkFile(joinFile)))
@@ -53,7 +57,10 @@ export async function joinGroupAtStartup(data: DataFolder, options: ParsedOption
   })
 }
 
-/** Refuses to join if the node stores replicas, because only a running node can check whether a replica is the last one. */
+/**
+ * Refuses to join if the node stores replicas, because only a running node can check whether a replica is the
+ * last one.
+ */
 async function checkNoReplicas(data: string, log: Log): Promise<void> {
   const onCorrupt = (path: string, err: unknown): void =>
     log.error({ err }, `a damaged file was moved to ${path}`)

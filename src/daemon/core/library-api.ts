@@ -1,5 +1,6 @@
 /**
- * A node as an embedding program sees it: signals are optional, and content can be added and read in one call.
+ * A node as an embedding program sees it: signals are optional, and content can be added and read in one
+ * call.
  */
 
 import { rm } from 'node:fs/promises'
@@ -17,7 +18,10 @@ interface Abortable {
 
 type OptionsArgument<Options> = object extends Options ? [options?: Options] : [options: Options]
 
-/** Makes `signal` optional in a method's last argument, and that argument too if it has no other required field. */
+/**
+ * Makes `signal` optional in a method's last argument, and that argument too if it has no other required
+ * field.
+ */
 type WithOptionalSignals<Api> = Api extends (...args: infer Args) => infer Result
   ? Args extends [...infer Others, infer Last extends { signal: AbortSignal }]
     ? (...args: [...Others, ...OptionsArgument<Omit<Last, 'signal'> & Abortable>]) => Result
@@ -33,13 +37,19 @@ export interface LibraryApi extends WithOptionalSignals<NodeApi> {
   confirmShares(replaced?: string, scope?: string, options?: Abortable): Promise<Share[]>
   /** Rescans one share or all, and resolves when they are hashed. */
   scan(id?: string, options?: Abortable): Promise<Share[]>
-  /** Saves content in the downloads folder and shares it. Resolves once it is hashed. Duplicate names get a numeric suffix. */
+  /**
+   * Saves content in the downloads folder and shares it. Resolves once it is hashed. Duplicate names get a
+   * numeric suffix.
+   */
   add(
     name: string,
     content: string | Uint8Array | AsyncIterable<string | Uint8Array>,
     options?: Abortable
   ): Promise<{ cid: string; path: string }>
-  /** Yields a file's verified bytes from `start` up to, but excluding, `end`. The file is neither saved nor reshared. */
+  /**
+   * Yields a file's verified bytes from `start` up to, but excluding, `end`. The file is neither saved nor
+   * reshared.
+   */
   cat(
     target: string,
     options?: Abortable & { start?: number | undefined; end?: number | undefined }

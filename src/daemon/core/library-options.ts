@@ -26,7 +26,9 @@ export type NodeOptions = ProgrammaticOptions & {
   downloads: string
   /** The node's nickname; defaults to the host name. */
   name?: string | undefined
-  /** Paths to share at startup, in addition to those shared before the node last stopped. An alias of `share`. */
+  /**
+   * Paths to share at startup, in addition to those shared before the node last stopped. An alias of `share`.
+   */
   shares?: readonly string[] | string | undefined
   rates?: GroupedOptions['rates'] | undefined
   pledge?: GroupedOptions['pledge'] | number | string

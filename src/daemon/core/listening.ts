@@ -46,7 +46,10 @@ export function listenWarnings({
     : []
 }
 
-/** Returns the default IPv4 and IPv6 listen addresses. The host falls back to a free port if the default is in use. */
+/**
+ * Returns the default IPv4 and IPv6 listen addresses. The host falls back to a free port if the default is in
+ * use.
+ */
 export function defaultListenAddresses(): string[] {
   return [`/ip4/0.0.0.0/tcp/${DEFAULT_PORT}`, `/ip6/::/tcp/${DEFAULT_PORT}`]
 }
@@ -62,7 +65,10 @@ export async function startHost(host: Host, listen: string[] | undefined): Promi
   }
 }
 
-/** Extracts each failed address and its reason from libp2p's error message, which has one line per address, followed by its stack. */
+/**
+ * Extracts each failed address and its reason from libp2p's error message, which has one line per address,
+ * followed by its stack.
+ */
 function describeListenErrors(message: string): string {
   return [...message.matchAll(/^ {2}(\/\S+): (?:Error: )?(.+)$/gm)]
     .map(([, address, error = '']) => {

@@ -45,7 +45,10 @@ const MEMBERS: RequestProtocol<MembersMessage> = {
   encode: encodeMembersMessage,
   decode: decodeMembersMessage
 }
-/** The time allowed for notifying neighbours that the Internet option is off before connections made through the DHT close, in ms. */
+/**
+ * The time allowed for notifying neighbours that the Internet option is off before connections made through
+ * the DHT close, in ms.
+ */
 const FLUSH_MS = 3_000
 
 export interface MembersFeature extends Feature {
@@ -60,19 +63,25 @@ export interface MembersFeature extends Feature {
   /** Returns the nickname from a member's record. */
   nicknameOf(peer: PeerKey): string | undefined
   currentRoster(): Roster
-  /** The records of the group's devices, read without refreshing the roster, so their online states may be outdated. */
+  /**
+   * The records of the group's devices, read without refreshing the roster, so their online states may be
+   * outdated.
+   */
   records: Pick<Roster, 'entries' | 'recordOf'>
   /** Publishes the pointers to group folders in this device's roster record. */
   publishFolders(pointers: FolderPointer[]): void
-  /** Called with the group folder pointers that this device signed but lost when it was restored from a backup. */
+  /**
+   * Called with the group folder pointers that this device signed but lost when it was restored from a
+   * backup.
+   */
   onLostFolderPointers?(pointers: FolderPointer[]): Promise<void>
   /** Starts or stops using the DHT to match the group's state, and resolves when done. */
   syncDht(): Promise<void>
 }
 
 /**
- * Returns the group's DHT bootstrap nodes plus those of the `rendezvous` setting, in case the group's bootstrap nodes have
- * changed their addresses.
+ * Returns the group's DHT bootstrap nodes plus those of the `rendezvous` setting, in case the group's
+ * bootstrap nodes have changed their addresses.
  */
 export function dhtBootstrapNodes(ofGroup: readonly string[], { rendezvous = [] }: ParsedOptions): string[] {
   return [...new Set([...ofGroup, ...rendezvous])]

@@ -39,8 +39,8 @@ export interface Network extends Feature {
   /** Member discovery; undefined in the open network. */
   members?: MembersFeature | undefined
   /**
-   * Each download with an Internet transfer code has its own libp2p host. Maps that host to the sending peer, which is reachable
-   * only through it.
+   * Each download with an Internet transfer code has its own libp2p host. Maps that host to the sending peer,
+   * which is reachable only through it.
    */
   routes: Map<Pick<Host, 'dialProtocol'>, PeerKey>
   reach: { status(): ReachabilityStatus }
@@ -140,7 +140,8 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
     neighbours,
     stopExchanges: () => {
       lastNeighbours = neighbours()
-      // Not awaited, because `supervisor.stop()` waits for dials that are aborted only when the node stops or restarts.
+      // Not awaited, because `supervisor.stop()` waits for dials that are aborted only when the node stops or
+      // restarts.
       supervisor.stop().catch(err => log.debug({ err }, 'supervisor'))
 
       const unlinked = links.stop()

@@ -37,9 +37,15 @@ export interface LongLivedContext {
   folder: DataFolder
   settings: SavedSettings
   events: EventLog
-  /** Returns the API of the node's current components, without checking whether the node is stopped or restarting. */
+  /**
+   * Returns the API of the node's current components, without checking whether the node is stopped or
+   * restarting.
+   */
   node(): NodeApi
-  /** The API that checks whether the node is stopped or restarting. Used for work that the node starts on behalf of a user. */
+  /**
+   * The API that checks whether the node is stopped or restarting. Used for work that the node starts on
+   * behalf of a user.
+   */
   gated: NodeApi
   /** Rebuilds all features with the current settings. @param between - runs while the features are stopped */
   restart(between?: () => Promise<void>): Promise<void>

@@ -71,7 +71,9 @@ export class NodeLifecycle<Parts extends { features: readonly Feature[] }> {
     })
   }
 
-  /** Returns a promise that resolves when restarting has finished, or undefined if no restart is in progress. */
+  /**
+   * Returns a promise that resolves when restarting has finished, or undefined if no restart is in progress.
+   */
   pendingRestart(): Promise<void> | undefined {
     return this.#queue.isBusy('all') && this.hasStarted ? this.#queue.whenIdle() : undefined
   }

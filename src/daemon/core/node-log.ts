@@ -1,6 +1,6 @@
 /**
- * Wraps the logger that a node was given. Keeps each message on one line and free of codes and keys, and logs programming errors
- * as errors, whichever level their component chose.
+ * Wraps the logger that a node was given. Keeps each message on one line and free of codes and keys, and logs
+ * programming errors as errors, whichever level their component chose.
  */
 import { channel } from 'node:diagnostics_channel'
 import type { DebugLog, PeerKey } from '../../base/ports.ts'

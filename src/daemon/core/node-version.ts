@@ -1,5 +1,6 @@
 /**
- * Rejects an unsupported Node.js version with a clear message. The library's entry points import this module first.
+ * Rejects an unsupported Node.js version with a clear message. The library's entry points import this module
+ * first.
  */
 
 const [major = 0, minor = 0] = process.versions.node.split('.').map(Number)

@@ -24,7 +24,10 @@ import type { SettingKey, Settings } from './settings.ts'
 
 export type Log = Pick<pino.Logger, 'debug' | 'info' | 'warn' | 'error'>
 
-/** The settings that appear unchanged in a node's options, i.e. all except those that the options rename or group. */
+/**
+ * The settings that appear unchanged in a node's options, i.e. all except those that the options rename or
+ * group.
+ */
 export type PassThroughSettings = Omit<
   Settings,
   'share' | 'pledge' | 'pledgeFor' | 'api' | `api${string}` | `${string}Rate` | 'logLevel'
@@ -43,18 +46,28 @@ export interface GroupedOptions {
 export interface ProgrammaticOptions {
   /** The folder for the identity and databases; created if needed. Only one node can use it at a time. */
   data: string
-  /** The user's real data folder, if `data` is temporary. The `send` command never transfers either folder. */
+  /**
+   * The user's real data folder, if `data` is temporary. The `send` command never transfers either folder.
+   */
   mainData?: string | undefined
   /**
-   * Whether `shares` comes from a config file. If so, a share that a config file previously listed but no longer lists is
-   * withdrawn.
+   * Whether `shares` comes from a config file. If so, a share that a config file previously listed but no
+   * longer lists is withdrawn.
    */
   sharesFromFile?: boolean
-  /** The user's home folder. A path in `shares` that contains it is skipped with a warning. An empty string disables the check. */
+  /**
+   * The user's home folder. A path in `shares` that contains it is skipped with a warning. An empty string
+   * disables the check.
+   */
   protectedHome?: string | undefined
-  /** Whether the node exits with the CLI command that started it, and serves only the files passed to `send`. */
+  /**
+   * Whether the node exits with the CLI command that started it, and serves only the files passed to `send`.
+   */
   temporary?: boolean
-  /** The flag, variable or config line that sets each setting. If omitted, every given option overrides the saved settings. */
+  /**
+   * The flag, variable or config line that sets each setting. If omitted, every given option overrides the
+   * saved settings.
+   */
   fixedBy?: Partial<Record<SettingKey, string>> | undefined
   /** Replaces the transport for `/memory/` addresses. Test networks use it to emulate network connections. */
   memoryTransport?: ReturnType<typeof memory>
@@ -64,7 +77,10 @@ export interface ProgrammaticOptions {
   libp2p?: { services?: ServiceFactoryMap | undefined } | undefined
   clock?: PartialClock
   random?: Random
-  /** Chooses which of the eligible neighbours get a flooded query, including this node's own. Default: all of them. */
+  /**
+   * Chooses which of the eligible neighbours get a flooded query, including this node's own. Default: all of
+   * them.
+   */
   forward?: Forward | undefined
   log?: Log
 }
@@ -83,7 +99,10 @@ export interface ParsedOptions
   identitySeed?: Uint8Array
   /** Lets a test network change what the node sends on a stream. */
   interceptorFor?: (protocol: string, peerId: string) => Interceptor
-  /** Whether a test network's topology links this node to the peer. A download waits for such a peer even if it may not dial it. */
+  /**
+   * Whether a test network's topology links this node to the peer. A download waits for such a peer even if
+   * it may not dial it.
+   */
   isLinkedTo?: (peerId: string) => boolean
 }
 
@@ -95,9 +114,15 @@ export interface RunningNode<Services extends ServiceMap = ServiceMap> extends A
   peerId: string
   /** Resolves when the node has stopped, for any reason. */
   closed: Promise<void>
-  /** Returns the error if the node stopped by itself, because it could not start again after a restart or a network switch. */
+  /**
+   * Returns the error if the node stopped by itself, because it could not start again after a restart or a
+   * network switch.
+   */
   failure(): NodeError | undefined
-  /** Stops the node without notifying peers, which keep its cached catalog until that expires. Safe to call twice. */
+  /**
+   * Stops the node without notifying peers, which keep its cached catalog until that expires. Safe to call
+   * twice.
+   */
   stop(): Promise<void>
 }
 
@@ -144,7 +169,10 @@ export const TEMPORARY_NODE_OPTIONS = {
   aggregate: false
 } satisfies Partial<DaemonOptions>
 
-/** Returns the listen addresses for a second node. @param taken - the addresses of the node that is already running */
+/**
+ * Returns the listen addresses for a second node.
+ * @param taken - the addresses of the node that is already running
+ */
 export function secondNodeListenAddresses(
   listen: string[] | undefined,
   taken: readonly string[]

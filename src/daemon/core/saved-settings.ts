@@ -1,5 +1,6 @@
 /**
- * Settings that `config set` and the web interface save in the data folder. A flag, a variable or a config file overrides them.
+ * Settings that `config set` and the web interface save in the data folder. A flag, a variable or a config
+ * file overrides them.
  */
 
 import { homedir } from 'node:os'
@@ -22,8 +23,8 @@ const FILE = 'settings.json'
 const TEXTS = z.record(z.string(), z.union([z.string(), z.array(z.string())]))
 const ROWS = SETTING_ROWS.filter(({ savedAs }) => savedAs !== undefined)
 /**
- * The settings used after the saved settings file was damaged. Resharing may have been off, and corruption must not cause
- * anything to be published.
+ * The settings used after the saved settings file was damaged. Resharing may have been off, and corruption
+ * must not cause anything to be published.
  */
 const AFTER_DAMAGE = { reshare: 'off', 'port-mapping': 'off' }
 const UNSET_VALUE = /^(none|off|unlimited|0)?$/i

@@ -1,6 +1,6 @@
 /**
- * The table of all node settings. Flags, variables, config files, `config show`, the library's options and a service's command
- * line all derive from it.
+ * The table of all node settings. Flags, variables, config files, `config show`, the library's options and a
+ * service's command line all derive from it.
  */
 
 import { isRendezvousNode } from '../../base/rendezvous-nodes.ts'
@@ -29,7 +29,10 @@ const LOG_LEVELS = ['info', 'silent', 'fatal', 'error', 'warn', 'debug', 'trace'
 export interface SettingRow<Item = unknown> {
   /** The help text; empty for a hidden setting. */
   help: string
-  /** The placeholder for the flag's value. A setting without one is a switch that is on unless `--no-NAME` is given. */
+  /**
+   * The placeholder for the flag's value. A setting without one is a switch that is on unless `--no-NAME` is
+   * given.
+   */
   argument?: string
   /** Parses one value. @param field - the source of the text, for error messages */
   parse(field: string, text: string): Item
@@ -38,7 +41,9 @@ export interface SettingRow<Item = unknown> {
   default: unknown
   /** The default as shown in the help and the reference. Omitted for "none" and for a `--no-` flag. */
   defaultText?: string
-  /** Whether the setting is a list: the flag may be repeated, and a variable separates its values with commas. */
+  /**
+   * Whether the setting is a list: the flag may be repeated, and a variable separates its values with commas.
+   */
   isList?: true
   /** Whether the value is resolved to an absolute path before it is parsed. */
   isPath?: true
@@ -46,7 +51,10 @@ export interface SettingRow<Item = unknown> {
   isSecret?: true
   /** Whether a change in the config file applies without a restart. */
   isLive?: true
-  /** The field type with which `config set` and the web interface save the setting. Undefined if it cannot be saved. */
+  /**
+   * The field type with which `config set` and the web interface save the setting. Undefined if it cannot be
+   * saved.
+   */
   savedAs?: SettingView['kind']
   /** Describes the setting when it is on, for a switch whose `help` describes the `--no-` flag. */
   onHelp?: string
@@ -167,8 +175,8 @@ export const SETTINGS = {
   maxNeighbours: COUNT,
   // Below this number of known peers, a network uses no word index; 512 by default.
   smallNetwork: COUNT,
-  // The capacity of the cache of other nodes' catalog entries; 100,000 by default. Tests lower it so that small libraries
-  // overflow the cache.
+  // The capacity of the cache of other nodes' catalog entries; 100,000 by default. Tests lower it so that
+  // small libraries overflow the cache.
   cachedEntries: COUNT,
   downloads: {
     ...PATH,
@@ -311,7 +319,10 @@ function parseProxy(field: string, text: string): string {
   throw badValueError(field, text, 'an IP address or a subnet', '127.0.0.1')
 }
 
-/** Rejects an empty invitation link, because an unset shell variable would otherwise start the node in the open network. */
+/**
+ * Rejects an empty invitation link, because an unset shell variable would otherwise start the node in the
+ * open network.
+ */
 function parseJoin(field: string, link: string): string {
   if (link.trim() === '')
     throw badValueError(field, link, 'an invitation link', 'the output of p2pnode group invite')

@@ -1,11 +1,14 @@
 /**
- * Converts a node's options back to its command line, for a node that another program starts. Paths are absolute, and defaults
- * are omitted.
+ * Converts a node's options back to its command line, for a node that another program starts. Paths are
+ * absolute, and defaults are omitted.
  */
 import { type DaemonOptions, settingsOf } from './options.ts'
 import { SETTING_ROWS } from './settings.ts'
 
-/** Returns environment variables for the settings that `startArguments` omits, because other users can read a command line. */
+/**
+ * Returns environment variables for the settings that `startArguments` omits, because other users can read a
+ * command line.
+ */
 export function startEnvVariables({ join }: Partial<DaemonOptions>): Record<string, string> {
   return join === undefined ? {} : { P2PNODE_JOIN: join }
 }

@@ -1,6 +1,6 @@
 /**
- * A temporary node runs for one `send` or `get`. It uses the identity and the downloads of its data folder, but keeps that
- * folder's shares, replicas and values offline.
+ * A temporary node runs for one `send` or `get`. It uses the identity and the downloads of its data folder,
+ * but keeps that folder's shares, replicas and values offline.
  */
 import { conflictError, type NodeError } from '../../node/api/errors.ts'
 

@@ -1,6 +1,6 @@
 /**
- * The debug lines of transfers. Content is named only as a public catalog lists it: a download may turn out to be restricted long
- * after its first line.
+ * The debug lines of transfers. Content is named only as a public catalog lists it: a download may turn out
+ * to be restricted long after its first line.
  */
 import { createHmac, randomBytes } from 'node:crypto'
 import { setMostRecent } from '../../base/set-most-recent.ts'

@@ -2,7 +2,10 @@ import { editDistance } from '../../catalog/index.ts'
 
 const MAX_TYPOS = 2
 
-/** Emits a process warning for each unknown option. They are not refused, because released programs may pass them. */
+/**
+ * Emits a process warning for each unknown option. They are not refused, because released programs may pass
+ * them.
+ */
 export function warnOfUnknownOptions(subject: string, options: object, names: readonly string[]): void {
   for (const given of Object.keys(options)) {
     if (names.includes(given)) continue

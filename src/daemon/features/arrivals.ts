@@ -22,7 +22,8 @@ export function createArrivalLogFeature(
     ),
     follows: () => follows.list(),
     clock,
-    // `arrivals:changed` is deferred, so that listeners first receive the event that changed the list of received files.
+    // `arrivals:changed` is deferred, so that listeners first receive the event that changed the list of
+    // received files.
     onChange: () => queueMicrotask(() => events.emit({ type: 'arrivals:changed' })),
     onError
   })

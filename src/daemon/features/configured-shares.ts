@@ -1,5 +1,6 @@
 /**
- * Keeps the shares in sync with the `shares` option, which is set by flags, an environment variable or a config file.
+ * Keeps the shares in sync with the `shares` option, which is set by flags, an environment variable or a
+ * config file.
  */
 
 import { existsSync } from 'node:fs'
@@ -27,7 +28,10 @@ export class ConfiguredShares {
   readonly #shares: Shares
   readonly #store: JsonConfiguredShareStore
   #paths: readonly string[] = []
-  /** Whether the list of paths withheld after `group leave` was damaged, in which case every configured path is added to it. */
+  /**
+   * Whether the list of paths withheld after `group leave` was damaged, in which case every configured path
+   * is added to it.
+   */
   #isWithheldUnknown = false
 
   constructor(context: NodeContext, shares: Shares) {
@@ -50,7 +54,8 @@ export class ConfiguredShares {
   async set(paths: readonly string[]): Promise<void> {
     const { sharesFromFile: fromFile = false } = this.#context.options
     const before = await this.#store.load()
-    // If the state file is missing (after an upgrade or damage), any share may have come from the config file.
+    // If the state file is missing (after an upgrade or damage), any share may have come from the config
+    // file.
     const isUnknown = fromFile && !existsSync(this.#context.dataPath(FILE))
     const byRealPath = new Map<string, string>()
     for (const path of paths) byRealPath.set(await realPathOrOriginal(path), path)
@@ -84,8 +89,8 @@ export class ConfiguredShares {
   }
 
   /**
-   * Handles a share that is no longer configured. Only a config file is declarative: shares added by flags or environment
-   * variables persist across restarts.
+   * Handles a share that is no longer configured. Only a config file is declarative: shares added by flags or
+   * environment variables persist across restarts.
    */
   async #onUnlisted({ id, path, fromFile }: ConfiguredShare, isFileInUse: boolean): Promise<void> {
     const { log } = this.#context
@@ -124,8 +129,8 @@ export class ConfiguredShares {
   }
 
   /**
-   * Whether a path must stay unshared after `group leave`. A service or config file repeats its paths at every start, which is
-   * not consent to publish them in the new network.
+   * Whether a path must stay unshared after `group leave`. A service or config file repeats its paths at
+   * every start, which is not consent to publish them in the new network.
    */
   async #isWithheld(path: string, real: string): Promise<boolean> {
     const onCorrupt = (aside: string, error: unknown): void => {

@@ -97,7 +97,10 @@ export function createGuestAccessFeature(
   return { api: { asGuest }, services: {} }
 }
 
-/** Creates the API that lists the sends, replicas and downloads that the node serves in addition to its shares. */
+/**
+ * Creates the API that lists the sends, replicas and downloads that the node serves in addition to its
+ * shares.
+ */
 export function createServedContentFeature(
   { downloads, shares }: FeatureBase,
   sends: ActiveSends,

@@ -1,5 +1,6 @@
 /**
- * Wires both sides of following: publishing versions of this node's folders, and following the folders of other nodes.
+ * Wires both sides of following: publishing versions of this node's folders, and following the folders of
+ * other nodes.
  */
 
 import {
@@ -159,7 +160,8 @@ export function createFollows(
     on: { onEvent, onAccessChanged: onAccess, onMembershipChanged: onExclusions },
     services: {
       load: [{ start: () => follows.load() }],
-      // These services start after the shares have loaded; until then, every folder would appear to be unshared.
+      // These services start after the shares have loaded; until then, every folder would appear to be
+      // unshared.
       work: [recoveries, links],
       peers: [follows]
     }

@@ -60,8 +60,8 @@ import { loadOrSaveNodeName } from '../core/saved-settings.ts'
 import { createPrivacyLedgerStore } from './privacy-ledger-store.ts'
 
 /**
- * The maximum number of members whose addresses are backed up. A restored node must dial members, because they know only its
- * former address.
+ * The maximum number of members whose addresses are backed up. A restored node must dial members, because
+ * they know only its former address.
  */
 const MAX_DIALED_MEMBERS = 16
 const MAX_ADDRESSES_PER_MEMBER = 8
@@ -167,8 +167,8 @@ export class GroupBackups {
     const hasNewerState = isSameNode && existsSync(this.#pathOf('shares.json'))
     const addsShares = options.shares !== false && !hasNewerState
 
-    // If the restore replaces the node's identity, the node leaves the group folders that the old identity joined. Their
-    // subfolders would otherwise stay shared, with no way to `leave` them.
+    // If the restore replaces the node's identity, the node leaves the group folders that the old identity
+    // joined. Their subfolders would otherwise stay shared, with no way to `leave` them.
     const ended = isSelf
       ? []
       : (await this.#folderFile().load()).filter(({ group }) => group === backup.group.id)
@@ -244,8 +244,8 @@ export class GroupBackups {
   }
 
   /**
-   * Merges the backup's group state with the data folder's state of the same group, which may have later invitations, member
-   * removals and a later membership ticket.
+   * Merges the backup's group state with the data folder's state of the same group, which may have later
+   * invitations, member removals and a later membership ticket.
    */
   async #mergeGroupState(
     { state }: Membership,
@@ -278,8 +278,8 @@ export class GroupBackups {
   }
 
   /**
-   * Returns the share list after the restore. Followers identify a share by its id, so a folder that is already shared locally
-   * takes the id from the backup.
+   * Returns the share list after the restore. Followers identify a share by its id, so a folder that is
+   * already shared locally takes the id from the backup.
    */
   async #planRestoredShares(
     existing: readonly SavedShare[],
@@ -300,12 +300,14 @@ export class GroupBackups {
       const overlaps = (other: string): boolean => isInside(other, path) || isInside(path, other)
       if (same !== undefined) {
         shares.delete(same.id)
-        // The existing share's audience is newer than the backup's. Files withheld by either share stay withheld.
+        // The existing share's audience is newer than the backup's. Files withheld by either share stay
+        // withheld.
         const withheld = [...new Set([...(same.withheld ?? []), ...(saved.withheld ?? [])])]
         shares.set(saved.id, { ...same, id: saved.id, withheld })
       } else if (overlaps(data) || others.some(other => overlaps(other.path))) skipped.push(path)
       else {
-        // A path from another operating system is left unchanged, so that the user can remap it with `--moved`.
+        // A path from another operating system is left unchanged, so that the user can remap it with
+        // `--moved`.
         const targetPath = move || resolve(saved.path) === saved.path ? path : saved.path
         shares.set(saved.id, {
           ...(known ?? saved),
@@ -330,8 +332,8 @@ export class GroupBackups {
   }
 
   /**
-   * Refuses a restore that would cut the node off from its replicas, because the peers that store them identify a replica by its
-   * author's PeerId, within one network.
+   * Refuses a restore that would cut the node off from its replicas, because the peers that store them
+   * identify a replica by its author's PeerId, within one network.
    */
   async #refuseIfReplicasWouldBeLost(): Promise<void> {
     const self = await this.#readPeerId()
@@ -347,7 +349,10 @@ export class GroupBackups {
       })
   }
 
-  /** Archives the files that a restore replaces. @returns the archive folder, or undefined if there was nothing to archive */
+  /**
+   * Archives the files that a restore replaces.
+   * @returns the archive folder, or undefined if there was nothing to archive
+   */
   async #archiveReplacedFiles(keepsKey: boolean): Promise<string | undefined> {
     const replaced: StateName[] = keepsKey ? ['group.json'] : ['group.json', 'key']
     const names = replaced.filter(name => existsSync(this.#pathOf(name)))
@@ -370,8 +375,8 @@ export class GroupBackups {
   }
 
   /**
-   * Limits shares to the files that they have already published, until the owner confirms them, because files may have been
-   * received privately since the backup.
+   * Limits shares to the files that they have already published, until the owner confirms them, because files
+   * may have been received privately since the backup.
    */
   #limitToPublished(
     { published = {} }: Backup,
@@ -391,7 +396,10 @@ export class GroupBackups {
     await folders.save((await folders.load()).filter(({ id }) => !ids.has(id)))
   }
 
-  /** Restores the group folders. A folder whose directory is missing stays joined, so that the other members keep following it. */
+  /**
+   * Restores the group folders. A folder whose directory is missing stays joined, so that the other members
+   * keep following it.
+   */
   async #addGroupFolders(
     backup: Backup,
     shares: readonly SavedShare[],
@@ -416,8 +424,8 @@ export class GroupBackups {
   }
 
   /**
-   * Restores the subscriptions to other nodes' folders. Each restarts from the folder version that it last applied, so that the
-   * files copied from the old machine are recognised.
+   * Restores the subscriptions to other nodes' folders. Each restarts from the folder version that it last
+   * applied, so that the files copied from the old machine are recognised.
    */
   async #addFollows(
     backup: Backup,
@@ -442,8 +450,8 @@ export class GroupBackups {
         path,
         cid: applied ?? follow.cid,
         isNew: true,
-        // If the backup does not name the followed share (`folder`), the last folder version is retained, because only it
-        // identifies that share.
+        // If the backup does not name the followed share (`folder`), the last folder version is retained,
+        // because only it identifies that share.
         version: follow.folder ? undefined : follow.version,
         listed: undefined,
         forgotten: undefined,
@@ -506,7 +514,10 @@ export class GroupBackups {
     return new JsonShareStore(this.#pathOf('shares.json'), this.#files)
   }
 
-  /** Runs `use` on the opened privacy ledger. The node must be stopped. Changes are durable when the promise resolves. */
+  /**
+   * Runs `use` on the opened privacy ledger. The node must be stopped. Changes are durable when the promise
+   * resolves.
+   */
   async #withLedger<Result>(use: (store: SqlitePrivacyLedgerStore) => Result): Promise<Result> {
     const store = createPrivacyLedgerStore(this.#data, this.#files.onCorrupt)
     await using opened = new AsyncDisposableStack()
@@ -568,7 +579,10 @@ function checkMoves({ shares, groupFolders = [], follows = [] }: Backup, moved: 
       )
 }
 
-/** Translates a path from the backup by the most specific `--moved` mapping. Returns undefined if no mapping applies. */
+/**
+ * Translates a path from the backup by the most specific `--moved` mapping. Returns undefined if no mapping
+ * applies.
+ */
 function movedTo(path: string, moved: Moves): string | undefined {
   const move = moved
     .toSorted((a, b) => b.from.length - a.from.length)
@@ -577,8 +591,8 @@ function movedTo(path: string, moved: Moves): string | undefined {
 }
 
 /**
- * Returns the segments of `path` below `folder`, or undefined if it is not inside. Both may use any operating system's
- * separators.
+ * Returns the segments of `path` below `folder`, or undefined if it is not inside. Both may use any operating
+ * system's separators.
  */
 function segmentsBelow(folder: string, path: string): string[] | undefined {
   const [outer, inner] = [folder, path].map(each => each.split(/[/\\]/).filter(Boolean)) as [

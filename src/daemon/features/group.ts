@@ -40,13 +40,16 @@ import type { FeatureBase } from './downloads.ts'
 import { GroupBackups } from './group-backup.ts'
 
 /**
- * How long `join` waits for a neighbour, in ms: EXPECTED_MS if a member has admitted this node, LAN_MS if it relies on LAN
- * discovery alone.
+ * How long `join` waits for a neighbour, in ms: EXPECTED_MS if a member has admitted this node, LAN_MS if it
+ * relies on LAN discovery alone.
  */
 const EXPECTED_MS = 10_000
 const LAN_MS = 3_000
 const POLL_MS = 25
-/** The maximum number of other members listed in an invitation; the remaining space is for the founder's own addresses. */
+/**
+ * The maximum number of other members listed in an invitation; the remaining space is for the founder's own
+ * addresses.
+ */
 const MAX_OTHER_MEMBERS = 4
 
 /** Implements `group backup` for a stopped node. @throws NodeError */
@@ -271,8 +274,8 @@ function twinWarning(key: string, membership: Membership | undefined): Problem {
 }
 
 /**
- * Returns the addresses for an invitation: first those of connected members with a public address, so that joining works while
- * the founder is offline, then the founder's own.
+ * Returns the addresses for an invitation: first those of connected members with a public address, so that
+ * joining works while the founder is offline, then the founder's own.
  */
 async function invitationAddresses({ host, view, contacts }: Network): Promise<string[]> {
   const members: string[][] = []

@@ -27,8 +27,8 @@ export class InternetSendCodes {
   }
 
   /**
-   * Opens a DHT announcer for a transfer code. Use it only on a node that serves nothing else, because any peer that finds the
-   * code's DHT topic can connect.
+   * Opens a DHT announcer for a transfer code. Use it only on a node that serves nothing else, because any
+   * peer that finds the code's DHT topic can connect.
    */
   async openAnnouncer(given: readonly string[] | undefined, signal: AbortSignal): Promise<CodeAnnouncer> {
     const nodes = [...(given ?? this.#setting())]
@@ -42,8 +42,8 @@ export class InternetSendCodes {
   }
 
   async openRendezvous(topic: Uint8Array, given: readonly string[] | undefined): Promise<CodeRendezvous> {
-    // The key is deterministic per transfer code, because a code is bound to its first receiver, which may resume after a
-    // restart.
+    // The key is deterministic per transfer code, because a code is bound to its first receiver, which may
+    // resume after a restart.
     const seed = deriveKey(this.#context.privateKey.raw, `receiver ${Buffer.from(topic).toString('hex')}`)
     const host = await CodeReceiverHost.create({
       privateKey: await generateKeyPairFromSeed('Ed25519', seed),

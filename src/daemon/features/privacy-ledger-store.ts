@@ -23,7 +23,8 @@ export function createPrivacyLedgerStore(
       await lossMarker.setExpectedBytes(commits)
       if (!isInFormatFile) await writeFormatVersion(data, 'hasLedger')
       isInFormatFile = true
-      // Rewrite the marker file that identifies the original data folder, because earlier backups now lack a privacy ledger commit.
+      // Rewrite the marker file that identifies the original data folder, because earlier backups now lack a
+      // privacy ledger commit.
       const copy = detectDataFolderCopy(data)
       if (copy === undefined || copy.foundAt !== undefined) markDataFolderAsOriginal(data, copy)
     },

@@ -1,5 +1,6 @@
 /**
- * Wires room codes. The devices are not members yet, so a temporary node outside the group sends their invitations.
+ * Wires room codes. The devices are not members yet, so a temporary node outside the group sends their
+ * invitations.
  */
 import { mkdtemp, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'

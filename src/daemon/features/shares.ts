@@ -162,16 +162,16 @@ export function createShares({
   }
 
   /**
-   * Deletes the legacy catalog database. The migration of the trusted LAN list takes that file as evidence that the node has run
-   * before, so the file is retained until the migration is saved.
+   * Deletes the legacy catalog database. The migration of the trusted LAN list takes that file as evidence
+   * that the node has run before, so the file is retained until the migration is saved.
    */
   const endUpgrade = async (): Promise<void> => {
     if (await access.lan.finishMigration()) deleteDatabase(dataPath('catalogue.db'))
   }
 
   /**
-   * Sets `isStillListed` if no neighbour has received the withdrawal of a public share, because group members retain the names of
-   * public files.
+   * Sets `isStillListed` if no neighbour has received the withdrawal of a public share, because group members
+   * retain the names of public files.
    */
   const afterWithdrawal = async (share: Share, wasPublic: boolean): Promise<Share> => {
     const hasMembers = Boolean(network.members?.devices().length)

@@ -1,5 +1,6 @@
 /**
- * Uses codes over the Internet or outside a group, through a temporary node that has a fresh identity and serves nothing else.
+ * Uses codes over the Internet or outside a group, through a temporary node that has a fresh identity and
+ * serves nothing else.
  */
 import { scratchFolder } from '../../adapters/os/scratch-folder.ts'
 import type { Content, ContentRequest, SendEvent, SendRequest } from '../../node/api/api.ts'
@@ -14,7 +15,10 @@ import {
   TEMPORARY_NODE_OPTIONS
 } from '../core/options.ts'
 
-/** Options for an Internet sender: it connects only with peers that find it through the DHT, and does not reveal the nickname. */
+/**
+ * Options for an Internet sender: it connects only with peers that find it through the DHT, and does not
+ * reveal the nickname.
+ */
 const INTERNET_ONLY: Partial<ParsedOptions> = {
   isInternetSender: true,
   name: 'sender',
@@ -71,7 +75,9 @@ export class TemporaryNodeSends {
     }
   }
 
-  /** Opens a file that is sent with a code outside the group. @throws the same errors as `CodeReceiver.open` */
+  /**
+   * Opens a file that is sent with a code outside the group. @throws the same errors as `CodeReceiver.open`
+   */
   async open(request: ContentRequest, given: AbortSignal): Promise<Content> {
     const signal = AbortSignal.any([given, this.#stopping.signal])
     signal.throwIfAborted()
@@ -111,7 +117,8 @@ export class TemporaryNodeSends {
     }
 
     this.#closers.add(close)
-    // A caller that aborts may never resume the generator, and the temporary node must not outlive the transfer.
+    // A caller that aborts may never resume the generator, and the temporary node must not outlive the
+    // transfer.
     signal.addEventListener('abort', close)
     return { starting, close }
   }

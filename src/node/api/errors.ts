@@ -25,11 +25,13 @@ type Category =
   | { code: 'no-source'; message: string; missing?: string[] }
   | { code: 'bad-content'; message: string }
   /**
-   * `isLasting`: retrying cannot help, e.g. because a name is too long for the file system. `isAway`: the disk is unmounted or
-   * not responding.
+   * `isLasting`: retrying cannot help, e.g. because a name is too long for the file system. `isAway`: the
+   * disk is unmounted or not responding.
    */
   | { code: 'disk'; message: string; isLasting?: true; isAway?: true }
-  /** `field`: the option that would force the refused request, or `network` while the node switches networks. */
+  /**
+   * `field`: the option that would force the refused request, or `network` while the node switches networks.
+   */
   | { code: 'conflict'; message: string; field?: string }
   /** The node or peer is at capacity; a later retry may succeed. */
   | { code: 'busy'; message: string }
@@ -127,7 +129,8 @@ export function stoppingError(): NodeError {
  * - `behind-router`: no provider is dialable, directly or through a relay
  * - `not-at-relay`: this node has a relay, but no provider has a reservation there
  * - `relay-used-up`: the relay to the providers has exhausted its daily quota
- * - `random-ports`: the providers were found through the DHT, but both they and this node are behind symmetric NAT
+ * - `random-ports`: the providers were found through the DHT, but both they and this node are behind
+ *   symmetric NAT
  */
 export type NoSourceReason =
   | 'lied'
@@ -160,7 +163,9 @@ export const MISSING_ADDRESS_CAUSES: Readonly<Record<string, string>> = {
   ENOTFOUND: UNRESOLVED_MESSAGE
 }
 
-/** Whether a node failed to start because the address or name of its peer or API listener is not there yet. */
+/**
+ * Whether a node failed to start because the address or name of its peer or API listener is not there yet.
+ */
 export function isMissingAddress({ message }: { message: string }): boolean {
   const isListening = /^(the API )?cannot listen on/.test(message)
   return isListening && Object.values(MISSING_ADDRESS_CAUSES).some(cause => message.includes(cause))

@@ -7,8 +7,8 @@ import type { NodeEvent, NumberedEvent } from './api.ts'
 /** Events kept for replay. */
 const MAX_BUFFERED = 1_000
 /**
- * The maximum number of events queued for a slow listener. Beyond it, the oldest are dropped, and the listener sees a gap in the
- * ids.
+ * The maximum number of events queued for a slow listener. Beyond it, the oldest are dropped, and the
+ * listener sees a gap in the ids.
  */
 const MAX_QUEUED = 10_000
 
@@ -17,8 +17,8 @@ export class EventLog {
   readonly #buffered: NumberedEvent[] = []
   readonly #listeners = new Set<(event: NumberedEvent) => void>()
   /**
-   * Ids begin at the node's start time in ms, so ids from before a restart are lower, assuming that the node averaged less than
-   * one event per ms.
+   * Ids begin at the node's start time in ms, so ids from before a restart are lower, assuming that the node
+   * averaged less than one event per ms.
    */
   #lastId: number
   readonly #closing = new AbortController()
@@ -48,8 +48,9 @@ export class EventLog {
   }
 
   /**
-   * Yields the buffered events after `sinceId`, if given, then new events until `signal` aborts. A `sinceId` that has not been
-   * issued yet is from an earlier node process whose clock was ahead, so all buffered events are replayed.
+   * Yields the buffered events after `sinceId`, if given, then new events until `signal` aborts. A `sinceId`
+   * that has not been issued yet is from an earlier node process whose clock was ahead, so all buffered
+   * events are replayed.
    */
   async *follow(options: { signal: AbortSignal; sinceId?: number }): AsyncGenerator<NumberedEvent> {
     const { signal, sinceId } = options

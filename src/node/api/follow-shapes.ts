@@ -23,7 +23,9 @@ export const followSchema = z
     /** The directory already had files. Set only in the response that adds the follow. */
     adopted: z.literal(true).optional(),
     state: z.enum(['waiting', 'updating', 'up-to-date', 'needs-confirmation', 'paused', 'failed']),
-    /** The last time that the local folder version was known to be the author's newest, in ms since the epoch. */
+    /**
+     * The last time that the local folder version was known to be the author's newest, in ms since the epoch.
+     */
     asOf: z.number().nullable(),
     /** The reason why a newer folder version cannot currently be fetched. */
     obstacle: z
@@ -42,7 +44,10 @@ export const followSchema = z
     error: z.string().nullable(),
     /** The machine-readable reason for `error`. */
     reason: reasonSchema.optional(),
-    /** The download that applies a newer folder version. `bytes` is null until that version's files are listed. */
+    /**
+     * The download that applies a newer folder version. `bytes` is null until that version's files are
+     * listed.
+     */
     pending: z
       .object({
         download: z.string(),
@@ -52,13 +57,16 @@ export const followSchema = z
       })
       .nullable(),
     /**
-     * Local edits that were kept. `savedAs` is the path of the author's version of the file, or null if the author no longer has
-     * the file.
+     * Local edits that were kept. `savedAs` is the path of the author's version of the file, or null if the
+     * author no longer has the file.
      */
     conflicts: z.array(z.object({ path: z.string(), savedAs: z.string().nullable() })),
     /** Paths that updates never write, such as those through a symlink. */
     skipped: z.array(z.string()),
-    /** Files and folders whose names some systems would reject or confuse. `name` is the author's path; `path` is where it was saved. */
+    /**
+     * Files and folders whose names some systems would reject or confuse. `name` is the author's path; `path`
+     * is where it was saved.
+     */
     renamed: z.array(z.object({ name: z.string(), path: z.string() })),
     /** The files that updates have moved to the trash. Absent 30 days after the latest removal. */
     removed: z
@@ -74,8 +82,8 @@ export const followSchema = z
       })
       .optional(),
     /**
-     * Files that were changed only locally. This list and the following lists are absent when empty; each has at most 1,000
-     * paths.
+     * Files that were changed only locally. This list and the following lists are absent when empty; each has
+     * at most 1,000 paths.
      */
     edited: z.array(z.string()).optional(),
     /** Files that the last update could not fetch, write or remove. They are retried. */
@@ -129,8 +137,9 @@ export interface FollowRequest {
 
 export interface FollowsApi {
   /**
-   * Starts following a folder. Resolves when the subscription is stored; the download continues in the background. A follow of
-   * the same folder that a change of network has paused continues in the current network.
+   * Starts following a folder. Resolves when the subscription is stored; the download continues in the
+   * background. A follow of the same folder that a change of network has paused continues in the current
+   * network.
    * @throws NodeError `bad-input`, `conflict` or `disk`
    */
   add(
@@ -145,8 +154,8 @@ export interface FollowsApi {
   /** Applies the pending update without its deletions. */
   decline(follow: string): Promise<Follow>
   /**
-   * Resolves a conflict, or discards an edit. The discarded version of the file is moved to the trash. @throws NodeError
-   * `not-found`
+   * Resolves a conflict, or discards an edit. The discarded version of the file is moved to the trash.
+   * @throws NodeError `not-found`
    */
   resolve(request: ResolveConflictRequest): Promise<Follow>
 }

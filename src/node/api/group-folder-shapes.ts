@@ -54,8 +54,8 @@ const handInSchema = problemSchema.partial().extend({
   /** The file's path inside this device's subfolder. */
   path: z.string(),
   /**
-   * `received`: the inbox's creator has verified and stored this content. `withheld`: the file is not shared, and `message` gives
-   * the reason.
+   * `received`: the inbox's creator has verified and stored this content. `withheld`: the file is not shared,
+   * and `message` gives the reason.
    */
   state: z.enum(['received', 'waiting', 'withheld']),
   /** The rule that excludes the file, as in the `errors` of a share. */
@@ -82,7 +82,10 @@ const receivedSchema = z.object({
   total: z.number(),
   /** The number of withdrawn files. */
   withdrawn: z.number(),
-  /** When the latest new or corrected file arrived, in ms since the epoch on this node's clock. Null if that is not recorded. */
+  /**
+   * When the latest new or corrected file arrived, in ms since the epoch on this node's clock. Null if that
+   * is not recorded.
+   */
   lastAt: z.number().nullable()
 })
 
@@ -96,15 +99,18 @@ export const groupFolderSchema = z
     isJoined: z.boolean(),
     /** The folder's directory on this machine. Null unless this device has joined the folder. */
     path: z.string().nullable(),
-    /** The subfolder that this device shares. Null if this device has not joined, or is the creator of an inbox. */
+    /**
+     * The subfolder that this device shares. Null if this device has not joined, or is the creator of an
+     * inbox.
+     */
     own: z
       .object({ path: z.string(), share: z.string().nullable(), kept: shareSchema.shape.kept })
       .nullable(),
     /** The delivery state of each file in `own`, if the folder is another device's inbox. */
     handIns: z.array(handInSchema).optional(),
     /**
-     * The other devices that add files to the folder, or whose files this device has kept. In an inbox, only the creator sees
-     * them.
+     * The other devices that add files to the folder, or whose files this device has kept. In an inbox, only
+     * the creator sees them.
      */
     members: z.array(
       deviceSchema.extend({
@@ -113,8 +119,8 @@ export const groupFolderSchema = z
         /** The device's subfolder on this machine. Null unless the folder is joined. */
         path: z.string().nullable(),
         /**
-         * This node's subscription to the device's subfolder. Without `asOf`, the obstacle `unavailable` means that the device
-         * has not added a file yet.
+         * This node's subscription to the device's subfolder. Without `asOf`, the obstacle `unavailable`
+         * means that the device has not added a file yet.
          */
         follow: followSchema.nullable(),
         /** The files that the device has handed in. Set only for the creator of an inbox. */
@@ -146,6 +152,9 @@ export interface GroupFoldersApi {
   join(folder: string, options?: GroupFolderLocation): Promise<GroupFolder>
   /** Stops sharing and receiving, and keeps all files. Resolves with the folder's state before leaving. */
   leave(folder: string): Promise<GroupFolder>
-  /** Moves unshared files (`strays`) into this device's subfolder, where they are shared. Nothing is overwritten. */
+  /**
+   * Moves unshared files (`strays`) into this device's subfolder, where they are shared. Nothing is
+   * overwritten.
+   */
   move(folder: string, paths?: readonly string[]): Promise<MovedStrayFiles>
 }

@@ -105,7 +105,9 @@ export const groupSchema = z
     name: z.string(),
     isFounder: z.boolean(),
     isRemoved: z.boolean(),
-    /** Set only after leaving the group, if no member has received the withdrawal of this node's file list. */
+    /**
+     * Set only after leaving the group, if no member has received the withdrawal of this node's file list.
+     */
     isStillListed: z.literal(true).optional(),
     /** Present while the group's Internet option is on. This node uses the DHT only in the state `on`. */
     internet: z.object({ state: z.enum(['on', 'asking', 'declined']), rendezvous }).optional()
@@ -153,8 +155,8 @@ const strandedSchema = z.object({
   cid: z.string(),
   name: z.string(),
   /**
-   * True for this node's own content that now exists only as replicas on other nodes; false if this node may store the last
-   * replica of a peer's content.
+   * True for this node's own content that now exists only as replicas on other nodes; false if this node may
+   * store the last replica of a peer's content.
    */
   isOwn: z.boolean()
 })
@@ -204,7 +206,9 @@ export const groupDeviceSchema = z.object({
   isOnline: z.boolean(),
   /** When an offline device was last seen, in ms since the epoch. Absent if unknown. */
   lastSeenAt: z.number().optional(),
-  /** The number of files that the device shares with all members, once the device has reported that number. */
+  /**
+   * The number of files that the device shares with all members, once the device has reported that number.
+   */
   files: z.number().optional(),
   /** Set if the CLI and the web UI do not list the device. */
   isHidden: z.literal(true).optional()
@@ -220,14 +224,20 @@ export const groupMemberSchema = z
     isRemoved: z.boolean(),
     /** Whether the invitation was already revoked. Present only in the response to a removal. */
     wasRemoved: z.boolean().optional(),
-    /** For a revoked invitation, how many of the remaining `members` have confirmed the removal since this node started. */
+    /**
+     * For a revoked invitation, how many of the remaining `members` have confirmed the removal since this
+     * node started.
+     */
     confirmations: z.object({ confirmed: z.number(), members: z.number() }).optional(),
     /**
-     * Content that this node replicated with `put`, and of which no remaining member has a replica. It is inaccessible unless
-     * `hasOriginal` is true. Present only in the response to a member's removal.
+     * Content that this node replicated with `put`, and of which no remaining member has a replica. It is
+     * inaccessible unless `hasOriginal` is true. Present only in the response to a member's removal.
      */
     lastCopies: z.array(z.object({ cid: z.string(), name: z.string(), hasOriginal: z.boolean() })).optional(),
-    /** The devices that use the invitation, including this node and devices that have connected only to other members. */
+    /**
+     * The devices that use the invitation, including this node and devices that have connected only to other
+     * members.
+     */
     devices: z.array(groupDeviceSchema)
   })
   .meta({ id: 'GroupMember' })
@@ -238,7 +248,10 @@ export interface SwitchOptions {
   force?: boolean | undefined
 }
 
-/** `create`, `join`, `restore` and `leave` restart the node inside its process, and pause unfinished downloads. */
+/**
+ * `create`, `join`, `restore` and `leave` restart the node inside its process, and pause unfinished
+ * downloads.
+ */
 export interface GroupApi {
   /** Returns the node's group, or null in the open network. */
   current(): Group | null
@@ -246,7 +259,10 @@ export interface GroupApi {
     name: string,
     options?: SwitchOptions & PrivateDhtOptions & { internet?: boolean | undefined }
   ): Promise<Group>
-  /** On the founder, switches the Internet option for the group. On any other member, sets whether this node takes part. */
+  /**
+   * On the founder, switches the Internet option for the group. On any other member, sets whether this node
+   * takes part.
+   */
   setInternet(isOn: boolean, options?: PrivateDhtOptions): Promise<Group>
   /** Founder only. Creates an invitation. Its link is a secret, and works for any number of devices. */
   invite(label: string): Promise<Invitation>
@@ -255,13 +271,16 @@ export interface GroupApi {
   join(link: string, options?: SwitchOptions): Promise<JoinedGroup>
   members(): Promise<GroupMember[]>
   /**
-   * Founder only. Revokes an invitation, given by its label, its id or one of its devices, and waits briefly for members to
-   * confirm.
+   * Founder only. Revokes an invitation, given by its label, its id or one of its devices, and waits briefly
+   * for members to confirm.
    */
   remove(label: string, options?: SwitchOptions): Promise<GroupMember>
   /** Marks an offline device as hidden on this node, until it is online again. It stays a member. */
   hide(device: string): Promise<GroupDevice>
-  /** Writes the identity, the group and the list of shares to a private file. `force` replaces an existing file. */
+  /**
+   * Writes the identity, the group and the list of shares to a private file. `force` replaces an existing
+   * file.
+   */
   backup(path: string, options?: { force?: boolean | undefined }): Promise<GroupBackup>
   /** Restores the identity and the group from a backup file. The node's PeerId changes. */
   restore(path: string, options?: RestoreOptions): Promise<RestoredGroup>
@@ -280,6 +299,9 @@ export type TrashPaths = z.infer<typeof trashPathsSchema>
 export interface GroupTrashApi {
   /** Moves files from this device's subfolder to its trash, either all or none. */
   add(folder: string, paths: readonly string[]): Promise<TrashPaths>
-  /** Restores files, given the paths that `add` returned. If a file's name is now taken, it gets a numbered name. */
+  /**
+   * Restores files, given the paths that `add` returned. If a file's name is now taken, it gets a numbered
+   * name.
+   */
   restore(folder: string, paths: readonly string[]): Promise<TrashPaths>
 }

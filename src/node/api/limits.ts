@@ -4,13 +4,21 @@
 
 /** The maximum size of a request body, in bytes, unless the operation sets `maxBodyBytes`. */
 export const MAX_BODY_BYTES = 64 * 1024
-/** The maximum size of a body with values, in bytes: enough for as many 100-digit numbers as a node can hold. */
+/**
+ * The maximum size of a body with values, in bytes: enough for as many 100-digit numbers as a node can hold.
+ */
 export const MAX_VALUES_BODY_BYTES = 1024 * 1024
-/** The maximum length of a path, name or link, in characters. The longest is the path of a share (PATH_MAX on Linux). */
+/**
+ * The maximum length of a path, name or link, in characters. The longest is the path of a share (PATH_MAX on
+ * Linux).
+ */
 export const MAX_PARAM_LENGTH = 4_096
 /** The maximum number of distinct results that one page of a search may request. */
 export const MAX_SEARCH_LIMIT = 1_000
-/** The maximum number of rows in a list that can be referred to by number. They take about a megabyte when saved. */
+/**
+ * The maximum number of rows in a list that can be referred to by number. They take about a megabyte when
+ * saved.
+ */
 export const MAX_LISTED_ROWS = 10_000
 /** The maximum duration of a search, in ms. */
 export const MAX_SEARCH_MS = 10 * 60_000

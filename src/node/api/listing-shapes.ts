@@ -213,11 +213,13 @@ const listingItemSchema = z
     tags: hitSchema.shape.tags,
     ...audioFields,
     /**
-     * The author of a file in a group folder. For such a file, `modified` is the time at which a photo was taken, if its metadata
-     * has it.
+     * The author of a file in a group folder. For such a file, `modified` is the time at which a photo was
+     * taken, if its metadata has it.
      */
     author: z.object({ peerId: z.string(), name: z.string() }).optional(),
-    /** The version of a file in a group folder. Unlike `target` and `modified`, it differs after every change. */
+    /**
+     * The version of a file in a group folder. Unlike `target` and `modified`, it differs after every change.
+     */
     version: z.string().optional()
   })
   .meta({ id: 'ListingItem' })

@@ -1,6 +1,6 @@
 /**
- * The methods of a node, as declared by the table of operations. A method without a table row, or a row that does not match its
- * method, is a compile error.
+ * The methods of a node, as declared by the table of operations. A method without a table row, or a row that
+ * does not match its method, is a compile error.
  */
 import type { NodeApi } from './api.ts'
 import {
@@ -111,7 +111,9 @@ type Declared =
   | (typeof WITHOUT_ROUTE)[number]['name']
 type None<Found extends never> = Found
 
-/** Checks the table against `NodeApi` at compile time. The compiler's error names the offending row or method. */
+/**
+ * Checks the table against `NodeApi` at compile time. The compiler's error names the offending row or method.
+ */
 export type OperationsTypeCheck = [
   None<Mismatch<OperationsWith<'call'>>>,
   None<Exclude<MethodName, Declared>>,

@@ -17,7 +17,10 @@ export const offerSchema = z
     files: z.number(),
     /** The names of the first ten files, as stated by the sender. */
     names: z.array(z.string()),
-    /** Set if the sender's offers are accepted automatically, but this offer exceeds the daily limit for automatic acceptance. */
+    /**
+     * Set if the sender's offers are accepted automatically, but this offer exceeds the daily limit for
+     * automatic acceptance.
+     */
     isOverLimit: z.literal(true).optional()
   })
   .meta({ id: 'Offer' })
@@ -37,7 +40,9 @@ export const acceptBodySchema = z.strictObject({
 })
 
 export interface OffersApi {
-  /** Lists the offers that await the user's answer, and the devices whose offers are accepted automatically. */
+  /**
+   * Lists the offers that await the user's answer, and the devices whose offers are accepted automatically.
+   */
   list(): OfferList
   /** Resolves when the download has begun. */
   accept(id: string, options?: z.infer<typeof acceptBodySchema>): Promise<Download>

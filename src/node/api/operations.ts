@@ -1,6 +1,6 @@
 /**
- * Every operation of the node. Routes, default handlers, permissions, the rules for calls during a restart, OpenAPI and all
- * clients are derived from this table.
+ * Every operation of the node. Routes, default handlers, permissions, the rules for calls during a restart,
+ * OpenAPI and all clients are derived from this table.
  */
 
 import * as z from 'zod'
@@ -48,12 +48,14 @@ import { uploadHistorySchema } from './upload-history-shapes.ts'
  * - `read`: returns current state, so it also works while the node restarts and after it has stopped
  * - `now`: needs a running node, and cannot wait for one because it is synchronous
  * - `wait`, `stream`: waits for a restart to finish
- * - `reveals`: discloses a name, a cid or content to peers, or adds to what they can see. It is refused during a network switch,
- *   because timing alone would decide which network receives the information
+ * - `reveals`: discloses a name, a cid or content to peers, or adds to what they can see. It is refused
+ *   during a network switch, because timing alone would decide which network receives the information
  */
 export type ApiGateRule = 'read' | `${'now' | 'wait' | 'stream'}${'' | ', reveals'}`
 
-/** The source of an argument: a part of the request, one field of a part, or the caller's signal and terminal. */
+/**
+ * The source of an argument: a part of the request, one field of a part, or the caller's signal and terminal.
+ */
 export type ArgumentSource = 'options' | `${'params' | 'query' | 'body'}${'' | `.${string}`}`
 
 export type MethodCall = readonly [rule: ApiGateRule, method: string, ...sources: ArgumentSource[]]
@@ -62,7 +64,10 @@ export interface Operation {
   summary: string
   /** The method of `NodeApi` whose result is the response. */
   call?: MethodCall
-  /** The method of `NodeApi` that the operation's custom handler calls. Its arguments are listed for the gate and the test network. */
+  /**
+   * The method of `NodeApi` that the operation's custom handler calls. Its arguments are listed for the gate
+   * and the test network.
+   */
   handled?: MethodCall
   /** The key under which the response contains the array that the method returns. */
   list?: string
@@ -910,8 +915,8 @@ export type OperationOutput<Name extends OperationName> = ParsedOperationPart<Na
 export type EventOf<Name extends OperationName> = ParsedOperationPart<Name, 'events'>
 
 /**
- * The field of a call for one request part, such as the body: absent if the operation has no such part, and optional if an empty
- * object is valid.
+ * The field of a call for one request part, such as the body: absent if the operation has no such part, and
+ * optional if an empty object is valid.
  */
 type Field<Key extends string, Value> = [Value] extends [never]
   ? { [K in Key]?: undefined }

@@ -27,7 +27,9 @@ export const receiveBodySchema = z.strictObject({
 })
 export type ReceiveRequest = z.infer<typeof receiveBodySchema>
 
-/** All events of one upload have the same `name`. `path` ends in a numbered name if `name` was already taken. */
+/**
+ * All events of one upload have the same `name`. `path` ends in a numbered name if `name` was already taken.
+ */
 export const receiveEventSchema = z.discriminatedUnion('type', [
   z.object({
     type: z.literal('ready'),

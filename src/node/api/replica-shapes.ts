@@ -54,7 +54,10 @@ export const replicaSchema = z
     reason: z.string().optional(),
     /** The path of the original file. For administrators only. */
     path: z.string().optional(),
-    /** The link, including the key of an encrypted put. For administrators only, and only when a single cid is requested. */
+    /**
+     * The link, including the key of an encrypted put. For administrators only, and only when a single cid is
+     * requested.
+     */
     link: z.string().optional()
   })
   .meta({ id: 'Replica' })
@@ -81,7 +84,9 @@ const warnings = z.array(z.string()).optional()
 export const putEventSchema = z.discriminatedUnion('type', [
   /** Only the first `progress` event has `link`, `leftOut` and `warnings`. */
   replicaSchema.extend({ type: z.literal('progress'), leftOut, warnings }),
-  /** May report fewer replicas than requested if no other node has space now; this node then keeps searching. */
+  /**
+   * May report fewer replicas than requested if no other node has space now; this node then keeps searching.
+   */
   replicaSchema.extend({
     type: z.literal('done'),
     link: z.string(),
@@ -99,7 +104,10 @@ const handOverSchema = z.object({
   bytes: z.number(),
   bytesDone: z.number(),
   etaS: z.number().nullable(),
-  /** The names of files whose replica no live peer has confirmed: a sample in `progress` events, all of them in `done`. */
+  /**
+   * The names of files whose replica no live peer has confirmed: a sample in `progress` events, all of them
+   * in `done`.
+   */
   missing: z.array(z.string())
 })
 export const handOverEventSchema = z.discriminatedUnion('type', [

@@ -1,6 +1,6 @@
 /**
- * Response schemas, each defined once: the library's types, the HTTP API's JSON and its OpenAPI document derive from them. The
- * types of a search are declared in src/search.
+ * Response schemas, each defined once: the library's types, the HTTP API's JSON and its OpenAPI document
+ * derive from them. The types of a search are declared in src/search.
  */
 
 import * as z from 'zod'
@@ -19,11 +19,15 @@ const reachSchema = z.object({
   by: z.enum(['address', 'relay', 'rendezvous', 'lan']),
   /** A human-readable description. */
   detail: z.string(),
-  /** The last dial-back test of this node's public address: the peer that dialled, the time and the result. */
+  /**
+   * The last dial-back test of this node's public address: the peer that dialled, the time and the result.
+   */
   test: z.object({ peerId, at: time, succeeded: z.boolean() }).nullable(),
   /** Advice for improving reachability; null if there is none. */
   advice: z.string().nullable(),
-  /** True if `by` is `lan`, but peers in other private networks are connected too, through a router or VPN. */
+  /**
+   * True if `by` is `lan`, but peers in other private networks are connected too, through a router or VPN.
+   */
   hasRoutedPeers: z.boolean().optional(),
   /** The public address that the router forwards to this node, by UPnP or NAT-PMP. */
   mappedPort: z.object({ ip: z.string(), port: z.number() }).optional(),
@@ -32,7 +36,10 @@ const reachSchema = z.object({
 })
 export type ReachView = z.infer<typeof reachSchema>
 
-/** The addresses to open in a browser, e.g. on a phone. `otherUrls` are those on further network adapters, if there are any. */
+/**
+ * The addresses to open in a browser, e.g. on a phone. `otherUrls` are those on further network adapters, if
+ * there are any.
+ */
 export const phoneUrlsSchema = z.object({ url: z.string(), otherUrls: z.array(z.string()).optional() })
 export type PhoneUrls = z.infer<typeof phoneUrlsSchema>
 
@@ -122,7 +129,10 @@ const shareErrorSchema = z.object({
   path: z.string(),
   message: z.string(),
   reason: reasonSchema.optional(),
-  /** For the reasons `ignored` and `possible-secret`, the rule that matched, such as `hidden` or `a private key`. */
+  /**
+   * For the reasons `ignored` and `possible-secret`, the rule that matched, such as `hidden` or
+   * `a private key`.
+   */
   rule: z.string().optional()
 })
 /** Hashing progress, based on recent rates. */
@@ -168,8 +178,8 @@ export const shareSchema = z
     /** The number of paths omitted from `waiting`. */
     moreWaiting: z.number().optional(),
     /**
-     * The reason code of `warning`. `warning` explains why some changes in the share are detected late; it is null if there is no
-     * problem.
+     * The reason code of `warning`. `warning` explains why some changes in the share are detected late; it is
+     * null if there is no problem.
      */
     reason: reasonSchema.optional(),
     warning: z.string().nullable(),
@@ -206,15 +216,19 @@ export const shareSchema = z
     /** The share is a reshare of a finished download. */
     reshared: z.literal(true).optional(),
     /**
-     * The paths that were published, or published as deleted, because the user confirmed them. Only in the response to that
-     * request.
+     * The paths that were published, or published as deleted, because the user confirmed them. Only in the
+     * response to that request.
      */
     confirmed: z.object({ published: z.array(z.string()), deleted: z.array(z.string()) }).optional(),
     /**
-     * No group member has received the share's withdrawal yet. Only in the response to `unshare` or to narrowing the audience.
+     * No group member has received the share's withdrawal yet. Only in the response to `unshare` or to
+     * narrowing the audience.
      */
     isStillListed: z.literal(true).optional(),
-    /** The config file still lists the share, so it becomes public again at the next start. Only in the response to `unshare`. */
+    /**
+     * The config file still lists the share, so it becomes public again at the next start. Only in the
+     * response to `unshare`.
+     */
     configured: z.literal(true).optional()
   })
   .meta({ id: 'Share' })
@@ -256,13 +270,13 @@ export const linkSchema = z
     size: z.number().nullable(),
     addresses: z.array(z.string()),
     /**
-     * The same link using only letters, digits and `: / . _ - + =`, so it needs no quotes in a shell. p2pnode 0.1.0 cannot parse
-     * it.
+     * The same link using only letters, digits and `: / . _ - + =`, so it needs no quotes in a shell. p2pnode
+     * 0.1.0 cannot parse it.
      */
     plainLink: z.string(),
     /**
-     * The number of a shared folder's paths that this node cannot currently serve. `cid` omits them, so `get --update` would
-     * remove them.
+     * The number of a shared folder's paths that this node cannot currently serve. `cid` omits them, so
+     * `get --update` would remove them.
      */
     unavailable: z.number().optional()
   })
@@ -274,7 +288,10 @@ const renamedFileSchema = z.object({
   name: z.string(),
   /** The local path where the file was saved. */
   path: z.string(),
-  /** `exists`: another file has the name. `not-portable`: some file systems would reject it or confuse it with another. */
+  /**
+   * `exists`: another file has the name. `not-portable`: some file systems would reject it or confuse it with
+   * another.
+   */
   reason: z.enum(['exists', 'not-portable'])
 })
 export type RenamedFile = z.infer<typeof renamedFileSchema>
@@ -286,7 +303,10 @@ const updateReportSchema = z.object({
   addedPaths: z.array(z.string()).optional(),
   replaced: z.array(z.string()),
   removed: z.array(z.string()),
-  /** Local files that were kept. `savedAs` is the path of the new version's file, or null if the new version no longer has it. */
+  /**
+   * Local files that were kept. `savedAs` is the path of the new version's file, or null if the new version
+   * no longer has it.
+   */
   conflicts: z.array(z.object({ path: z.string(), savedAs: z.string().nullable() })),
   /** Files that were edited locally and are the same in the old and new folder versions. They were kept. */
   edited: z.array(z.string()).optional(),
@@ -294,7 +314,10 @@ const updateReportSchema = z.object({
   moved: z.array(z.object({ from: z.string(), to: z.string() })).optional(),
   /** Files that the new version lacks only because the owner cannot offer them now. They were kept. */
   unavailable: z.array(z.string()).optional(),
-  /** The owner could not confirm the folder's current version, so nothing was removed, and the copy may be outdated. */
+  /**
+   * The owner could not confirm the folder's current version, so nothing was removed, and the copy may be
+   * outdated.
+   */
   isOwnerUnavailable: z.boolean().optional(),
   /** With `sameFolder`, the files that the new origin lacks. They were kept. */
   kept: z.array(z.string()).optional(),
@@ -334,13 +357,15 @@ export const downloadSchema = z
     error: z.string().nullable(),
     /** The reason code of `error`. */
     reason: reasonSchema.optional(),
-    /** Up to three busy or offline peers that have the content, while the download is queued or has no source. */
+    /**
+     * Up to three busy or offline peers that have the content, while the download is queued or has no source.
+     */
     waitingFor: z.array(z.object({ peerId, nickname: z.string() })).optional(),
     /**
-     * Why the download is waiting. `source-busy`: its sources are serving earlier downloads. `no-source`: no connected peer has
-     * the content. `limit`: the limit on concurrent downloads is reached. `same-path`: another download writes to its
-     * destination. `disk`: see `error`. `playback`: the download is running, but its source first serves a file that is being
-     * streamed.
+     * Why the download is waiting. `source-busy`: its sources are serving earlier downloads. `no-source`: no
+     * connected peer has the content. `limit`: the limit on concurrent downloads is reached. `same-path`:
+     * another download writes to its destination. `disk`: see `error`. `playback`: the download is running,
+     * but its source first serves a file that is being streamed.
      */
     waitReason: z.enum(['source-busy', 'no-source', 'limit', 'same-path', 'disk', 'playback']).optional(),
     /** The download is done, and all its files were already at their destination before this request. */
@@ -349,7 +374,9 @@ export const downloadSchema = z
     merged: z.boolean().optional(),
     /** What a failed update would do if it were repeated with `yes`. */
     confirmation: z.string().optional(),
-    /** The folder that holds the files that a newer version of the remote folder replaced during the download. */
+    /**
+     * The folder that holds the files that a newer version of the remote folder replaced during the download.
+     */
     trash: z.string().optional(),
     /** Names of the selected files, if only part of the folder is downloaded. */
     names: z.array(z.string()).optional(),
@@ -361,13 +388,16 @@ export const downloadSchema = z
     changed: z.boolean().optional(),
     /** The download is finished, but its result was no longer at `path` when a search last found it. */
     missing: z.boolean().optional(),
-    /** The download is a finished folder, but some of its files had been removed or changed when a search last found it. */
+    /**
+     * The download is a finished folder, but some of its files had been removed or changed when a search last
+     * found it.
+     */
     incomplete: z.boolean().optional(),
     /** The download is finished, and has been cleared from the list. */
     cleared: z.boolean().optional(),
     /**
-     * The progress map of an unfinished file: 60 digits in file order, `2` for a complete section, `1` for a partial one, `0` for
-     * a missing one.
+     * The progress map of an unfinished file: 60 digits in file order, `2` for a complete section, `1` for a
+     * partial one, `0` for a missing one.
      */
     pieces: z.string().optional(),
     /** Files and folders that were saved under another name. Set once the download is done. */
@@ -437,8 +467,8 @@ const sendProgressSchema = z.object({
   /** The transfer is waiting because the user has paused hashing. */
   isPaused: z.boolean().optional(),
   /**
-   * The state of the transfer offer, if the recipient is a device in the group. `needs-code`: the device's p2pnode version does
-   * not support offers, so its user must enter the code.
+   * The state of the transfer offer, if the recipient is a device in the group. `needs-code`: the device's
+   * p2pnode version does not support offers, so its user must enter the code.
    */
   offer: z
     .object({
@@ -457,7 +487,10 @@ const sendProgressSchema = z.object({
       /** The number of bytes delivered to the receiver. */
       bytes: z.number(),
       rate: z.number(),
-      /** The receiver has saved everything. For a browser, which sends no confirmation, this means that everything was sent. */
+      /**
+       * The receiver has saved everything. For a browser, which sends no confirmation, this means that
+       * everything was sent.
+       */
       hasAll: z.boolean(),
       /** False if the receiver has disconnected; it may reconnect with the same code. */
       isThere: z.boolean(),
@@ -491,7 +524,9 @@ export const sendEventSchema = z.discriminatedUnion('type', [
     to: peerId.optional(),
     /** Present if only a receiver on this node's network can find the sender. */
     isLocalOnly: z.literal(true).optional(),
-    /** For an Internet code, the DHT's bootstrap nodes, which `command` also names. Empty for the public DHT. */
+    /**
+     * For an Internet code, the DHT's bootstrap nodes, which `command` also names. Empty for the public DHT.
+     */
     rendezvous: z.array(z.string()).optional(),
     /** All omitted paths, with reasons; absent if there are none. */
     errors: z.array(shareErrorSchema).optional(),
@@ -603,11 +638,17 @@ export const aggregateSchema = z
     name: z.string(),
     /** The result as a decimal; null for the mean, minimum or maximum of no values. */
     value: z.string().nullable(),
-    /** False for a mean with a non-terminating expansion, which is rounded half to even to 20 more digits than the sum has. */
+    /**
+     * False for a mean with a non-terminating expansion, which is rounded half to even to 20 more digits than
+     * the sum has.
+     */
     exact: z.boolean(),
     /** The number of nodes counted, including nodes without values. */
     nodes: z.number(),
-    /** How many of `nodes` were counted through another peer's subtotal; the remaining nodes signed their own contributions. */
+    /**
+     * How many of `nodes` were counted through another peer's subtotal; the remaining nodes signed their own
+     * contributions.
+     */
     trusted: z.number(),
     /** Peers at the far end of failed neighbour connections. The nodes behind these peers are unknown. */
     missing: z.array(peerId),
@@ -626,8 +667,8 @@ export const aggregateSchema = z
     /** The age of the answer, in ms. Above 0 if the answer to an identical recent query was reused. */
     ageMs: z.number(),
     /**
-     * Each node's signed contribution, only with `audit`. `values` is its number of values; `value` is the operation's result for
-     * them.
+     * Each node's signed contribution, only with `audit`. `values` is its number of values; `value` is the
+     * operation's result for them.
      */
     contributions: z.array(z.object({ peerId, values: z.number(), value: z.string().nullable() })).optional()
   })

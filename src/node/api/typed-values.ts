@@ -1,12 +1,16 @@
 /**
- * Parses values as people type them. Flags, variables, config files, the HTTP API and the library all use these parsers.
+ * Parses values as people type them. Flags, variables, config files, the HTTP API and the library all use
+ * these parsers.
  *
  * Every error names the field, the value and a valid example.
  */
 import { isIP } from 'node:net'
 import { badValueError } from './errors.ts'
 
-/** The default listen port. It is fixed so that it can be opened in a firewall, and so that a host name is enough to dial a node. */
+/**
+ * The default listen port. It is fixed so that it can be opened in a firewall, and so that a host name is
+ * enough to dial a node.
+ */
 export const DEFAULT_PORT = 4801
 export const EXAMPLE_ADDRESS = `192.168.1.5:${DEFAULT_PORT}`
 
@@ -26,7 +30,10 @@ export function parseSizeBytes(field: string, text: string): number {
   return bytes
 }
 
-/** The lowest allowed rate, in bytes/s. Divided among all upload slots, a lower rate would make peers time out between bytes. */
+/**
+ * The lowest allowed rate, in bytes/s. Divided among all upload slots, a lower rate would make peers time out
+ * between bytes.
+ */
 const MIN_RATE = 8 * 1_024
 
 /** Parses a rate such as `500KB` or `2MiB/s` into bytes per second. */
@@ -61,7 +68,10 @@ export function parseHostPort(field: string, text: string): { host: string; port
   return { host, port }
 }
 
-/** Parses an HTTP(S) URL such as `https://name:port/path`, and normalises it as browsers do, without a trailing slash. */
+/**
+ * Parses an HTTP(S) URL such as `https://name:port/path`, and normalises it as browsers do, without a
+ * trailing slash.
+ */
 export function parseOrigin(field: string, text: string): string {
   const url = URL.canParse(text) ? new URL(text) : undefined
   if (url === undefined || !/^https?:$/.test(url.protocol) || url.href !== url.origin + url.pathname) {
@@ -82,8 +92,8 @@ const WEBSOCKET_SCHEMES: Readonly<Record<string, [port: number, suffix: string]>
 }
 
 /**
- * Converts `192.168.1.20`, `HOST:PORT`, `wss://HOST`, a PeerId or a multiaddr to a multiaddr. Checks only the syntax: the node validates
- * the protocols, and learns the peer's identity when it connects.
+ * Converts `192.168.1.20`, `HOST:PORT`, `wss://HOST`, a PeerId or a multiaddr to a multiaddr. Checks only the
+ * syntax: the node validates the protocols, and learns the peer's identity when it connects.
  */
 export function parseMultiaddr(field: string, text: string, example: string): string {
   const given = text.trim()
@@ -116,8 +126,8 @@ export function parseMultiaddr(field: string, text: string, example: string): st
 }
 
 /**
- * Appends the default port to a single word, such as `nas`, so that it counts as a host name. Skips send codes, which begin with
- * digits and must not reach a DNS server.
+ * Appends the default port to a single word, such as `nas`, so that it counts as a host name. Skips send
+ * codes, which begin with digits and must not reach a DNS server.
  */
 export function withDefaultPort(text: string): string {
   const word = text.trim()

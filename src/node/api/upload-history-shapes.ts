@@ -21,7 +21,10 @@ export const folderUploadSchema = z
     files: z.number(),
     bytes: z.number(),
     rate: z.number(),
-    /** `partial`: only a part of some file was sent. `arrived`: the peer now provides the row's only file itself. */
+    /**
+     * `partial`: only a part of some file was sent. `arrived`: the peer now provides the row's only file
+     * itself.
+     */
     state: z.enum(['sending', 'partial', 'sent', 'arrived']),
     /** When bytes were last sent, in ms since the epoch. */
     sentAt: z.number()

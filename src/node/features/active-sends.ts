@@ -15,7 +15,10 @@ export class ActiveSends {
     return [...this.#open.values()]
   }
 
-  /** Forwards the events of an outgoing transfer, and lists the transfer as active until the events end or `signal` aborts. */
+  /**
+   * Forwards the events of an outgoing transfer, and lists the transfer as active until the events end or
+   * `signal` aborts.
+   */
   async *track(
     events: AsyncIterable<SendEvent>,
     name: string,

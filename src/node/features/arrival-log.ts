@@ -1,5 +1,6 @@
 /**
- * Records the files recently received by this node: downloads, updates of followed folders, and uploads from browsers.
+ * Records the files recently received by this node: downloads, updates of followed folders, and uploads from
+ * browsers.
  */
 import { basename, dirname } from 'node:path'
 import type { Clock } from '../../base/ports.ts'
@@ -23,7 +24,10 @@ export class ArrivalLog {
   readonly #ports: ArrivalLogPorts
   readonly #saving: DelayedTask
   #all: Arrival[] = []
-  /** The ids of downloads that were seen unfinished. Needed because a finished download can be reported more than once. */
+  /**
+   * The ids of downloads that were seen unfinished. Needed because a finished download can be reported more
+   * than once.
+   */
   readonly #running = new Set<string>()
   #isSaved = true
 

@@ -8,7 +8,10 @@ import { networkChecks } from '../network/reach/network-checks.ts'
 import { type ReachabilityStatus, reachabilityView } from '../network/reach/reachability-view.ts'
 import { brieflyCached } from '../timing/briefly-cached.ts'
 
-/** How long the addresses and reachability are cached: querying the OS for addresses takes twenty times as long as the rest of `status`. */
+/**
+ * How long the addresses and reachability are cached: querying the OS for addresses takes twenty times as
+ * long as the rest of `status`.
+ */
 const ADDRESS_CACHE_MS = 100
 
 /** Supplies one feature's fields for the `stats` and `status` responses. */

@@ -17,10 +17,15 @@ import { HIDDEN_LIST_TERMINAL_ID } from '../network/search/listed-rows.ts'
 
 const SEARCH_MS = 10_000
 const FOLDER_SEARCH_MS = 3_000
-/** The maximum number of words in the query. The most selective words of a name suffice, and queries are limited in size. */
+/**
+ * The maximum number of words in the query. The most selective words of a name suffice, and queries are
+ * limited in size.
+ */
 const MAX_WORDS = 6
 const MAX_LISTED = 10
-/** The maximum number of result pages, of SEARCH_MS each, after which a name counts as too common to look up. */
+/**
+ * The maximum number of result pages, of SEARCH_MS each, after which a name counts as too common to look up.
+ */
 const MAX_PAGES = 3
 
 export interface FileNameMatches {
@@ -29,13 +34,17 @@ export interface FileNameMatches {
   gaps: Gap[]
   /** Whether the search also matched entries that contain the name's words but do not have that name. */
   hasOthers?: boolean
-  /** Whether a subfolder of a differently named share has the name. Subfolders have no entries, so `files` omits them. */
+  /**
+   * Whether a subfolder of a differently named share has the name. Subfolders have no entries, so `files`
+   * omits them.
+   */
   hasSubfolders?: boolean
 }
 
 /**
- * Finds the distinct files that have the given name or whose path ends in it, reachable files first. Matching ignores case unless
- * there is an exact match. The numbered result rows of the last search are left unchanged.
+ * Finds the distinct files that have the given name or whose path ends in it, reachable files first. Matching
+ * ignores case unless there is an exact match. The numbered result rows of the last search are left
+ * unchanged.
  */
 export async function findFilesByName(
   node: Pick<GuestApi, 'search' | 'entriesOf'>,
@@ -92,8 +101,8 @@ export async function findFilesByName(
 }
 
 /**
- * Returns the folders that a search for the name shows as single results. The numbered result rows of the last search are left
- * unchanged.
+ * Returns the folders that a search for the name shows as single results. The numbered result rows of the
+ * last search are left unchanged.
  */
 export async function foldersMatching(
   search: GuestApi['search'],
@@ -114,8 +123,8 @@ function hasMore(gaps: readonly Gap[]): boolean {
 }
 
 /**
- * Builds the query for a name. Without its extension or slashes, a name may resemble a secret, which a search rejects, so such
- * words are lowercased or dropped.
+ * Builds the query for a name. Without its extension or slashes, a name may resemble a secret, which a search
+ * rejects, so such words are lowercased or dropped.
  */
 function queryFor(name: string): string {
   const isRefused = (query: string): boolean => ['code', 'fragment'].includes(parseQueryOrTarget(query).kind)

@@ -1,6 +1,6 @@
 /**
- * Fetches files for preview only. The files are buffered in a private folder, never listed or served, and deleted after their
- * last reader closes.
+ * Fetches files for preview only. The files are buffered in a private folder, never listed or served, and
+ * deleted after their last reader closes.
  */
 import { sep } from 'node:path'
 import { isAudio } from '../../base/hit-folders.ts'
@@ -10,11 +10,14 @@ import type { DownloadTarget } from './download/download-record.ts'
 import type { Downloads } from './download/downloads.ts'
 import { readSparsely, type SparseReadPorts } from './listings/sparse-reads.ts'
 
-/** How long a previewed file stays buffered after its last reader closes, in ms. A media player reconnects when it seeks. */
+/**
+ * How long a previewed file stays buffered after its last reader closes, in ms. A media player reconnects
+ * when it seeks.
+ */
 const LINGER_MS = 10_000
 /**
- * A browser closes its request while playback is paused, so the buffers of the latest audio tracks (previous, current and next)
- * are retained longer.
+ * A browser closes its request while playback is paused, so the buffers of the latest audio tracks (previous,
+ * current and next) are retained longer.
  */
 const TRACK_LINGER_MS = 60 * 60_000
 const LINGERING_TRACKS = 3
@@ -53,7 +56,10 @@ export class Previews {
     await this.#deleteAllBuffers()
   }
 
-  /** Opens a file for preview, reusing the user's own download of it if one exists. @throws the same errors as `Downloads.read` */
+  /**
+   * Opens a file for preview, reusing the user's own download of it if one exists.
+   * @throws the same errors as `Downloads.read`
+   */
   async read(target: DownloadTarget, options: ReadOptions): Promise<BlockReader> {
     const { downloads, folder } = this.#ports
     using opening = new DisposableStack()
@@ -73,7 +79,10 @@ export class Previews {
     }
   }
 
-  /** Fetches only the blocks that are read, unless the file is already being fetched. @throws the same errors as `read` */
+  /**
+   * Fetches only the blocks that are read, unless the file is already being fetched.
+   * @throws the same errors as `read`
+   */
   async readSparsely(target: DownloadTarget, options: ReadOptions): Promise<BlockReader> {
     const download = (): Promise<BlockReader> => this.read(target, options)
     if (this.#uses.has(target.cid) || (await this.#readableDownload(target.cid)) !== undefined)

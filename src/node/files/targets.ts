@@ -1,5 +1,6 @@
 /**
- * Resolves user input (a row number, cid, link, path or peer name) to content or a peer, and creates links to content.
+ * Resolves user input (a row number, cid, link, path or peer name) to content or a peer, and creates links to
+ * content.
  */
 
 import { isAbsolute } from 'node:path'
@@ -82,7 +83,9 @@ export interface TargetPorts {
   searchRows?: GuestApi['search']
   /** Files and folders that this node shares. */
   own: BlockSource
-  /** Returns the PeerId at the end of a multiaddr, if any. Throws NodeError if the text is not a multiaddr. */
+  /**
+   * Returns the PeerId at the end of a multiaddr, if any. Throws NodeError if the text is not a multiaddr.
+   */
   peerOf(address: string): PeerKey | undefined
 }
 
@@ -90,8 +93,8 @@ export interface ResolveOptions extends Partial<AskOptions> {
   /** The numbered result rows to use instead of the owner's: an account's rows, or a snapshot. */
   rows?: ListedRows
   /**
-   * For each unresponsive peer, the longest timeout that has expired, in ms. Calls that share this map do not wait that long for
-   * the same peer again.
+   * For each unresponsive peer, the longest timeout that has expired, in ms. Calls that share this map do not
+   * wait that long for the same peer again.
    */
   unanswered?: Map<PeerKey, number>
   /** Requires a name to match a folder of exactly one other node. */
@@ -101,11 +104,14 @@ export interface ResolveOptions extends Partial<AskOptions> {
   /** Disables the search by name. */
   isKnownOnly?: boolean
   /**
-   * Searches for the name of a bare cid if no cached catalog has the cid. The search reveals the cid, as the download would
-   * anyway.
+   * Searches for the name of a bare cid if no cached catalog has the cid. The search reveals the cid, as the
+   * download would anyway.
    */
   findsName?: boolean
-  /** If the peer of a `PEER/PATH` is unreachable, returns a target with the remote path but no cid, instead of throwing. */
+  /**
+   * If the peer of a `PEER/PATH` is unreachable, returns a target with the remote path but no cid, instead of
+   * throwing.
+   */
   mayWait?: boolean
   /** Rejects the number of a result row that the search did not show. */
   ifShown?: boolean | undefined
@@ -118,11 +124,16 @@ export interface ResolvedTarget extends DownloadTarget {
   gaps?: Gap[] | undefined
   /** The target was found by name, and subfolders of other shares have that name too. */
   hasNamesakes?: true
-  /** The peer `from` has just listed this content at `place`. Anything else about an owner is only a claim. */
+  /**
+   * The peer `from` has just listed this content at `place`. Anything else about an owner is only a claim.
+   */
   isListed?: true
 }
 
-/** @throws NodeError `bad-input` for text that is never a valid target: an invitation, part of a link, or several links */
+/**
+ * @throws NodeError `bad-input` for text that is never a valid target: an invitation, part of a link, or
+ * several links
+ */
 export function parseTargetOrThrow(text: string): Typed {
   if (typeof text !== 'string') throw badInputError('target', 'target must be text, such as a link or a code')
   const target = parseTarget(text)
@@ -132,7 +143,10 @@ export function parseTargetOrThrow(text: string): Typed {
   return target
 }
 
-/** Returns a placeholder target without a cid for an unreachable peer. @throws `error`, unless the download may wait for the peer */
+/**
+ * Returns a placeholder target without a cid for an unreachable peer.
+ * @throws `error`, unless the download may wait for the peer
+ */
 function unresolvedTarget(
   peer: PeerKey,
   typed: string,
@@ -181,7 +195,10 @@ export class Targets {
     return { ...view, ...(unavailable && { unavailable }) }
   }
 
-  /** Whether this node shares the content with a limited audience, or obtained it from a peer's restricted share. */
+  /**
+   * Whether this node shares the content with a limited audience, or obtained it from a peer's restricted
+   * share.
+   */
   async #isRestricted(cid: string, target: string): Promise<boolean> {
     const { own, self, shares, downloads, finder } = this.#ports
     const file = await own.find(cid, self)
@@ -204,7 +221,10 @@ export class Targets {
     return links.nickname(peer) ?? members?.nickname(peer) ?? catalog.nickname(peer)
   }
 
-  /** Resolves a row number, cid, link, `PEER/PATH` or name to a target with all known metadata. @throws NodeError */
+  /**
+   * Resolves a row number, cid, link, `PEER/PATH` or name to a target with all known metadata.
+   * @throws NodeError
+   */
   async resolve(text: string, options: ResolveOptions = {}): Promise<ResolvedTarget> {
     const { listed, ...target } = await this.#resolve(text, options)
     if (options.findsName && target.name === undefined && !target.restricted)
@@ -228,7 +248,8 @@ export class Targets {
   }
 
   /**
-   * Resolves a folder of a share, which a link or a saved copy names by its id, as if the user had typed its current path.
+   * Resolves a folder of a share, which a link or a saved copy names by its id, as if the user had typed its
+   * current path.
    *
    * @param shareName - the share's name when it was last seen
    * @throws NodeError `not-found` or `unreachable`; ListUnsupportedError
@@ -304,7 +325,10 @@ export class Targets {
     }
   }
 
-  /** Resolves a row or a name as if the user had typed its `PEER/PATH`. Undefined unless it is known to be a folder of a peer. */
+  /**
+   * Resolves a row or a name as if the user had typed its `PEER/PATH`. Undefined unless it is known to be a
+   * folder of a peer.
+   */
   async #resolveShownFolder(
     shown: DownloadTarget,
     options: ResolveOptions,
@@ -313,7 +337,8 @@ export class Targets {
     const { cid, name = cid, restricted, from, listedAt: path = name } = shown
     const entries = this.entriesOf(cid)
     const isFolder = entries.some(({ mime }) => mime === FOLDER_MIME)
-    // Restricted hits and listings leave no entries, so a share's root may be a folder unless it is a raw leaf.
+    // Restricted hits and listings leave no entries, so a share's root may be a folder unless it is a raw
+    // leaf.
     const mayBeFolder = entries.length === 0 && !path.includes('/') && parseCid(cid).codec !== 'raw'
     if (from === undefined || !(isFolder || mayBeFolder)) return undefined
 
@@ -345,7 +370,10 @@ export class Targets {
     return undefined
   }
 
-  /** Resolves a target to a peer and a path in that peer's file list. The path is empty if the target names only the peer. */
+  /**
+   * Resolves a target to a peer and a path in that peer's file list. The path is empty if the target names
+   * only the peer.
+   */
   async resolvePeerPath(text: string, options: ResolveOptions): Promise<{ peer: PeerKey; path: string }> {
     if (this.#peersNamed(text).length > 0) return { peer: this.resolvePeer(text), path: '' }
     const typed = parseTargetOrThrow(text)
@@ -427,7 +455,10 @@ export class Targets {
     return { ...target, from: peer, isListed: true }
   }
 
-  /** Resolves a path from an offline member's stored catalog. The member is queried again when it is back online. */
+  /**
+   * Resolves a path from an offline member's stored catalog. The member is queried again when it is back
+   * online.
+   */
   async #resolveFromMemberCatalog(
     peer: PeerKey,
     path: string
@@ -439,7 +470,10 @@ export class Targets {
     return { cid, name, from: peer, listed: path, place: { peer, path, isFolder: folder !== undefined } }
   }
 
-  /** Resolves text as `NICKNAME/PATH` if that peer has the path, and otherwise as the name or path suffix of any peer's file. */
+  /**
+   * Resolves text as `NICKNAME/PATH` if that peer has the path, and otherwise as the name or path suffix of
+   * any peer's file.
+   */
   async #resolveName(
     { text, peer, path }: Typed & { kind: 'words' },
     options: ResolveOptions
@@ -512,9 +546,10 @@ export class Targets {
   }
 
   /**
-   * Queries the providers of restricted shares for a cid that would otherwise be flooded. Matching providers only become its
-   * first sources: if a mere claim marked the cid as restricted, any peer could isolate a public download from the network. The
-   * name that they report is ignored, because a later query would reveal it.
+   * Queries the providers of restricted shares for a cid that would otherwise be flooded. Matching providers
+   * only become its first sources: if a mere claim marked the cid as restricted, any peer could isolate a
+   * public download from the network. The name that they report is ignored, because a later query would
+   * reveal it.
    */
   async #locateRestricted(cid: string): Promise<void> {
     const { finder, own, self } = this.#ports
@@ -547,7 +582,10 @@ export class Targets {
     if (restricted && peers.length > 0) await this.#ports.finder.restricted?.cids.add(peers, [{ cid, name }])
   }
 
-  /** Returns the PeerId in an address, or undefined if the address is invalid, e.g. because the share link was truncated. */
+  /**
+   * Returns the PeerId in an address, or undefined if the address is invalid, e.g. because the share link was
+   * truncated.
+   */
   #peerAt(address: string): PeerKey | undefined {
     try {
       return this.#ports.peerOf(address)
@@ -572,8 +610,8 @@ export class Targets {
   }
 
   /**
-   * Returns the peers that match a name. Online peers take precedence, so that a stale catalog entry cannot make their names
-   * ambiguous.
+   * Returns the peers that match a name. Online peers take precedence, so that a stale catalog entry cannot
+   * make their names ambiguous.
    */
   #peersNamed(text: string): PeerKey[] {
     const { host, catalog } = this.#ports

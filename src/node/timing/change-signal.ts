@@ -5,7 +5,9 @@ export class ChangeSignal {
   readonly #waiting = new Set<() => void>()
   #count = 0
 
-  /** The number of changes so far. Read the count before reading the state, and pass it to `waitForChange`. */
+  /**
+   * The number of changes so far. Read the count before reading the state, and pass it to `waitForChange`.
+   */
   get count(): number {
     return this.#count
   }

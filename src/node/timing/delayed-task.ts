@@ -1,5 +1,6 @@
 /**
- * A delayed task that coalesces triggers: the first trigger starts a timer, and later ones share the same run.
+ * A delayed task that coalesces triggers: the first trigger starts a timer, and later ones share the same
+ * run.
  */
 import type { Clock, Timers } from '../../base/ports.ts'
 
@@ -17,7 +18,10 @@ export class DelayedTask {
     this.#onError = onError
   }
 
-  /** Schedules the task to run within `delayMs`, unless an earlier run is already scheduled. A run in progress does not count. */
+  /**
+   * Schedules the task to run within `delayMs`, unless an earlier run is already scheduled. A run in progress
+   * does not count.
+   */
   scheduleWithin(delayMs: number): void {
     const dueAt = this.#timers.uptime() + delayMs
     if (dueAt >= this.#dueAt) return

@@ -3,7 +3,8 @@
  */
 
 /**
- * Calls `work` for every item, `count` at a time. After a call throws, no new calls start, and running calls are awaited.
+ * Calls `work` for every item, `count` at a time. After a call throws, no new calls start, and running calls
+ * are awaited.
  *
  * @throws the first error that `work` threw
  */

@@ -32,7 +32,10 @@ export class OnDemandInterval {
     this.#suspend()
   }
 
-  /** Runs the task within one interval, and then until no work is left. Does nothing before `start` or after `stop`. */
+  /**
+   * Runs the task within one interval, and then until no work is left. Does nothing before `start` or after
+   * `stop`.
+   */
   wake(): void {
     if (!this.#isStarted) return
 

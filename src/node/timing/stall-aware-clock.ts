@@ -1,6 +1,6 @@
 /**
- * A clock for peer timeouts that excludes the time during which this process was stalled. Otherwise a long GC pause or a busy
- * machine would make every queried peer appear unresponsive.
+ * A clock for peer timeouts that excludes the time during which this process was stalled. Otherwise a long GC
+ * pause or a busy machine would make every queried peer appear unresponsive.
  */
 import type { Clock } from '../../base/ports.ts'
 

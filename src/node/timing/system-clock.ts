@@ -4,8 +4,8 @@
 import type { Clock, PartialClock, TimerOptions, Timers } from '../../base/ports.ts'
 
 /**
- * The smallest amount by which a supplied clock must advance faster than real time to count as a jump, in ms. Smaller amounts are
- * rounding errors.
+ * The smallest amount by which a supplied clock must advance faster than real time to count as a jump, in ms.
+ * Smaller amounts are rounding errors.
  */
 const MIN_JUMP_MS = 20
 
@@ -25,7 +25,10 @@ const systemTimers: Timers = {
 
 export const systemClock: Clock = completeClock({ now: () => Date.now(), timers: systemTimers })
 
-/** Fills in a partial clock. A clock without timers gets the system timers, and its `now` also serves as `steadyNow`. */
+/**
+ * Fills in a partial clock. A clock without timers gets the system timers, and its `now` also serves as
+ * `steadyNow`.
+ */
 export function completeClock(given: PartialClock): Clock {
   const { timers } = given
   const now = (): number => given.now()
@@ -33,7 +36,10 @@ export function completeClock(given: PartialClock): Clock {
   return { now, steadyNow: () => Math.floor(performance.timeOrigin + timers.uptime()), timers }
 }
 
-/** Returns the clock for a node. A supplied clock sets the date and can speed up time, but only an `exclusive` one can stop time. */
+/**
+ * Returns the clock for a node. A supplied clock sets the date and can speed up time, but only an `exclusive`
+ * one can stop time.
+ */
 export function nodeClock(given: PartialClock | undefined): Clock {
   if (given === undefined) return systemClock
   if (given.exclusive === true) return completeClock(given)

@@ -4,7 +4,10 @@ export interface TimeLimit extends Disposable {
   readonly signal: AbortSignal
 }
 
-/** Creates a signal that aborts when one of `signals` does, or after `ms`. Dispose of the result when the work has ended. */
+/**
+ * Creates a signal that aborts when one of `signals` does, or after `ms`. Dispose of the result when the work
+ * has ended.
+ */
 export function timeLimit(clock: Clock, ms: number, ...signals: AbortSignal[]): TimeLimit {
   const limit = new AbortController()
   const onTimeout = (): void => limit.abort(new DOMException(`timed out after ${ms} ms`, 'TimeoutError'))

@@ -1,7 +1,10 @@
 import type { Clock } from '../../base/ports.ts'
 import { disposableTimer } from './timers.ts'
 
-/** Yields `items`, plus an `undefined` flush mark at most `ms` after each item. Items that arrive within that time share one mark. */
+/**
+ * Yields `items`, plus an `undefined` flush mark at most `ms` after each item. Items that arrive within that
+ * time share one mark.
+ */
 export async function* withFlushMarks<Item>(
   items: AsyncIterable<Item>,
   clock: Clock,

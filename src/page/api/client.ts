@@ -1,5 +1,6 @@
 /**
- * The client for the node's HTTP API. The session token is kept in local storage and sent in a request header, never in a URL.
+ * The client for the node's HTTP API. The session token is kept in local storage and sent in a request
+ * header, never in a URL.
  */
 
 import { computed, signal } from '@preact/signals'
@@ -28,17 +29,19 @@ const LONG_LIVED_STREAMS: ReadonlySet<string> = new Set([
   'POST /group/room'
 ])
 /**
- * The limit on long-lived streams. All tabs share six connections per host; one carries the events, and one stays free for
- * requests.
+ * The limit on long-lived streams. All tabs share six connections per host; one carries the events, and one
+ * stays free for requests.
  */
 const MAX_LONG_LIVED_STREAMS = 4
-/** How long this browser tab waits for another tab to report that it already uses a connection slot, in ms. */
+/**
+ * How long this browser tab waits for another tab to report that it already uses a connection slot, in ms.
+ */
 const SLOT_CLAIM_MS = 300
 /** How long stream events may be processed before yielding to the browser, in ms. */
 const TIME_SLICE_MS = 10
 /**
- * The node writes to every stream at least every 15 s. After this much silence the connection is dead, e.g. after the computer
- * slept.
+ * The node writes to every stream at least every 15 s. After this much silence the connection is dead, e.g.
+ * after the computer slept.
  */
 const IDLE_TIMEOUT_MS = 40_000
 
@@ -81,8 +84,8 @@ type Call<Name extends OperationName> = OperationInput<Name> & Options
 type AnyCall = UrlParts & Options & { body?: unknown }
 
 /**
- * Returns a key for storage, locks or channels that is unique to this node, because several nodes behind one proxy may share an
- * origin.
+ * Returns a key for storage, locks or channels that is unique to this node, because several nodes behind one
+ * proxy may share an origin.
  */
 export function storageKey(name: string): string {
   return `p2pnode-${name}${BASE_URL.pathname === '/' ? '' : BASE_URL.pathname}`
@@ -178,7 +181,10 @@ async function reserveConnection(signal: AbortSignal): Promise<void> {
   throw new ApiError('too-many-streams', '')
 }
 
-/** Throws a network failure as an `offline` error. Browsers' own messages vary, and are not in the web interface's language. */
+/**
+ * Throws a network failure as an `offline` error. Browsers' own messages vary, and are not in the web
+ * interface's language.
+ */
 function asOffline(error: unknown, signal: AbortSignal | undefined): never {
   if (signal?.aborted) throw error
   console.debug('the node did not respond', error)
@@ -191,8 +197,8 @@ export function authorizationHeader(): string {
 }
 
 /**
- * Returns a URL with an access ticket for one file, which an image or media element can load. Loading it neither stores nor
- * shares the file.
+ * Returns a URL with an access ticket for one file, which an image or media element can load. Loading it
+ * neither stores nor shares the file.
  */
 export async function requestPreviewUrl(target: string, signal?: AbortSignal): Promise<string> {
   const { path } = await callApi('POST /tickets', { body: { target }, signal })
@@ -222,7 +228,10 @@ export async function logout(): Promise<void> {
   sessionState.value = 'closed'
 }
 
-/** Sends a request and returns the raw response. Use it for responses that are neither JSON nor a file. @throws as `callApi` */
+/**
+ * Sends a request and returns the raw response. Use it for responses that are neither JSON nor a file.
+ * @throws as `callApi`
+ */
 export async function fetchApi(
   name: OperationName,
   { body, signal, headers, ...parts }: AnyCall = {}
@@ -247,7 +256,10 @@ export async function fetchApi(
   throw parseApiError(response.status, await response.text())
 }
 
-/** Parses the error in a response body. A proxy sends its own errors as HTML, so those are classified by status. */
+/**
+ * Parses the error in a response body. A proxy sends its own errors as HTML, so those are classified by
+ * status.
+ */
 export function parseApiError(status: number, body: string): ApiError {
   try {
     const { code = 'unexpected', message = `HTTP ${status}`, field, reason } = JSON.parse(body)

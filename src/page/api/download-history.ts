@@ -1,6 +1,6 @@
 /**
- * Remembers when this browser tab saw downloads start and finish, to update rows that were listed earlier. Clearing the download
- * list does not affect it. Pure.
+ * Remembers when this browser tab saw downloads start and finish, to update rows that were listed earlier.
+ * Clearing the download list does not affect it. Pure.
  */
 import { folderOf, remoteFolderPath } from '../../base/hit-folders.ts'
 import type { Download } from '../../node/api/api.ts'
@@ -15,7 +15,10 @@ interface ListedRow {
 
 export class DownloadHistory {
   readonly #startTimes = new Map<string, number>()
-  /** For each target of a finished download, the time before which a row must have been listed to be covered by it. */
+  /**
+   * For each target of a finished download, the time before which a row must have been listed to be covered
+   * by it.
+   */
   readonly #coveredUntil = new Map<string, number>()
 
   recordStart({ id }: Download, now: number): void {

@@ -1,5 +1,6 @@
 /**
- * The node's group folders, recently arrived files and transfer offers. All are empty for roles other than admin.
+ * The node's group folders, recently arrived files and transfer offers. All are empty for roles other than
+ * admin.
  */
 import { computed, effect, type Signal, signal } from '@preact/signals'
 import type { Arrival, Follow, OfferList } from '../../node/api/api.ts'
@@ -35,8 +36,8 @@ export const showsGroupFolders = computed(
 )
 
 /**
- * The browse location and display name of each member's subfolder of a group folder, by local path. The name is `FOLDER` for this
- * node's subfolder, and `FOLDER · MEMBER` for the others.
+ * The browse location and display name of each member's subfolder of a group folder, by local path. The name
+ * is `FOLDER` for this node's subfolder, and `FOLDER · MEMBER` for the others.
  */
 export const groupSubfolders = computed(() => {
   const found = new Map<string | null | undefined, { place: string; name: string }>()
@@ -90,7 +91,8 @@ function readAfter(changes: Signal<number>, read: () => Promise<void>): void {
     isReading = true
     while (seen !== changes.peek()) {
       seen = changes.peek()
-      // Errors are only logged, because a lost connection is shown elsewhere, and reconnecting triggers another read.
+      // Errors are only logged, because a lost connection is shown elsewhere, and reconnecting triggers
+      // another read.
       await read().catch(error => console.debug('a list could not be read', error))
       await new Promise(resolve => setTimeout(resolve, REFRESH_MS))
     }

@@ -1,5 +1,6 @@
 /**
- * The current state of the node, kept up to date by one event stream, which all visible tabs share. Only running uploads are polled.
+ * The current state of the node, kept up to date by one event stream, which all visible tabs share. Only
+ * running uploads are polled.
  */
 
 import { batch, computed, effect, signal } from '@preact/signals'
@@ -31,7 +32,10 @@ const EVENT_BATCH_MS = 100
 const UPLOAD_POLL_MS = 1_000
 /** The minimum interval between refreshes of the status and the peer list, in ms. */
 const NETWORK_REFRESH_MS = 5_000
-/** How long this browser tab waits for another tab to report that it already reads the node's event stream, in ms. */
+/**
+ * How long this browser tab waits for another tab to report that it already reads the node's event stream, in
+ * ms.
+ */
 const CLAIM_MS = 100
 /** The maximum number of nicknames remembered for peers that go offline. */
 const MAX_NAMES = 2_000
@@ -58,7 +62,10 @@ export const hiddenDevices = computed(
     )
 )
 export const shares = signal<readonly Share[]>([])
-/** The downloads by id. The map is mutated in place, so that the cost of an event does not grow with the number of downloads. */
+/**
+ * The downloads by id. The map is mutated in place, so that the cost of an event does not grow with the
+ * number of downloads.
+ */
 const downloadIndex = signal({ byId: new Map<string, Download>() })
 /** For an administrator, includes the cleared downloads, which can still be opened and followed. */
 export const allDownloads = computed<readonly Download[]>(() =>
@@ -119,7 +126,8 @@ effect(() => {
   for (const peerId of lastNames.keys()) if (lastNames.size > MAX_NAMES) lastNames.delete(peerId)
 })
 
-// Reloads the members whenever the status is replaced, which happens when the group or the peers have changed.
+// Reloads the members whenever the status is replaced, which happens when the group or the peers have
+// changed.
 effect(() => {
   const set = latestResponseSetter()
   if (status.value?.group?.isRemoved !== false) return set(members, [])
@@ -148,7 +156,8 @@ export async function trackNodeState(): Promise<void> {
       isHidden = true
       controller.abort()
     }
-    // A hidden tab closes its stream, because browsers open only six connections to a host, for all tabs together.
+    // A hidden tab closes its stream, because browsers open only six connections to a host, for all tabs
+    // together.
     document.addEventListener('visibilitychange', () => document.hidden && leave(), { signal })
     const read = async (): Promise<void> => {
       await refreshState()
@@ -203,7 +212,8 @@ async function inOneTab(
 
 /** Reads the event stream, resuming where the previous stream ended. */
 async function listen(signal: AbortSignal, wasHidden: boolean, onOpen: () => void): Promise<void> {
-  // A saved search may have matched while the tab was hidden, before any event gave the tab an id to resume from.
+  // A saved search may have matched while the tab was hidden, before any event gave the tab an id to resume
+  // from.
   const isReplay = lastId === undefined && wasHidden
   const since = isReplay ? 0 : lastId
   const headers: Record<string, string> = since === undefined ? {} : { 'last-event-id': `${since}` }
@@ -214,7 +224,10 @@ async function listen(signal: AbortSignal, wasHidden: boolean, onOpen: () => voi
   }
 }
 
-/** Applies an API response, and then reapplies the node's events that arrived during the request, because they may be newer. */
+/**
+ * Applies an API response, and then reapplies the node's events that arrived during the request, because they
+ * may be newer.
+ */
 async function applyResponse<Response>(
   request: Promise<Response>,
   apply: (response: Response) => void
@@ -306,7 +319,10 @@ function updateState(event: NodeEvent): void {
       : withItem(follows.value, event.follow)
 }
 
-/** Schedules a throttled refresh of the status and peers, because in a large network peers join or change their shares constantly. */
+/**
+ * Schedules a throttled refresh of the status and peers, because in a large network peers join or change
+ * their shares constantly.
+ */
 function refreshNetworkSoon(): void {
   if (networkTimer !== undefined) return
   networkTimer = setTimeout(
@@ -336,7 +352,10 @@ async function refreshNetwork(): Promise<void> {
   )
 }
 
-/** Polls the upload list while uploads are active and the browser tab is visible, because no event reports upload progress. */
+/**
+ * Polls the upload list while uploads are active and the browser tab is visible, because no event reports
+ * upload progress.
+ */
 function watchUploads(begins = false): void {
   const isSending = begins || uploads.value.some(({ state }) => state === 'sending' || state === 'waiting')
   if (!isSending || uploadPollTimer !== undefined) return
@@ -363,7 +382,10 @@ const sharedNicknames = computed(() => {
   return new Set([...byName].flatMap(([nickname, all]) => (all.length > 1 ? [nickname] : [])))
 })
 
-/** Returns a peer's nickname. The last four characters of its id follow if another peer has that nickname, or stand alone if it has none. */
+/**
+ * Returns a peer's nickname. The last four characters of its id follow if another peer has that nickname, or
+ * stand alone if it has none.
+ */
 export function peerDisplayName({
   peerId,
   nickname
@@ -395,7 +417,10 @@ export function isOnline(peer: string): boolean {
   return peer === status.value?.peerId || peers.value.some(({ peerId }) => peerId === peer)
 }
 
-/** On the founder's node, sets whether the group connects over the Internet. On any other, gives or refuses consent to that. */
+/**
+ * On the founder's node, sets whether the group connects over the Internet. On any other, gives or refuses
+ * consent to that.
+ */
 export async function setGroupInternetAccess(on: boolean): Promise<void> {
   await callApi('PUT /group/internet', { body: { on } })
   await refreshNetwork()
@@ -409,7 +434,9 @@ export async function download(
   return await applyResponse(callApi('POST /downloads', { body, signal }), upsertRequested)
 }
 
-/** Starts downloading all items with one request, which the node completes even if the browser tab is closed. */
+/**
+ * Starts downloading all items with one request, which the node completes even if the browser tab is closed.
+ */
 export async function downloadAll(items: BatchItem[]): Promise<Batch> {
   const request = callApi('POST /downloads/batch', { body: { items } })
   return await applyResponse(request, ({ downloads }) => downloads.forEach(upsertRequested))
@@ -421,7 +448,10 @@ export async function followFolder(target: string, only?: string[], output?: str
   })
 }
 
-/** Whether the download writes to a followed folder. The node refuses to remove such a download once it has finished. */
+/**
+ * Whether the download writes to a followed folder. The node refuses to remove such a download once it has
+ * finished.
+ */
 export function isInFollowedFolder({ path }: Download): boolean {
   return follows.value.some(follow => follow.path === path)
 }

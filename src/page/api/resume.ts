@@ -1,6 +1,6 @@
 /**
- * Uploads a file from the web interface or a phone's upload page, and resumes after any interruption. Uses XMLHttpRequest,
- * because fetch reports no upload progress.
+ * Uploads a file from the web interface or a phone's upload page, and resumes after any interruption. Uses
+ * XMLHttpRequest, because fetch reports no upload progress.
  */
 
 const STALLED_MS = 20000
@@ -8,7 +8,10 @@ export const MAX_RETRY_DELAY_MS = 4000
 /** The maximum number of consecutive attempts that reach the node but make no progress. */
 const MAX_FUTILE = 5
 
-/** Both methods resolve with null if there is no response. If a response has an `offset`, the upload resumes there. */
+/**
+ * Both methods resolve with null if there is no response. If a response has an `offset`, the upload resumes
+ * there.
+ */
 export interface UploadEndpoint<Result> {
   put(offset: number, rest: RequestParts): Promise<Result | null>
   queryStatus(): Promise<Result | null>
@@ -22,8 +25,8 @@ export interface RequestParts {
 }
 
 /**
- * Uploads `file` and resolves with the final response, or with null after too many attempts without progress. Rejects if the file
- * cannot be read.
+ * Uploads `file` and resolves with the final response, or with null after too many attempts without progress.
+ * Rejects if the file cannot be read.
  */
 export async function sendFile<Result extends { offset?: number }>(
   file: Blob,
@@ -33,8 +36,8 @@ export async function sendFile<Result extends { offset?: number }>(
 ): Promise<Result | null> {
   const { size } = file
   for (let offset = start, futile = 0; futile < MAX_FUTILE; ) {
-    // Check that the file is readable first, because a request fails in the same way for an unreadable file as for a lost
-    // connection.
+    // Check that the file is readable first, because a request fails in the same way for an unreadable file
+    // as for a lost connection.
     await new Response(size > 0 ? file.slice(offset, offset + 1) : file).arrayBuffer()
     const sent = await put(offset, {
       body: offset > 0 ? file.slice(offset) : file,

@@ -1,8 +1,9 @@
 /**
- * Locks shared between the tabs of a browser. Web Locks need a secure context, which plain HTTP from another machine is not.
+ * Locks shared between the tabs of a browser. Web Locks need a secure context, which plain HTTP from another
+ * machine is not.
  *
- * A tab broadcasts its claim, and any tab with an older claim objects. A crashed or hung tab cannot object, so it never blocks
- * other tabs.
+ * A tab broadcasts its claim, and any tab with an older claim objects. A crashed or hung tab cannot object,
+ * so it never blocks other tabs.
  */
 
 /** How often a waiting tab checks that the tab holding the lock still responds, in ms. */
@@ -12,7 +13,8 @@ const PROBE_MS = 2_000
  * Claims a lock until `signal` aborts.
  *
  * @param waitMs - how long other tabs have to object
- * @returns a signal that aborts when the lock is released, or lost to a late objection; undefined if another tab holds it
+ * @returns a signal that aborts when the lock is released, or lost to a late objection; undefined if another
+ * tab holds it
  */
 export async function tryLock(
   name: string,

@@ -9,8 +9,8 @@ interface Options {
   onProgress(fraction: number): void
   onInterrupted(): void
   /**
-   * Awaited before an upload resumes. It may run without a prior `onInterrupted`, because a browser may retry a broken request by
-   * itself.
+   * Awaited before an upload resumes. It may run without a prior `onInterrupted`, because a browser may retry
+   * a broken request by itself.
    */
   beforeResuming: (() => Promise<unknown>) | undefined
 }

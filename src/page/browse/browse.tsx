@@ -1,6 +1,6 @@
 /**
- * The Browse view, which lists the folders of a peer, this node's shares, a finished download, a followed folder or a group
- * folder.
+ * The Browse view, which lists the folders of a peer, this node's shares, a finished download, a followed
+ * folder or a group folder.
  */
 
 import { useEffect, useState } from 'preact/hooks'
@@ -25,7 +25,8 @@ import { DeletionResult, useTrash } from './trash.tsx'
 import { FolderViewer } from './viewer.tsx'
 
 /**
- * A location prefix that only the web interface understands. It resolves to the latest finished download of a followed folder.
+ * A location prefix that only the web interface understands. It resolves to the latest finished download of a
+ * followed folder.
  */
 const FOLLOW = 'follow:'
 

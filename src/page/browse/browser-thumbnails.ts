@@ -1,6 +1,6 @@
 /**
- * Makes thumbnails in the browser, from a JPEG's embedded thumbnail or else from the complete file. Used for formats and
- * providers for which the node returns no thumbnail.
+ * Makes thumbnails in the browser, from a JPEG's embedded thumbnail or else from the complete file. Used for
+ * formats and providers for which the node returns no thumbnail.
  */
 import { EXIF_SEARCH_BYTES, type Exif, readExif } from '../../base/exif.ts'
 import type { ListingItem } from '../../node/api/listing-shapes.ts'
@@ -9,7 +9,9 @@ import { MAX_PICTURE_BYTES } from '../preview/picture-view.tsx'
 
 /** The width and height of a thumbnail, in px. */
 const SIZE = 320
-/** Nodes transfer blocks of this size, so fetching part of a smaller file costs as much as fetching all of it. */
+/**
+ * Nodes transfer blocks of this size, so fetching part of a smaller file costs as much as fetching all of it.
+ */
 const BLOCK_BYTES = 1024 * 1024
 /** For each EXIF orientation, the first four values of the matrix that turns the picture upright. */
 const ORIENTATION_TRANSFORMS: Readonly<Record<number, readonly [number, number, number, number]>> = {
@@ -25,7 +27,8 @@ const ORIENTATION_TRANSFORMS: Readonly<Record<number, readonly [number, number, 
 type Picture = Pick<ListingItem, 'mime' | 'size'> & { target: string }
 
 /**
- * Makes a JPEG thumbnail of a picture. Returns undefined if the file is too large and has no embedded thumbnail.
+ * Makes a JPEG thumbnail of a picture. Returns undefined if the file is too large and has no embedded
+ * thumbnail.
  * @throws if the file cannot be fetched or decoded, or `signal` aborts
  */
 export async function makeThumbnail(
@@ -43,7 +46,9 @@ export async function makeThumbnail(
   return await downscale(new Blob([bytes], { type: mime }))
 }
 
-/** Extracts the embedded thumbnail, reading only the start of the file. Undefined if there is no usable one. */
+/**
+ * Extracts the embedded thumbnail, reading only the start of the file. Undefined if there is no usable one.
+ */
 async function fromEmbedded(
   cid: string,
   signal: AbortSignal

@@ -85,7 +85,10 @@ function SelectionActions({
   )
 }
 
-/** Shows actions for the entire folder, which are hidden while a filter is set. @param matches - the number of filter matches */
+/**
+ * Shows actions for the entire folder, which are hidden while a filter is set.
+ * @param matches - the number of filter matches
+ */
 function FolderActions({
   place,
   path,

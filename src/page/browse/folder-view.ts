@@ -9,7 +9,10 @@ import type { SortOrder } from '../list/sort-menu.tsx'
 import { routeParameters } from '../ui/routes.ts'
 import { GROUP_FOLDER_PREFIX } from './group-folder.tsx'
 
-/** The delay before a changed folder is listed again, in ms. The node caches a listing for at least two seconds. */
+/**
+ * The delay before a changed folder is listed again, in ms. The node caches a listing for at least two
+ * seconds.
+ */
 const REFRESH_MS = 2_500
 /** The polling interval for a peer's restricted folder, in ms, because no event reports its changes. */
 const RESTRICTED_REFRESH_MS = 15_000
@@ -24,7 +27,9 @@ export interface FolderView {
   query: ListingRequest
   pager: Pager
   listing: Listing | undefined
-  /** The latest listing in any order, so that the controls stay mounted and focused while another order loads. */
+  /**
+   * The latest listing in any order, so that the controls stay mounted and focused while another order loads.
+   */
   folder: Listing | undefined
   errorCode: string | undefined
   order: SortOrder
@@ -38,7 +43,8 @@ export function useFolderView(at: string, location: FolderLocation): FolderView 
   const { place, path } = location
   const params = routeParameters.value
   const isGroupRoot = place.startsWith(GROUP_FOLDER_PREFIX) && path === ''
-  // The first listing with files selects list or grid, so that the layout does not change while the user is viewing it.
+  // The first listing with files selects list or grid, so that the layout does not change while the user is
+  // viewing it.
   const [suitsGrid, setSuitsGrid] = useState<boolean>()
   const isChosen = params.view === 'pictures' || params.view === 'list'
   const isAlbum = isGroupRoot && (isChosen ? params.view === 'pictures' : suitsGrid !== false)
@@ -87,7 +93,10 @@ export function useFolderView(at: string, location: FolderLocation): FolderView 
   }
 }
 
-/** Lists the folder again during a scan, after downloads from the peer, and after the shares, or the files that the peer announces, have changed. */
+/**
+ * Lists the folder again during a scan, after downloads from the peer, and after the shares, or the files
+ * that the peer announces, have changed.
+ */
 function useRefresh(pager: Pager, place: string): void {
   const version =
     place === 'shares'

@@ -1,5 +1,6 @@
 /**
- * Group folder support for the Browse view: a listing that refreshes as files arrive, and controls for adding files.
+ * Group folder support for the Browse view: a listing that refreshes as files arrive, and controls for adding
+ * files.
  */
 import { useEffect, useLayoutEffect, useRef } from 'preact/hooks'
 import type { GroupFolder } from '../../node/api/group-folder-shapes.ts'
@@ -14,8 +15,8 @@ export const GROUP_FOLDER_PREFIX = 'group-folder:'
 const REFRESH_MS = 700
 
 /**
- * Returns the group folder at `place` and keeps its listing current. Undefined while loading, or if `place` is not a group
- * folder.
+ * Returns the group folder at `place` and keeps its listing current. Undefined while loading, or if `place`
+ * is not a group folder.
  */
 export function useGroupFolder(place: string, pager: Pager): GroupFolder | undefined {
   const isGroupFolder = place.startsWith(GROUP_FOLDER_PREFIX)

@@ -91,8 +91,8 @@ export function Tile({ item, href, isSelected, onSelect, onOpen }: Props) {
 }
 
 /**
- * Loads a tile's thumbnail from the node, or else makes it in the browser. Original files are fetched one at a time, so that the
- * first tile does not wait for the others.
+ * Loads a tile's thumbnail from the node, or else makes it in the browser. Original files are fetched one at
+ * a time, so that the first tile does not wait for the others.
  */
 async function thumbnailOf(
   { place, target, mime, size }: FileListRow,

@@ -1,6 +1,6 @@
 /**
- * Tracks the selected rows and the file open in the viewer by path while a folder changes. `revision` increases whenever the
- * folder's listing is refreshed.
+ * Tracks the selected rows and the file open in the viewer by path while a folder changes. `revision`
+ * increases whenever the folder's listing is refreshed.
  */
 
 import { useEffect, useState } from 'preact/hooks'
@@ -13,8 +13,8 @@ import { type RowSelection, type SelectedRows, useSelection } from '../list/sele
 const NEIGHBOURS = 50
 
 /**
- * Returns a selection that is kept in sync with the listing. Rows of expanded subfolders are not in the listing, and are left
- * unchanged.
+ * Returns a selection that is kept in sync with the listing. Rows of expanded subfolders are not in the
+ * listing, and are left unchanged.
  */
 export function useFolderSelection(query: ListingRequest, pager: Pager): RowSelection {
   const selection = useSelection(pager.fetchRows)

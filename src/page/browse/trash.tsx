@@ -57,7 +57,10 @@ export function useTrash(folder: GroupFolder | undefined, onChange: () => void):
   }
 }
 
-/** Deletes the items that this node added. Only files in a group folder have an author, so the button appears only there. */
+/**
+ * Deletes the items that this node added. Only files in a group folder have an author, so the button appears
+ * only there.
+ */
 export function DeleteButton({ trash, items }: { trash: TrashActions; items: readonly ListingItem[] }) {
   const w = albumStrings.value
   const own = items.filter(({ author }) => author !== undefined && author.peerId === status.value?.peerId)

@@ -11,8 +11,8 @@ import { type FileListRow, isPeerLocation } from './rows.ts'
 import { fetchThumbnail, type LoadedThumbnail, runQueued, useThumbnail } from './thumbnails.ts'
 
 /**
- * How long a cached cover picture stays fresh, in ms. Its cache key includes the folder's size, but replacing the picture may not
- * change that size.
+ * How long a cached cover picture stays fresh, in ms. Its cache key includes the folder's size, but replacing
+ * the picture may not change that size.
  */
 const FRESH_MS = 30_000
 const KINDS: Readonly<Record<FolderKind, IconKind>> = {
@@ -42,7 +42,10 @@ export function FolderCover({ folder }: { folder: Folder }) {
   )
 }
 
-/** Loads a folder's cover, from this node's own copy if this node has the folder, which saves a request to the peer. */
+/**
+ * Loads a folder's cover, from this node's own copy if this node has the folder, which saves a request to the
+ * peer.
+ */
 function useCover(
   folder: Folder,
   element: Parameters<typeof useThumbnail>[1]

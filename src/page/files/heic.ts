@@ -14,7 +14,10 @@ export function isHeic(mime: string): boolean {
   return /^image\/hei[cf]$/.test(mime)
 }
 
-/** Whether the browser can decode HEIC. Undefined until the probe has finished; components that called this function then re-render. */
+/**
+ * Whether the browser can decode HEIC. Undefined until the probe has finished; components that called this
+ * function then re-render.
+ */
 export function canDecodeHeic(): boolean | undefined {
   if (!isProbed) {
     isProbed = true

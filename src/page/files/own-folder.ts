@@ -5,8 +5,8 @@ import { allDownloads, shares } from '../api/live.ts'
 import type { FileListRow } from './rows.ts'
 
 /**
- * Returns where a row's `ownFolder` can be listed. Its first segment is the name of a share, or of the directory of a download
- * that is not shared. Undefined if downloads in different directories have that name.
+ * Returns where a row's `ownFolder` can be listed. Its first segment is the name of a share, or of the
+ * directory of a download that is not shared. Undefined if downloads in different directories have that name.
  */
 export function locateOwnFolder(
   ownFolder: string | undefined

@@ -173,7 +173,8 @@ export async function locateItems(
     })
     for (const [i, item] of items.entries())
       if (paths.has(item.path)) found.set(item.path, { item, index: offset + i })
-    // A deletion shifts items into the pages that were already read, so the offset moves back by the same amount.
+    // A deletion shifts items into the pages that were already read, so the offset moves back by the same
+    // amount.
     if (total < known) offset = Math.max(0, offset - (known - total))
     else if (items.length < PAGE_ITEMS) break
     else offset += PAGE_ITEMS

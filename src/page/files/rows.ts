@@ -35,7 +35,10 @@ export interface FileListRow extends ListingItem {
   isUncounted?: boolean | undefined
   /** The other locations that have the whole item. */
   copies?: ReadonlyArray<Pick<FileListRow, 'place' | 'path'>> | undefined
-  /** The holder that a search result names first, and whose parent folder it shows. It need not be the download target. */
+  /**
+   * The holder that a search result names first, and whose parent folder it shows. It need not be the
+   * download target.
+   */
   origin?: (Pick<FileListRow, 'place' | 'path'> & Pick<RowHolder, 'role'>) | undefined
   /** Whether the whole item exists only as a download. */
   isCopy?: boolean | undefined
@@ -56,7 +59,10 @@ export interface FileListRow extends ListingItem {
   /** Whether the row expands to its `matches` instead of its listing. */
   showsMatches?: boolean | undefined
   startsOpen?: boolean | undefined
-  /** How many of a heading's files are missing from its `matches`, for example because another heading lists them. */
+  /**
+   * How many of a heading's files are missing from its `matches`, for example because another heading lists
+   * them.
+   */
   unlistedFiles?: number | undefined
 }
 
@@ -72,7 +78,10 @@ export interface VisibleRow {
   /** The index of this row's top-level ancestor, or of the row itself if it is top-level. */
   index: number
   depth: number
-  /** The row's data. Undefined until its page has loaded. If `lack` is set, this is the folder whose content is incomplete. */
+  /**
+   * The row's data. Undefined until its page has loaded. If `lack` is set, this is the folder whose content
+   * is incomplete.
+   */
   row: FileListRow | undefined
   isOpen?: boolean
   lack?: ExpandedFolder['lack']
@@ -143,7 +152,10 @@ export function withNestedRows(row: FileListRow): FileListRow[] {
   return [row, ...(row.matches ?? []).flatMap(withNestedRows)]
 }
 
-/** Returns the rows that lines stand for. A collapsed heading hides rows of other peers, which its own folder may not contain. */
+/**
+ * Returns the rows that lines stand for. A collapsed heading hides rows of other peers, which its own folder
+ * may not contain.
+ */
 export function rowsOfLines(lines: readonly VisibleRow[]): FileListRow[] {
   const withHidden = (row: FileListRow): FileListRow[] =>
     row.isHeading ? [row, ...(row.matches ?? []).flatMap(withHidden)] : [row]
@@ -201,7 +213,10 @@ export function outermostRows(rows: readonly FileListRow[]): FileListRow[] {
   return rows.filter(row => !isInside(row))
 }
 
-/** Removes rows and their content from a selection. A selected ancestor of a removed row is replaced by its other rows in `shown`. */
+/**
+ * Removes rows and their content from a selection. A selected ancestor of a removed row is replaced by its
+ * other rows in `shown`.
+ */
 export function withoutRows(
   selected: readonly FileListRow[],
   removed: readonly FileListRow[],
@@ -218,8 +233,8 @@ export function withoutRows(
 }
 
 /**
- * Returns the folders that must be listed before calling `withoutRows`, which would otherwise replace a selected folder with only
- * part of its content.
+ * Returns the folders that must be listed before calling `withoutRows`, which would otherwise replace a
+ * selected folder with only part of its content.
  */
 export function foldersToListBeforeDeselect(
   selected: readonly FileListRow[],

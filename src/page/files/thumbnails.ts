@@ -11,8 +11,8 @@ import { fetchApi } from '../api/client.ts'
 /** The maximum number of cached thumbnails, about 15 KB each. */
 const MAX_CACHED = 600
 /**
- * Limits on concurrent fetches, in total and per location. They leave some of the browser's six connections for other requests,
- * and stop one slow peer from using every slot.
+ * Limits on concurrent fetches, in total and per location. They leave some of the browser's six connections
+ * for other requests, and stop one slow peer from using every slot.
  */
 const MAX_FETCHES = 3
 const MAX_FETCHES_PER_LOCATION = 2
@@ -43,8 +43,8 @@ const observer = new IntersectionObserver(entries => {
 })
 
 /**
- * Returns a key that changes with the file's content. The target alone is not enough, because it stays the same when a local file
- * changes.
+ * Returns a key that changes with the file's content. The target alone is not enough, because it stays the
+ * same when a local file changes.
  */
 export function versionKey({ target, size, modified, version }: Versioned): string {
   return `${size} ${modified} ${version} ${target}`
@@ -60,7 +60,10 @@ export async function fetchThumbnail(query: ThumbnailQuery, signal: AbortSignal)
   }
 }
 
-/** Runs `work` with limited concurrency, in call order. @param max - the limit on concurrent fetches for `place` */
+/**
+ * Runs `work` with limited concurrency, in call order.
+ * @param max - the limit on concurrent fetches for `place`
+ */
 export async function runQueued<T>(
   place: string,
   signal: AbortSignal,

@@ -1,5 +1,6 @@
 /**
- * A dialog for connecting to a node in another network: shows this node's address, and accepts the other node's.
+ * A dialog for connecting to a node in another network: shows this node's address, and accepts the other
+ * node's.
  */
 
 import { useState } from 'preact/hooks'

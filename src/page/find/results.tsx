@@ -24,8 +24,8 @@ export function Results({ order, onOrder }: { order: SortOrder; onOrder(next: So
   const selection = useSelection()
 
   /**
-   * The rows whose order is frozen. Once the user points at the list, later results are appended, so that a click does not hit
-   * the wrong row.
+   * The rows whose order is frozen. Once the user points at the list, later results are appended, so that a
+   * click does not hit the wrong row.
    */
   const frozenOrder = useRef<{ rows: readonly FileListRow[]; order: SortOrder }>(undefined)
   const arrange = (results: readonly ResultRow[]): FileListRow[] => {

@@ -11,7 +11,9 @@ import { savedStateOf } from '../ui/saved-state.ts'
 import { showErrorToast, showToast } from '../ui/toast.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
 
-/** The ids of the follows that this browser tab has added, by target. Rows that were listed earlier lack them. */
+/**
+ * The ids of the follows that this browser tab has added, by target. Rows that were listed earlier lack them.
+ */
 const added = signal<ReadonlyMap<string, string>>(new Map())
 
 /** Returns a target's follow, if it still exists. @param followed - the id that the node has reported */

@@ -167,7 +167,10 @@ function PlaceLink({ place }: { place: Place }) {
   )
 }
 
-/** Clears the search results. A query that resembles a secret is not in the URL, so navigating alone would not clear them. */
+/**
+ * Clears the search results. A query that resembles a secret is not in the URL, so navigating alone would not
+ * clear them.
+ */
 function leaveResults({ ctrlKey, metaKey }: MouseEvent): void {
   if (areResultsShown.value && !ctrlKey && !metaKey) clearSearch()
 }

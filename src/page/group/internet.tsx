@@ -1,6 +1,6 @@
 /**
- * The setting that lets a group connect over the Internet. The group's founder toggles it, and every other member gives or
- * refuses consent for their own node.
+ * The setting that lets a group connect over the Internet. The group's founder toggles it, and every other
+ * member gives or refuses consent for their own node.
  */
 import { useState } from 'preact/hooks'
 import type { Group } from '../../node/api/group-shapes.ts'

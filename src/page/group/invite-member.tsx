@@ -33,8 +33,9 @@ export function InviteMember() {
   }
 
   /**
-   * Creates a new invitation for an invitee's name (its label). An earlier invitation with that label is revoked if it is unused.
-   * A used one stays valid, because revoking it would remove the devices that joined with it.
+   * Creates a new invitation for an invitee's name (its label). An earlier invitation with that label is
+   * revoked if it is unused. A used one stays valid, because revoking it would remove the devices that joined
+   * with it.
    */
   const renew = async (baseLabel: string): Promise<void> => {
     const { members } = await callApi('GET /group/members')
@@ -52,8 +53,8 @@ export function InviteMember() {
   }
 
   /**
-   * Lets the group connect over the Internet, and reissues the invitation. The unused invitation is revoked first, because only
-   * one valid invitation may have a given label.
+   * Lets the group connect over the Internet, and reissues the invitation. The unused invitation is revoked
+   * first, because only one valid invitation may have a given label.
    */
   const replace = async ({ label }: Invitation): Promise<void> => {
     await setGroupInternetAccess(true)

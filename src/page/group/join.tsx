@@ -14,14 +14,17 @@ import { ExposedContent, NetworkSwitchDialog } from './network-switch.tsx'
 
 const CODE_TIMEOUT_MS = 60_000
 
-/** The form for joining a group. Nothing changes, and no peer is dialled, until the user confirms the preview. */
+/**
+ * The form for joining a group. Nothing changes, and no peer is dialled, until the user confirms the preview.
+ */
 export function JoinGroupForm() {
   const w = uiStrings.value.group
   const [typed, setTyped] = useState(pastedInvitation.value)
   const [preview, setPreview] = useState<GroupPreview & { link: string }>()
   const [problem, attempt] = useErrorCapture()
   /**
-   * Whether the DHT did not respond to the attempt to join. If the user confirms again, the node joins the group without the DHT.
+   * Whether the DHT did not respond to the attempt to join. If the user confirms again, the node joins the
+   * group without the DHT.
    */
   const [isUnreached, setUnreached] = useState(false)
 

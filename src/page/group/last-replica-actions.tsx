@@ -1,5 +1,6 @@
 /**
- * Actions that keep a file available when switching networks or removing a member would make its last replica unreachable.
+ * Actions that keep a file available when switching networks or removing a member would make its last replica
+ * unreachable.
  */
 import { useState } from 'preact/hooks'
 import { streamEvents } from '../api/client.ts'
@@ -9,7 +10,10 @@ import { useAction } from '../ui/attempt.ts'
 import { ActivityIndicator } from '../ui/parts.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
 
-/** @param kind - `restore` retrieves this node's own files; `handOver` transfers the replicas that it stores for other nodes */
+/**
+ * @param kind - `restore` retrieves this node's own files; `handOver` transfers the replicas that it stores
+ * for other nodes
+ */
 export function LastReplicaActions({ kind, onDone }: { kind: 'restore' | 'handOver'; onDone(): void }) {
   const w = uiStrings.value.group
   const { problem, isBusy, run } = useAction()

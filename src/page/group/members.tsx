@@ -156,15 +156,15 @@ function MemberRow({ member, device, title, showsConfirmations, attempt, onHide,
 }
 
 /**
- * Whether a removed invitation can be hidden: it was never used, the members have confirmed its removal, and a newer invitation
- * has the same label.
+ * Whether a removed invitation can be hidden: it was never used, the members have confirmed its removal, and
+ * a newer invitation has the same label.
  */
 function isReplaced(
   { isRemoved, label, devices, confirmations }: GroupMember,
   all: readonly GroupMember[]
 ): boolean {
-  // The node's member count includes unused invitations, such as the replacement invitation, which have no device to confirm a
-  // removal.
+  // The node's member count includes unused invitations, such as the replacement invitation, which have no
+  // device to confirm a removal.
   const unused = all.filter(other => !other.isRemoved && other.devices.length === 0).length
   const isConfirmed = (confirmations?.confirmed ?? 0) + unused >= (confirmations?.members ?? 0)
   return (

@@ -15,8 +15,8 @@ const MAX_SHOWN = 10
 interface SwitchProps extends Omit<ConfirmProps, 'run'> {
   run(force: boolean): Promise<void>
   /**
-   * The files whose remaining replicas their owner might be unable to reach after the network switch. Known in advance only when
-   * joining a group.
+   * The files whose remaining replicas their owner might be unable to reach after the network switch. Known
+   * in advance only when joining a group.
    */
   stranded?: readonly Stranded[]
 }
@@ -26,8 +26,8 @@ export function NetworkSwitchDialog({ run, stranded = [], children, ...rest }: S
   const [isRefused, setRefused] = useState(false)
   const [force, setForce] = useState(false)
   const [isRescued, setRescued] = useState(false)
-  // The node's error does not specify who owns the files whose replicas would become unreachable, so both restore and hand-over
-  // are shown if `stranded` is empty.
+  // The node's error does not specify who owns the files whose replicas would become unreachable, so both
+  // restore and hand-over are shown if `stranded` is empty.
   const rescues = (['restore', 'handOver'] as const).filter(
     kind => stranded.length === 0 || stranded.some(({ isOwn }) => isOwn === (kind === 'restore'))
   )

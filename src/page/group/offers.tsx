@@ -1,5 +1,6 @@
 /**
- * Controls for sending files to a device in the group, and for accepting or declining incoming transfer offers.
+ * Controls for sending files to a device in the group, and for accepting or declining incoming transfer
+ * offers.
  */
 import type { Offer, OfferSender } from '../../node/api/api.ts'
 import { peerName } from '../../typed/peer-name.ts'
@@ -47,7 +48,8 @@ export function AskAgain({
 }
 
 export function IncomingOfferPrompts() {
-  // The error state lives here, because a failure to start the download is reported after its offer has left the list.
+  // The error state lives here, because a failure to start the download is reported after its offer has left
+  // the list.
   const [problem, attempt] = useErrorCapture()
   return (
     <>

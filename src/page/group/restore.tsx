@@ -34,7 +34,8 @@ export function RestoreBackupButton({ class: className = '', ...rest }: RestoreP
 
 function Confirmation({ path, asksName, onDone, onClose }: RestoreProps & { path: string; onClose(): void }) {
   const { restore: w, welcome, f } = uiStrings.value
-  // Older backups contain no nickname. The nickname entered here takes effect when the restore restarts the node.
+  // Older backups contain no nickname. The nickname entered here takes effect when the restore restarts the
+  // node.
   const [name, setName] = useState('')
   const saveName = async (value: string | null): Promise<void> => {
     if (name.trim() !== '')
@@ -45,7 +46,8 @@ function Confirmation({ path, asksName, onDone, onClose }: RestoreProps & { path
     const { name: group, skippedShares } = await callApi('POST /group/restore', {
       body: { path, force }
     }).catch(async error => {
-      // The restore failed, so clear the nickname: a node that has one would not show the welcome screen again.
+      // The restore failed, so clear the nickname: a node that has one would not show the welcome screen
+      // again.
       await saveName(null)
       const isInGroup =
         error instanceof ApiError && error.code === 'conflict' && !error.field && status.value?.group

@@ -1,5 +1,6 @@
 /**
- * The dialogs for creating and joining a group folder. Both state in advance which members will receive this device's files.
+ * The dialogs for creating and joining a group folder. Both state in advance which members will receive this
+ * device's files.
  */
 import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
@@ -90,12 +91,18 @@ interface LocationDialogProps extends Omit<ConfirmProps, 'run'> {
   run(folderLocation: GroupFolderLocation): Promise<unknown>
   /** The directory of a folder that is already joined, which cannot be changed. */
   fixed?: string | null
-  /** A value that changes with the dialog's other inputs. A change resets the user's consent to sharing existing files. */
+  /**
+   * A value that changes with the dialog's other inputs. A change resets the user's consent to sharing
+   * existing files.
+   */
   subject?: string
   children: ComponentChildren
 }
 
-/** Lets the user choose a group folder's local directory, and asks for consent before sharing files that are already in it. */
+/**
+ * Lets the user choose a group folder's local directory, and asks for consent before sharing files that are
+ * already in it.
+ */
 function LocationDialog({ run, fixed = null, subject = '', children, ...rest }: LocationDialogProps) {
   const w = uiStrings.value.folders
   const [output, setOutput] = useState<string>()

@@ -41,7 +41,10 @@ import { isWideViewport } from '../ui/wide.ts'
 import { uiStrings } from '../words/ui-strings.ts'
 import { CreateFolder, JoinFolder } from './folder-dialogs.tsx'
 
-/** The polling interval for stray files, in ms, because no event reports a file saved at the top level of a group folder. */
+/**
+ * The polling interval for stray files, in ms, because no event reports a file saved at the top level of a
+ * group folder.
+ */
 const STRAYS_POLL_MS = 5_000
 
 type Member = GroupFolder['members'][number]
@@ -276,7 +279,8 @@ function FolderRow({ folder }: { folder: GroupFolder }) {
 function Strays({ folder: { id, name, path, strays } }: { folder: GroupFolder }) {
   const w = uiStrings.value.folders
   const { problem, isBusy, run } = useAction()
-  // Send the paths of the stray files that are displayed, so that the node shares only files that the user has seen.
+  // Send the paths of the stray files that are displayed, so that the node shares only files that the user
+  // has seen.
   const move = async (): Promise<void> => {
     const { moved } = await callApi('POST /group/folders/:id/move', {
       params: { id },

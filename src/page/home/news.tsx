@@ -41,8 +41,8 @@ const news = signal(NO_NEWS)
 export const hasAskedForNews = computed(() => news.value !== NO_NEWS)
 
 /**
- * Returns the recently shared folders, and polls for them while Home is shown. Group folders are omitted, because Home lists them
- * separately.
+ * Returns the recently shared folders, and polls for them while Home is shown. Group folders are omitted,
+ * because Home lists them separately.
  */
 export function useNewFolders(): NewFolderRow[] {
   useEffect(() => {

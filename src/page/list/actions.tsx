@@ -1,5 +1,6 @@
 /**
- * Actions that download the listed files and folders to the node, or save them to the device that runs the browser.
+ * Actions that download the listed files and folders to the node, or save them to the device that runs the
+ * browser.
  */
 
 import { MAX_BATCH_ITEMS } from '../../base/batch-limit.ts'
@@ -19,7 +20,8 @@ import { uiStrings } from '../words/ui-strings.ts'
 const COUNT_TIMEOUT_MS = 3_000
 
 /**
- * Queues downloads or updates of the rows' files and folders, and reports the outcome. One failure does not stop the others.
+ * Queues downloads or updates of the rows' files and folders, and reports the outcome. One failure does not
+ * stop the others.
  * @returns whether all were queued
  */
 export async function queueDownloads(wanted: readonly FileListRow[]): Promise<boolean> {
@@ -89,7 +91,10 @@ async function withTotals(row: FileListRow): Promise<FileListRow> {
   return listing?.files ? { ...row, files: listing.files, size: listing.size, isUncounted: false } : row
 }
 
-/** Saves the rows' files and folders to the browser's device, as one ZIP per location. A single file is saved directly. */
+/**
+ * Saves the rows' files and folders to the browser's device, as one ZIP per location. A single file is saved
+ * directly.
+ */
 export async function saveRowsToDevice(rows: readonly FileListRow[]): Promise<void> {
   const byPlace = Map.groupBy(rows, row => row.place)
   for (const [place, group] of byPlace) {
@@ -113,7 +118,8 @@ export async function saveZip(body: Selection): Promise<void> {
 }
 
 /**
- * Saves a URL through a download link, which unlike a navigation leaves the web interface's event streams open.
+ * Saves a URL through a download link, which unlike a navigation leaves the web interface's event streams
+ * open.
  * @param name - the file name if the response has none, e.g. on failure
  */
 function save(href: string, name: string): void {

@@ -26,7 +26,9 @@ export function DownloadButton({ row, label }: { row: FileListRow; label?: strin
   return downloadChipOf(row) ?? <StartButton row={row} label={label} />
 }
 
-/** Returns the state of a row that this node has, or is downloading. Undefined if a download can be started. */
+/**
+ * Returns the state of a row that this node has, or is downloading. Undefined if a download can be started.
+ */
 export function downloadChipOf(row: FileListRow): VNode | undefined {
   const w = uiStrings.value
   const download = downloadOf(row)
@@ -100,8 +102,8 @@ function hasLocally(row: FileListRow, download: Download | undefined): boolean {
 }
 
 /**
- * Shows that this node has the row's file or folder, with a link to the finished download, share or group folder that contains
- * it, if known.
+ * Shows that this node has the row's file or folder, with a link to the finished download, share or group
+ * folder that contains it, if known.
  */
 function LocalCopyLink({
   row: { ownFolder },

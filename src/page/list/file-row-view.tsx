@@ -53,7 +53,8 @@ export function FileRowView({
   const isStacked = !isCompact && !isWideViewport.value
   const count = isFolder && !row.isUncounted ? w.files(row.files) : ''
 
-  // The tags add nothing if the name contains the title, and a folder view's heading or the path shows the rest.
+  // The tags add nothing if the name contains the title, and a folder view's heading or the path shows the
+  // rest.
   const showsAlbum =
     kind === 'folder' || Object.values(tags ?? {}).every((tag = '') => row.path.includes(tag))
   const isRepetition = showsAlbum && tags?.title !== undefined && name.includes(tags.title)
@@ -271,7 +272,9 @@ export function Holders({ row: { holders, have, origin } }: { row: FileListRow }
   )
 }
 
-/** Returns the URL for a secondary link, or undefined on a phone, where the link would be too small to tap. */
+/**
+ * Returns the URL for a secondary link, or undefined on a phone, where the link would be too small to tap.
+ */
 function minorLink(place: string, path?: string): string | undefined {
   return isWideViewport.value ? pathToFolder(place, path) : undefined
 }

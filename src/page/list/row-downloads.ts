@@ -18,7 +18,8 @@ const latest = computed(
 )
 
 /**
- * Returns the download of the row's own file or folder, or of a selection that includes it. A pending download takes precedence.
+ * Returns the download of the row's own file or folder, or of a selection that includes it. A pending
+ * download takes precedence.
  */
 export function downloadOf(row: FileListRow): Download | undefined {
   const found = [row.cid ?? '', row.target ?? '', remoteFolderPath(row.place, row.path)]

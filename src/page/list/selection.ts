@@ -27,7 +27,10 @@ export interface RowSelection {
   has(row: FileListRow | undefined): boolean
   update(change: (current: SelectedRows) => SelectedRows): void
   clear(): void
-  /** Toggles the line at index `at`. With `isRange`, all lines between it and the last toggled line get the same new state. */
+  /**
+   * Toggles the line at index `at`. With `isRange`, all lines between it and the last toggled line get the
+   * same new state.
+   */
   toggle(lines: readonly VisibleRow[], at: number, isRange: boolean): void
   /** Selects or deselects `lines`. @param all - every line of the list */
   set(lines: readonly VisibleRow[], isOn: boolean, all?: readonly VisibleRow[]): void
@@ -67,8 +70,8 @@ export function useSelection(load?: (from: number, to: number) => Promise<FileLi
   }
   const toggle = (lines: readonly VisibleRow[], at: number, isRange: boolean): void => {
     const { key, row, index } = lines[at] as VisibleRow
-    // The anchor is the last toggled line. Its listing page may have been unloaded since, in which case the line is matched by
-    // index.
+    // The anchor is the last toggled line. Its listing page may have been unloaded since, in which case the
+    // line is matched by index.
     const isAnchor = (line: VisibleRow): boolean =>
       line.row ? line.key === anchor.current : line.index === anchorIndex.current
     const from = isRange ? lines.findIndex(isAnchor) : -1

@@ -8,7 +8,10 @@ import { renderedRange } from './rendered-range.ts'
 
 const TILE_WIDTH = 168
 const MIN_COLUMNS = 3
-/** The delay before `onRendered` is called, in ms, so that listing pages which are scrolled past quickly are not fetched. */
+/**
+ * The delay before `onRendered` is called, in ms, so that listing pages which are scrolled past quickly are
+ * not fetched.
+ */
 const SETTLE_MS = 60
 
 interface Props {
@@ -96,8 +99,8 @@ export function VirtualList({
 }
 
 /**
- * Saves the scroll position in each history entry and restores it, because the browser's own restoration runs before the list has
- * its height.
+ * Saves the scroll position in each history entry and restores it, because the browser's own restoration runs
+ * before the list has its height.
  */
 function useScrollRestoration(isReady: boolean): void {
   const at = hash.value

@@ -1,5 +1,6 @@
 /**
- * The settings that every role has: this browser's language and colours, facts about the node, and logging out.
+ * The settings that every role has: this browser's language and colours, facts about the node, and logging
+ * out.
  */
 
 import { logout, role } from '../api/client.ts'

@@ -11,7 +11,9 @@ import { uiStrings } from '../words/ui-strings.ts'
 
 /** A well-formed size or rate. If the node rejects one, the node's own error message is shown. */
 const AMOUNT = /^\d+(\.\d+)? ?([kmgt]i?)?b?$/i
-/** A decimal comma. A comma followed by three digits does not match, because it may be a thousands separator. */
+/**
+ * A decimal comma. A comma followed by three digits does not match, because it may be a thousands separator.
+ */
 const DECIMAL_COMMA = /(?<=^\d+),(?=\d\d?(?!\d))/
 
 export function textOf({ value }: SettingView): string {

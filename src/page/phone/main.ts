@@ -1,6 +1,6 @@
 /**
- * The script of the upload page that the `receive` command serves. It shows a row for each chosen file, and uploads one file at a
- * time.
+ * The script of the upload page that the `receive` command serves. It shows a row for each chosen file, and
+ * uploads one file at a time.
  */
 import { isHiddenName } from '../../base/hidden-name.ts'
 import { withoutLeftBehind } from '../../base/left-behind.ts'

@@ -3,7 +3,10 @@
  */
 type Numbered = Partial<Record<'disc' | 'track', number | undefined>>
 
-/** Sorts the tracks by disc and track number if every track has a unique position; otherwise keeps the given order. */
+/**
+ * Sorts the tracks by disc and track number if every track has a unique position; otherwise keeps the given
+ * order.
+ */
 export function inAlbumOrder<Track extends Numbered>(tracks: Track[]): Track[] {
   const hasDiscs = tracks.some(({ disc }) => disc)
   const positions = new Set(

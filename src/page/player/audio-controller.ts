@@ -1,5 +1,6 @@
 /**
- * Loads the current track into the audio element, prefetches the next one, and keeps the playback position through an outage.
+ * Loads the current track into the audio element, prefetches the next one, and keeps the playback position
+ * through an outage.
  */
 import { computed, effect, signal, untracked } from '@preact/signals'
 import { ApiError, callApi, requestPreviewUrl } from '../api/client.ts'
@@ -35,8 +36,8 @@ export class AudioController {
   }
 
   /**
-   * Keeps the playlist's current track loaded in the audio element until the returned function is called. Effects run
-   * synchronously, so the next track starts within the previous track's `ended` event.
+   * Keeps the playlist's current track loaded in the audio element until the returned function is called.
+   * Effects run synchronously, so the next track starts within the previous track's `ended` event.
    */
   start(): () => void {
     const whileCurrent = (work: (signal: AbortSignal) => void) => {
@@ -89,8 +90,8 @@ export class AudioController {
 
     let position = 0
     /**
-     * The playback position of the last failure that no outage explains. A second failure at the same position means that the
-     * track is broken.
+     * The playback position of the last failure that no outage explains. A second failure at the same
+     * position means that the track is broken.
      */
     let failedAt: number | undefined
     let isRecovering = false
@@ -173,7 +174,10 @@ function isSourceOffline(each: Track): boolean {
   return isRemote(each) && !isOnline(each.place)
 }
 
-/** Returns a track's URL, retrying while the node is unreachable. @throws the errors of `requestPreviewUrl`, and when `signal` aborts */
+/**
+ * Returns a track's URL, retrying while the node is unreachable.
+ * @throws the errors of `requestPreviewUrl`, and when `signal` aborts
+ */
 async function urlWithRetry(each: Track, signal: AbortSignal, onOffline?: () => void): Promise<string> {
   for (;;) {
     // A request on a connection that has died may never end.
@@ -203,7 +207,9 @@ async function fetchAhead([current, next]: Array<Track | undefined>, signal: Abo
   }
 }
 
-/** Prefetches a track, with retries, because a proxy may end the request long before the track has arrived. */
+/**
+ * Prefetches a track, with retries, because a proxy may end the request long before the track has arrived.
+ */
 async function prefetch(cid: string, signal: AbortSignal): Promise<void> {
   for (;;) {
     try {

@@ -186,7 +186,10 @@ function formatTime(seconds: number): string {
   return formatDurationAndBitrate({ duration: seconds }) || '0:00'
 }
 
-/** Returns the URL of the track's cover. The previous cover stays until the next is known, to avoid flicker within an album. */
+/**
+ * Returns the URL of the track's cover. The previous cover stays until the next is known, to avoid flicker
+ * within an album.
+ */
 function useCover(current: Track | undefined): string | undefined {
   const [blob, setBlob] = useState<Blob>()
   const folder = `${current?.place}/${folderOf(current?.path ?? '')}`

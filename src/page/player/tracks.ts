@@ -7,7 +7,10 @@ import { itemsOf } from '../files/pager.ts'
 import { type FileListRow, isTrack } from '../files/rows.ts'
 import { inAlbumOrder } from './album-order.ts'
 
-/** A folder with more tracks than this is not treated as an album, and starts to play before its listing is complete. */
+/**
+ * A folder with more tracks than this is not treated as an album, and starts to play before its listing is
+ * complete.
+ */
 const MAX_ALBUM_TRACKS = 400
 
 export type Track = ListingItem & Pick<FileListRow, 'place'>

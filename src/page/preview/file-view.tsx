@@ -19,7 +19,10 @@ import { MAX_PICTURE_BYTES, OriginalPicture, ReducedPicture } from './picture-vi
 const Reader = lazy(async () => (await import('../reader/reader.tsx')).Reader)
 const Video = lazy(async () => (await import('../video/video.tsx')).Video)
 
-/** Larger pictures and tracks are not read until the user asks. Smaller pictures keep their animation and transparency. */
+/**
+ * Larger pictures and tracks are not read until the user asks. Smaller pictures keep their animation and
+ * transparency.
+ */
 const SMALL_BYTES = 250_000
 const MAX_NOTEBOOK_BYTES = 16 * PREVIEW_BYTES
 const PDF = 'application/pdf'
@@ -40,7 +43,10 @@ export function FileView(props: Props) {
   return isReduced ? <ReducedPicture file={file} fallback={byContent} /> : byContent
 }
 
-/** A PDF or a video is recognised by its name until its first bytes arrive, which can take long on a slow line. */
+/**
+ * A PDF or a video is recognised by its name until its first bytes arrive, which can take long on a slow
+ * line.
+ */
 function ViewByContent({ file, onPlay }: Props) {
   const w = uiStrings.value
   const {

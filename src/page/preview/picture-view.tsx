@@ -15,7 +15,10 @@ import { uiStrings } from '../words/ui-strings.ts'
 /** The maximum size of a picture that is fetched for a preview, in bytes. */
 export const MAX_PICTURE_BYTES = 40e6
 
-/** Shows the large thumbnail, and the original on request. @param fallback - the view of a file without a thumbnail */
+/**
+ * Shows the large thumbnail, and the original on request.
+ * @param fallback - the view of a file without a thumbnail
+ */
 export function ReducedPicture({ file, fallback }: { file: PreviewedFile; fallback: ComponentChild }) {
   const w = uiStrings.value
   const { place, target, version } = file

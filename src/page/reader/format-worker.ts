@@ -14,7 +14,9 @@ export interface FormatRequest {
   isCut: boolean
 }
 
-/** The parts as JSON, so that the page decodes only those that it shows; null if the text cannot be formatted. */
+/**
+ * The parts as JSON, so that the page decodes only those that it shows; null if the text cannot be formatted.
+ */
 export type FormatResponse = string[] | null
 
 addEventListener('message', async ({ data }: MessageEvent<FormatRequest>) => {

@@ -1,10 +1,14 @@
 /**
- * Additions to the Markdown parser: formulas, and the HTML that READMEs use for layout. Other HTML stays text. Pure.
+ * Additions to the Markdown parser: formulas, and the HTML that READMEs use for layout. Other HTML stays
+ * text. Pure.
  */
 import type { MarkdownIt, StateBlock, StateInline } from 'markdown-it'
 
 const DISPLAYED_FORMULA = /\$\$((?:\\[\s\S]|[^\\$]|\$(?!\$))+?)\$\$/y
-/** A closing sign before a digit or capitals starts a price or a variable, and an opening sign after a digit ends a price. */
+/**
+ * A closing sign before a digit or capitals starts a price or a variable, and an opening sign after a digit
+ * ends a price.
+ */
 const INLINE_FORMULA = /(?<![\d$])\$((?:\\[\s\S]|[^\\$`])+)\$(?!\d|[A-Z]{2})/y
 /** LaTeX's delimiters, and GitHub's. The former are also how Markdown escapes brackets. */
 const BRACKETED_FORMULA = /\\\((.+?)\\\)|\\\[(.+?)\\\]|\$`([^`]+)`\$/sy
@@ -47,7 +51,10 @@ export function addRules(parser: MarkdownIt, text: string): void {
   parser.inline.ruler.before('escape', 'layout', (state, isSilent) => layoutTag(state, isSilent, closed))
 }
 
-/** Takes a formula or comment that fills whole lines, which could otherwise read as lists, headings or paragraphs. */
+/**
+ * Takes a formula or comment that fills whole lines, which could otherwise read as lists, headings or
+ * paragraphs.
+ */
 function verbatimBlock(state: StateBlock, first: number, end: number, isSilent: boolean): boolean {
   const lineAt = (line: number): string => state.getLines(line, line + 1, state.blkIndent, false).trim()
   const [opening, environment] = /^(?:\$\$|\\\[|<!--|\\begin(\{[a-zA-Z*]+\}))/.exec(lineAt(first)) ?? []
@@ -71,7 +78,10 @@ function verbatimBlock(state: StateBlock, first: number, end: number, isSilent: 
   return false
 }
 
-/** Takes a paragraph in which a formula starts within a line, and continues on lines that could read as lists or headings. */
+/**
+ * Takes a paragraph in which a formula starts within a line, and continues on lines that could read as lists
+ * or headings.
+ */
 function formulaParagraph(state: StateBlock, first: number, end: number): boolean {
   const terminators = state.md.block.ruler.getRules('paragraph')
   const endsBefore = (line: number): boolean =>
@@ -89,7 +99,10 @@ function formulaParagraph(state: StateBlock, first: number, end: number): boolea
   return hasFormula
 }
 
-/** Returns the line on which the formulas that start on `first` end, including any that start where another ends. */
+/**
+ * Returns the line on which the formulas that start on `first` end, including any that start where another
+ * ends.
+ */
 function lastLineOfFormulas(state: StateBlock, first: number, end: number): number {
   if (!/\\[[(]|\$\$/.test(state.getLines(first, first + 1, 0, false))) return first
 
@@ -132,7 +145,9 @@ function isFormula(source: string, tex: string): boolean {
   return source.startsWith('$$') || tex === tex.trim() || /^ .*[a-z*].* $/i.test(tex)
 }
 
-/** Escaped square brackets are common around numbers and letters, as in `[2]` and `[x]`, but are not padded. */
+/**
+ * Escaped square brackets are common around numbers and letters, as in `[2]` and `[x]`, but are not padded.
+ */
 function isBracketedFormula(source: string, tex: string): boolean {
   if (tex.trim() === '') return false
   if (/^ *\n.*\n *$/s.test(tex)) return true
@@ -183,7 +198,9 @@ function pushFormula(
   Object.assign(state.push('formula', isDisplayed ? 'div' : 'span', 0), { content: tex, markup: source })
 }
 
-/** @param closed - the tags that the text closes somewhere. Any other is rather a word, as in `List<table>`. */
+/**
+ * @param closed - the tags that the text closes somewhere. Any other is rather a word, as in `List<table>`.
+ */
 function layoutTag(state: StateInline, isSilent: boolean, closed: ReadonlySet<string | undefined>): boolean {
   if (state.src[state.pos] !== '<') return false
 

@@ -1,5 +1,6 @@
 /**
- * Converts Markdown to markup. A picture at another address becomes its description, and a link leads to the web or into the share.
+ * Converts Markdown to markup. A picture at another address becomes its description, and a link leads to the
+ * web or into the share.
  */
 import MarkdownIt, { type Token } from 'markdown-it'
 import { highlight } from './highlight.ts'
@@ -62,7 +63,10 @@ function isBlank(markup: Markup): boolean {
   return typeof markup === 'string' && markup.trim() === ''
 }
 
-/** Continues the page's outline without a gap. @param above - the tags of the enclosing headings; updated in place */
+/**
+ * Continues the page's outline without a gap.
+ * @param above - the tags of the enclosing headings; updated in place
+ */
 function headingOf({ tag }: Token, above: string[]): MarkupElement {
   above.length = above.findLastIndex(each => each < tag) + 1
   return element(`h${Math.min(6, TITLE_LEVEL + above.push(tag))}`)

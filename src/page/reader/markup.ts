@@ -1,11 +1,14 @@
 /**
- * A document as plain data, divided into parts that a browser lays out quickly. A file's text appears only in strings, which
- * become text nodes. Pure.
+ * A document as plain data, divided into parts that a browser lays out quickly. A file's text appears only in
+ * strings, which become text nodes. Pure.
  */
 
 export type Markup = string | MarkupElement
 export interface MarkupElement {
-  /** An element's name, or one that the reader resolves: `shared-link`, `shared-picture`, `embedded-picture` or `omitted`. */
+  /**
+   * An element's name, or one that the reader resolves: `shared-link`, `shared-picture`, `embedded-picture`
+   * or `omitted`.
+   */
   tag: string
   attributes: Record<string, unknown>
   children: Markup[]

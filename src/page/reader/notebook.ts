@@ -48,7 +48,10 @@ export function notebookBlocks(json: string, { typeset }: MarkdownContext = {}):
   })
 }
 
-/** A bundle has one output in several types. Its plain text may be only a placeholder, so richer types are named. */
+/**
+ * A bundle has one output in several types. Its plain text may be only a placeholder, so richer types are
+ * named.
+ */
 function bundleBlocks(bundle: Bundle, context: MarkdownContext): Markup[] {
   const picture = PICTURE_TYPES.find(type => type in bundle)
   const plain = textOf(bundle['text/plain'] ?? '')

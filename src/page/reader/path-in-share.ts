@@ -6,7 +6,8 @@ import { tryOrUndefined } from '../../base/try-or-undefined.ts'
 /**
  * Returns the listed path that an address names, or undefined if it would leave the document's share.
  *
- * @param document.place - as in a listing. Only the paths of a download do not begin with their share or member.
+ * @param document.place - as in a listing. Only the paths of a download do not begin with their share or
+ * member.
  */
 export function pathInShare(
   { place, path }: { place: string; path: string },

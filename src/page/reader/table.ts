@@ -32,7 +32,10 @@ export function parseRows(text: string, isCut: boolean): string[][] {
   return isCut && data.length > 1 ? data.slice(0, -1) : data
 }
 
-/** Each part is a table of its own, so fixed widths align their columns. @throws RangeError if a row is too large */
+/**
+ * Each part is a table of its own, so fixed widths align their columns.
+ * @throws RangeError if a row is too large
+ */
 export function tableParts(rows: readonly string[][]): Markup[][] {
   const widths: number[] = []
   for (const row of rows)

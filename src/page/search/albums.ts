@@ -22,7 +22,10 @@ const groupFoldersByCid = computed(() => {
   return found
 })
 
-/** Returns the group folder that contains a path announced by a device. @param among - whether this node must have joined it */
+/**
+ * Returns the group folder that contains a path announced by a device.
+ * @param among - whether this node must have joined it
+ */
 export function groupFolderAt(
   peerId: string | undefined,
   path: string,

@@ -18,8 +18,8 @@ const TYPES: Partial<Record<ResultFilter['kind'], readonly string[]>> = {
 }
 
 /**
- * Adds the user's result filter to a search query. The node does the filtering, so that all matches are filtered, not just one
- * result page.
+ * Adds the user's result filter to a search query. The node does the filtering, so that all matches are
+ * filtered, not just one result page.
  */
 export function filteredQuery(
   words: string,

@@ -1,6 +1,6 @@
 /**
- * The flood searches made while the web interface was open, with their traces. Keep this module small: the search views load it
- * too.
+ * The flood searches made while the web interface was open, with their traces. Keep this module small: the
+ * search views load it too.
  */
 import { signal } from '@preact/signals'
 import type { Hit, SearchEvent, Visit } from '../../node/api/api.ts'
@@ -23,7 +23,10 @@ export interface Flood {
 export const MAX_TTL = 7
 const MAX_FLOODS = 20
 
-/** Whether the user has opened the map. Searches are traced only from then on, because a trace costs as much as its flood. */
+/**
+ * Whether the user has opened the map. Searches are traced only from then on, because a trace costs as much
+ * as its flood.
+ */
 export const wasMapOpened = signal(false)
 
 export const floods = signal<readonly Flood[]>([])

@@ -55,7 +55,10 @@ function labelsOf(namesakes: readonly FileListRow[]): Array<[FileListRow, Labels
   })
 }
 
-/** Omits the words that all rows have in common from a long path, so that truncation cannot hide the difference. */
+/**
+ * Omits the words that all rows have in common from a long path, so that truncation cannot hide the
+ * difference.
+ */
 function shortened(names: string[], common: ReadonlySet<string>): string[] {
   const words = names.flatMap(wordsIn)
   if (names.join(' / ').length <= PARENT_CHARS || words.every(word => common.has(word))) return names
@@ -82,7 +85,10 @@ function parentsOf(row: FileListRow): string[] {
   return (row.origin ?? row).path.split('/').slice(0, -1)
 }
 
-/** Returns the nearest parent folders. The share's name is included only if it is the parent, or beside a passage. */
+/**
+ * Returns the nearest parent folders. The share's name is included only if it is the parent, or beside a
+ * passage.
+ */
 function usualParentsOf(row: FileListRow): string[] {
   const names = parentsOf(row)
   return names.slice(names.length > 1 && row.passage === undefined ? 1 : 0).slice(-SHOWN_PARENTS)

@@ -151,14 +151,19 @@ async function finish(signal: AbortSignal, work: () => Promise<unknown>): Promis
   if (!signal.aborted) searchPhase.value = 'over'
 }
 
-/** Shows one result page and, after the last exact result, the first page for similar words. Returns the former's event. */
+/**
+ * Shows one result page and, after the last exact result, the first page for similar words. Returns the
+ * former's event.
+ */
 async function collectWithSimilar(options: SearchQuery, signal: AbortSignal): Promise<SearchDone> {
   const done = await collect(options, signal)
   if (done.similar !== undefined) await collect({ similar: done.similar }, signal)
   return done
 }
 
-/** Shows one page of results from inside documents as they arrive. @throws when the search fails or ends early */
+/**
+ * Shows one page of results from inside documents as they arrive. @throws when the search fails or ends early
+ */
 async function collectInside(options: SearchQuery, signal: AbortSignal): Promise<void> {
   for await (const { data } of streamEvents('GET /search', { query: { rows: true, ...options }, signal })) {
     if (data.rows !== undefined) insidePages.value = [...completedInsidePages, data.rows]
@@ -216,7 +221,10 @@ async function collect(options: SearchQuery, signal: AbortSignal): Promise<Searc
   }
 }
 
-/** Downloads the target of a transfer code or share link, and shows it in Transfers. A code may also carry an invitation. */
+/**
+ * Downloads the target of a transfer code or share link, and shows it in Transfers. A code may also carry an
+ * invitation.
+ */
 export async function fetchTarget({ target, isCode, bootstrap, rendezvous }: FetchAction): Promise<void> {
   clear()
   const { signal } = begin('fetching')

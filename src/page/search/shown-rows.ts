@@ -90,7 +90,10 @@ function fileRow(file: FileResult, listedAt: number): FileListRow {
   return { ...row, ...common(file), passage, key: `${row.key} ${target}` }
 }
 
-/** Converts a match of a folder. Other folders may have the same file, which is selected and saved separately there. */
+/**
+ * Converts a match of a folder. Other folders may have the same file, which is selected and saved separately
+ * there.
+ */
 function matchRow(file: FileResult, folder: ResultRow, listedAt: number): FileListRow {
   const row = fileRow(file, listedAt)
   const place = placeOf(folder.holders[0])

@@ -63,7 +63,10 @@ interface AudienceDialogProps {
   onClose(): void
 }
 
-/** A dialog for choosing a share's audience. A new share has none preselected, so that a hasty click or Enter publishes nothing. */
+/**
+ * A dialog for choosing a share's audience. A new share has none preselected, so that a hasty click or Enter
+ * publishes nothing.
+ */
 export function AudienceDialog({
   name,
   holdsHome = false,

@@ -1,6 +1,6 @@
 /**
- * Accepts dropped files anywhere on the page. A drop on the Send button or dialog sends them, and a drop on an open group folder adds them to
- * it. Any other drop prompts for an audience.
+ * Accepts dropped files anywhere on the page. A drop on the Send button or dialog sends them, and a drop on
+ * an open group folder adds them to it. Any other drop prompts for an audience.
  */
 
 import { useLayoutEffect, useState } from 'preact/hooks'

@@ -58,14 +58,20 @@ export const browserUploadStatus = signal<BrowserUploadStatus | undefined>(undef
 /** The batches of dropped files whose audience the user has not chosen yet, oldest first. */
 export const pendingBrowserUploads = signal<ReadonlyArray<{ id: number; files: readonly DroppedFile[] }>>([])
 
-/** The group folder that is open, if this device can add to it. `audience` is a UI string that says who will see the files. */
+/**
+ * The group folder that is open, if this device can add to it. `audience` is a UI string that says who will
+ * see the files.
+ */
 export const browserUploadTarget = signal<(TargetFolder & { audience: string }) | undefined>(undefined)
 
 let lastId = 0
 let queue: Promise<void> = Promise.resolve()
 let uploads = new AbortController()
 
-/** Lists the dropped files. Must be called during the drop event, because the browser invalidates the items afterwards. */
+/**
+ * Lists the dropped files. Must be called during the drop event, because the browser invalidates the items
+ * afterwards.
+ */
 export async function listDroppedFiles(items: DataTransferItemList): Promise<DroppedFile[]> {
   // Only items dragged from a disk have an entry, which may be a folder.
   const dropped = [...items].flatMap(item => item.webkitGetAsEntry() ?? item.getAsFile() ?? [])
@@ -87,8 +93,8 @@ export function shareDroppedFiles(files: readonly DroppedFile[], to: Audience): 
 }
 
 export function addDroppedFiles(files: readonly DroppedFile[], { id, name, isInbox }: TargetFolder): void {
-  // Refuse dropped files that include a `.p2pignore`. It would be skipped as hidden, so the files that it excludes would be
-  // shared.
+  // Refuse dropped files that include a `.p2pignore`. It would be skipped as hidden, so the files that it
+  // excludes would be shared.
   if (files.some(({ file }) => /^\.p2pignore/i.test(file.name)))
     return void showBrowserUploadErrorText(uiStrings.value.dropRefused.ignoreFile)
 
@@ -201,8 +207,8 @@ async function uploadAll(files: readonly DroppedFile[], signal: AbortSignal): Pr
     const next = new AbortController()
     const events = streamEvents('POST /drops', { query: resume ? { resume } : {}, signal: next.signal })
     const { id }: DropEvent = (await events.next()).value.data
-    // The node keeps the uploaded files while this event stream is open. If the stream breaks, the next upload request reports
-    // the error.
+    // The node keeps the uploaded files while this event stream is open. If the stream breaks, the next
+    // upload request reports the error.
     events.next().catch(error => next.signal.aborted || console.debug('the drop ended', error))
     close()
     open = next
@@ -219,7 +225,8 @@ async function uploadAll(files: readonly DroppedFile[], signal: AbortSignal): Pr
       return { id: await hold(id), items: [...items], close }
     } catch (error) {
       close()
-      // The node deletes the uploaded files when it restarts, or when the connection breaks between two files.
+      // The node deletes the uploaded files when it restarts, or when the connection breaks between two
+      // files.
       if (!(error instanceof ApiError && error.code === 'not-found') || attempt === MAX_ATTEMPTS) throw error
     }
 }

@@ -1,5 +1,6 @@
 /**
- * Browses the folders and files of the node's machine, so that the user can choose one without typing its path.
+ * Browses the folders and files of the node's machine, so that the user can choose one without typing its
+ * path.
  */
 
 import type { ComponentChildren } from 'preact'
@@ -98,7 +99,10 @@ interface PathPickerProps {
   label?(name: string): string
   /** Whether the home folder and its ancestors are excluded from the choice. */
   refusesHome?: boolean
-  /** Called with the chosen folder. If omitted, only files can be chosen. The dialog shows errors from both callbacks. */
+  /**
+   * Called with the chosen folder. If omitted, only files can be chosen. The dialog shows errors from both
+   * callbacks.
+   */
   onFolder?(folder: Folder): Promise<void> | void
   /** Called with the chosen file. If omitted, files are not listed. */
   onFile?: ((path: string) => Promise<void> | void) | undefined

@@ -61,7 +61,8 @@ function LocateGroupFolder({ folder: { id, name, own, members } }: { folder: Gro
     ({ path }) => path?.replace(/^.*[\\/]/s, '') ?? []
   )
   const move = async ({ path: output, entries }: Folder): Promise<void> => {
-    // Joining the group folder in a directory without its existing subfolders would create a second local copy.
+    // Joining the group folder in a directory without its existing subfolders would create a second local
+    // copy.
     if (!entries.some(entry => entry.isFolder && subfolders.includes(entry.name)))
       throw new TranslatedError(w.notHere(subfolders[0] ?? ''))
     const join = (yes: boolean): Promise<unknown> =>
@@ -131,7 +132,10 @@ export function ConfirmDeletions({ id, name }: Pick<Share, 'id' | 'name'>) {
   )
 }
 
-/** Offers to recover the files that a share lost when a backup was restored, and that its followers still have. */
+/**
+ * Offers to recover the files that a share lost when a backup was restored, and that its followers still
+ * have.
+ */
 export function RecoverFilesPrompt({ share: { id, kept }, name }: { share: Share; name: string }) {
   const w = uiStrings.value.moved
   const { problem, isBusy, run } = useAction()

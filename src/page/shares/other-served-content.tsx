@@ -1,5 +1,6 @@
 /**
- * Lists the files being sent to one recipient and running downloads, which the node serves in addition to shares and replicas.
+ * Lists the files being sent to one recipient and running downloads, which the node serves in addition to
+ * shares and replicas.
  */
 import { useEffect, useState } from 'preact/hooks'
 import type { Served } from '../../node/api/api.ts'

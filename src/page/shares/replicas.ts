@@ -42,7 +42,8 @@ async function catchUp(): Promise<void> {
 }
 
 /**
- * Requests replicas of a path. Resolves once the replica order exists; the node then continues even if the browser tab is closed.
+ * Requests replicas of a path. Resolves once the replica order exists; the node then continues even if the
+ * browser tab is closed.
  */
 export async function requestReplicas(path: string): Promise<void> {
   for await (const { data } of streamEvents('POST /replicas', { body: { path } })) {

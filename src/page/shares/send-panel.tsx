@@ -28,7 +28,8 @@ export function SendPanel() {
   if (value === undefined) return null
 
   const { name, code, command, url, otherUrls, leftOut, progress, isOver, failure } = value
-  // With a private DHT the recipient needs the full download command, because the transfer code does not identify the DHT.
+  // With a private DHT the recipient needs the full download command, because the transfer code does not
+  // identify the DHT.
   const needsCommand = Boolean(value.rendezvous?.length)
   const isOffer = typeof value.to === 'object' && progress?.offer?.state !== 'needs-code'
   const isActive = !isOver && failure === undefined
@@ -114,7 +115,8 @@ function CodeScope({ sent: { to, isLocalOnly, rendezvous, progress } }: { sent: 
       </p>
     )
   const isForMembers = to === 'network' && Boolean(status.value?.group)
-  // Do not offer a new transfer code once a recipient is downloading, because replacing the code would interrupt the download.
+  // Do not offer a new transfer code once a recipient is downloading, because replacing the code would
+  // interrupt the download.
   if (!(isForMembers || isLocalOnly) || progress?.receivers.length) return null
   return (
     <>

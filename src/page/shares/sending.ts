@@ -1,6 +1,6 @@
 /**
- * The state of the outgoing transfer started in this browser tab. The node serves the files only while the transfer's event
- * stream is open, so closing the tab ends the transfer.
+ * The state of the outgoing transfer started in this browser tab. The node serves the files only while the
+ * transfer's event stream is open, so closing the tab ends the transfer.
  */
 
 import { signal } from '@preact/signals'
@@ -12,8 +12,8 @@ import { type ErrorText, explainError, explainWarning } from '../ui/attempt.ts'
 import { uiStrings } from '../words/ui-strings.ts'
 
 /**
- * The intended recipient of a transfer code. `network` is this node's network, i.e. the members if it is in a group; `outside` is
- * a non-member on this LAN.
+ * The intended recipient of a transfer code. `network` is this node's network, i.e. the members if it is in a
+ * group; `outside` is a non-member on this LAN.
  */
 export type RecipientScope = 'network' | 'internet' | 'outside'
 
@@ -61,7 +61,10 @@ export function recipientScopeChoices(): RecipientScope[] {
   return status.value?.group ? ['network', 'outside', 'internet'] : ['network', 'internet']
 }
 
-/** Returns the chosen recipient and resets the choice, so that no later transfer uses a DHT without the user's consent. */
+/**
+ * Returns the chosen recipient and resets the choice, so that no later transfer uses a DHT without the user's
+ * consent.
+ */
 export function consumeRecipientScope(): RecipientScope {
   const chosen = recipientScope.value
   recipientScope.value = 'network'
@@ -69,8 +72,8 @@ export function consumeRecipientScope(): RecipientScope {
 }
 
 /**
- * Whether a new outgoing transfer may start. A browser tab runs one at a time, so the user must confirm replacing a running
- * transfer.
+ * Whether a new outgoing transfer may start. A browser tab runs one at a time, so the user must confirm
+ * replacing a running transfer.
  */
 export async function confirmReplacingSend(): Promise<boolean> {
   const w = uiStrings.value

@@ -5,7 +5,10 @@ import { uiStrings } from '../words/ui-strings.ts'
 import { promptForAudience } from './dropped.ts'
 import { openSendPicker, openSharePicker } from './picking.ts'
 
-/** The two ways to give files to others. An account that is no administrator can only share files of its own device. */
+/**
+ * The two ways to give files to others. An account that is no administrator can only share files of its own
+ * device.
+ */
 export function ShareActions() {
   const w = uiStrings.value
   if (!isAdmin.value)

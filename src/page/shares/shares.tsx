@@ -328,7 +328,10 @@ async function copyLink(path: string): Promise<void> {
   if (await copyText(link)) showToast(w.linkCopied + limit)
 }
 
-/** Whether other nodes hold unencrypted replicas of the share, or of a path in it. They keep serving them whatever happens to the share. */
+/**
+ * Whether other nodes hold unencrypted replicas of the share, or of a path in it. They keep serving them
+ * whatever happens to the share.
+ */
 function hasPublicReplicas({ cid, path }: Share): boolean {
   return replicas.value.replicas.some(
     put =>

@@ -1,5 +1,6 @@
 /**
- * A paginated list of transfer groups. A large group shows only its first items, so that it does not bury the other groups.
+ * A paginated list of transfer groups. A large group shows only its first items, so that it does not bury the
+ * other groups.
  */
 import type { ComponentChild } from 'preact'
 import { useState } from 'preact/hooks'

@@ -18,7 +18,10 @@ export interface TransferGroup<Item> {
 
 type Classified<Item> = Omit<TransferGroup<Item>, 'key' | 'items'> & { item: Item }
 
-/** Groups the downloads in queue order, with finished downloads newest first. @param root - the downloads folder */
+/**
+ * Groups the downloads in queue order, with finished downloads newest first.
+ * @param root - the downloads folder
+ */
 export function downloadGroups(downloads: readonly Download[], root: string): Array<TransferGroup<Download>> {
   const open = downloads
     .filter(({ state }) => state !== 'done')
@@ -58,7 +61,10 @@ export interface SavedRow extends Download {
   latest: Download
 }
 
-/** Merges the finished downloads of each saved folder, with its parts and updates, into one row. The rest stay as they are. */
+/**
+ * Merges the finished downloads of each saved folder, with its parts and updates, into one row. The rest stay
+ * as they are.
+ */
 export function withOneRowPerFolder(downloads: readonly Download[]): Array<Download | SavedRow> {
   const done = downloads.filter(({ state }) => state === 'done')
   const keyOf = ({ path, place }: Pick<Download, 'path' | 'place'>): string =>

@@ -17,7 +17,8 @@ export function fractionDone({ size, bytesDone }: Pick<Download, 'size' | 'bytes
 /**
  * Returns the offline sources that a running download is waiting for.
  *
- * @returns undefined unless the download is stalled; empty if all its sources are online but have left the download
+ * @returns undefined unless the download is stalled; empty if all its sources are online but have left the
+ * download
  */
 export function awaitedOfflineSources(
   { state, sources, waitingFor = [] }: Pick<Download, 'state' | 'sources' | 'waitingFor'>,

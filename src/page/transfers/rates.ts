@@ -17,10 +17,14 @@ export const sumRates = (): { down: number; up: number } => ({
   up: uploads.value.reduce((sum, { rate, state }) => sum + (state === 'sending' ? rate : 0), 0)
 })
 
-/** The bytes that each download has received from its sources. Undefined until the download list has been read. */
+/**
+ * The bytes that each download has received from its sources. Undefined until the download list has been
+ * read.
+ */
 let fetched: Map<string, number> | undefined
 /**
- * Downloaded bytes that no rate sample includes yet, and when they began to arrive. A download can end before it reports a rate.
+ * Downloaded bytes that no rate sample includes yet, and when they began to arrive. A download can end before
+ * it reports a rate.
  */
 let unsampled = 0
 let since = 0

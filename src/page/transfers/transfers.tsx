@@ -39,8 +39,8 @@ export function Transfers() {
   const showsUploads = routeParameters.value.tab === 'uploads'
   const uploading = uploads.value.filter(({ state, rate }) => state === 'sending' && rate > 0).length
 
-  // Finished and failed downloads of a followed folder are hidden, because the folder's sync reports its own outcome and retries
-  // by itself.
+  // Finished and failed downloads of a followed folder are hidden, because the folder's sync reports its own
+  // outcome and retries by itself.
   const listed = downloads.value.filter(
     transfer => !(['done', 'failed'].includes(transfer.state) && isInFollowedFolder(transfer))
   )
@@ -125,8 +125,8 @@ function GroupActions({ group: { stage, peer, folder, items } }: { group: Transf
   const [cancelled, setCancelled] = useState<readonly Download[]>()
   const own = items.filter(({ readOnly }) => !readOnly)
   const name = folder || peerNameOf(peer)
-  // Iterate in reverse, so that moving each download to the front keeps their order, and cancelling one does not start a later
-  // one.
+  // Iterate in reverse, so that moving each download to the front keeps their order, and cancelling one does
+  // not start a later one.
   const forAll = async (all: readonly Download[], change: (id: string) => Promise<void>): Promise<void> => {
     for (const { id } of all.toReversed())
       if (downloads.value.some(each => each.id === id && each.state !== 'done')) await change(id)

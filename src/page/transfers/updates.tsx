@@ -12,7 +12,8 @@ import { uiStrings } from '../words/ui-strings.ts'
 /** The unfinished updates that this browser tab has requested, by download id. */
 const requests = signal<ReadonlyMap<string, GetRequest>>(new Map())
 
-// A conflict leaves the user's version under the file's name, so it is reported in whichever view started the update.
+// A conflict leaves the user's version under the file's name, so it is reported in whichever view started the
+// update.
 effect(() => {
   const finished = allDownloads.value.find(({ id, state }) => state === 'done' && requests.value.has(id))
   if (finished === undefined) return

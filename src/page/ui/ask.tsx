@@ -23,7 +23,10 @@ export function choose(asked: Question): Promise<Answer> {
   return promise
 }
 
-/** Resolves with whether the user has agreed. @param action - the title, and the label of the button that agrees */
+/**
+ * Resolves with whether the user has agreed.
+ * @param action - the title, and the label of the button that agrees
+ */
 export async function ask(text: string, action: string): Promise<boolean> {
   return (await choose({ title: action, text, action })) === 'action'
 }

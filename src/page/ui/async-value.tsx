@@ -4,7 +4,10 @@ import { type ErrorText, useErrorCapture } from './attempt.ts'
 interface AsyncValue<Value> {
   value: Value | undefined
   isLoading: boolean
-  /** The error from the last load of the value, or from the last action passed to `trackAction`. Empty after a success. */
+  /**
+   * The error from the last load of the value, or from the last action passed to `trackAction`. Empty after a
+   * success.
+   */
   problem: ErrorText
   trackAction(work: Promise<unknown>): void
   reload(): Promise<void>

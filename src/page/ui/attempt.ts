@@ -13,12 +13,15 @@ import { SuggestedFixLink, UntranslatedMessage } from './message-parts.tsx'
 /** An error whose message is already complete and translated. */
 export class TranslatedError extends Error {}
 
-/** A translated error message, with a link to its remedy if there is one. Empty when there is nothing to report. */
+/**
+ * A translated error message, with a link to its remedy if there is one. Empty when there is nothing to
+ * report.
+ */
 export type ErrorText = string | VNode
 
 /**
- * Returns the translated cause of an error, or else a description of its error code. In English, the node's own message follows
- * that description.
+ * Returns the translated cause of an error, or else a description of its error code. In English, the node's
+ * own message follows that description.
  */
 export function explainError(error: unknown): ErrorText {
   if (error instanceof TranslatedError) return error.message
@@ -30,7 +33,10 @@ export function explainError(error: unknown): ErrorText {
   return isShownAsWritten(problem) ? prefixErrorText(`${meaning}:`, text) : text
 }
 
-/** Explains a message from the node that has no error code. @param otherwise - used when its cause has no translation */
+/**
+ * Explains a message from the node that has no error code.
+ * @param otherwise - used when its cause has no translation
+ */
 export function explainWarning(warning: Warning, otherwise: string = uiStrings.value.nodeReports): ErrorText {
   const problem = problemOf(warning)
   const { message } = problem
@@ -41,7 +47,10 @@ export function explainWarning(warning: Warning, otherwise: string = uiStrings.v
   return h(Fragment, null, cause, remedy, h(UntranslatedMessage, { key: message, text: message }))
 }
 
-/** A message that advises a command, or is in another language, stays whole behind a button. Its reason names the cause. */
+/**
+ * A message that advises a command, or is in another language, stays whole behind a button. Its reason names
+ * the cause.
+ */
 function isShownAsWritten({ message }: Problem): boolean {
   return language.value === 'en' && message !== '' && !CLI_COMMAND_PATTERN.test(message)
 }
@@ -54,7 +63,10 @@ export function prefixErrorText(first: string, second: ErrorText): ErrorText {
   return typeof second === 'string' ? `${first} ${second}` : h(Fragment, null, `${first} `, second)
 }
 
-/** Returns the last attempt's error (empty if there was none), and a function that records the outcome of a promise. */
+/**
+ * Returns the last attempt's error (empty if there was none), and a function that records the outcome of a
+ * promise.
+ */
 export function useErrorCapture(): [trouble: ErrorText, attempt: (work: Promise<unknown>) => void] {
   const [problem, setProblem] = useState<ErrorText>('')
   const attempt = (work: Promise<unknown>): void => {

@@ -3,8 +3,8 @@ import { isViewer } from '../api/client.ts'
 import { pathToFolder } from './routes.ts'
 
 /**
- * A link to a folder of a peer, of this node's shares or of a download. Users with the viewer role may not browse, so they get
- * plain text.
+ * A link to a folder of a peer, of this node's shares or of a download. Users with the viewer role may not
+ * browse, so they get plain text.
  */
 export function BrowseLink({
   at,

@@ -1,5 +1,6 @@
 /**
- * Gives an open dialog a history entry, so that the browser's Back closes it instead of changing the view behind it.
+ * Gives an open dialog a history entry, so that the browser's Back closes it instead of changing the view
+ * behind it.
  */
 import { useLayoutEffect, useRef } from 'preact/hooks'
 

@@ -1,5 +1,6 @@
 /**
- * Recognises the node's messages that advise a command, which a user of the web interface cannot follow. Pure.
+ * Recognises the node's messages that advise a command, which a user of the web interface cannot follow.
+ * Pure.
  */
 
 import { COMMAND_NAME_PATTERN } from '../../base/command-names.ts'

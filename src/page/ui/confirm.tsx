@@ -23,8 +23,8 @@ export function Confirm({ title, action, run, alternative, onClose, children }: 
     start(() => run().then(onClose))
   }
   return (
-    // Ignore a request to close the dialog while the confirmed action runs: the action would continue, and its failure would be
-    // hidden.
+    // Ignore a request to close the dialog while the confirmed action runs: the action would continue, and
+    // its failure would be hidden.
     <Dialog title={title} class="confirm" onClose={() => isBusy || onClose()}>
       <h2>
         <bdi>{title}</bdi>

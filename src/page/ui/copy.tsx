@@ -7,8 +7,8 @@ import { uiStrings } from '../words/ui-strings.ts'
 const CONFIRMATION_MS = 2_000
 
 /**
- * Copies text to the clipboard. Must be called in a click handler, even if the text is still pending, because Safari refuses a
- * later write.
+ * Copies text to the clipboard. Must be called in a click handler, even if the text is still pending, because
+ * Safari refuses a later write.
  *
  * @returns false if the browser refused; the text is then shown for copying by hand
  */

@@ -1,9 +1,12 @@
 /**
- * Guards against double clicks. A click on a button or link often changes what is under the pointer, so the rest of a double
- * click would trigger another action.
+ * Guards against double clicks. A click on a button or link often changes what is under the pointer, so the
+ * rest of a double click would trigger another action.
  */
 
-/** Ignores repeated clicks on buttons and links, except on those with the attribute `data-repeats`, such as "Next". */
+/**
+ * Ignores repeated clicks on buttons and links, except on those with the attribute `data-repeats`, such as
+ * "Next".
+ */
 export function ignoreDoubleClicks(): void {
   let hasActed = false
   const onClick = (event: MouseEvent): void => {

@@ -14,7 +14,10 @@ export type InputAction = { action: 'nothing' | 'join' } | { action: 'search'; t
 
 export interface FetchAction {
   action: 'fetch'
-  /** The transfer code or share link to download. The node parses it again, and reports an error if it is malformed. */
+  /**
+   * The transfer code or share link to download. The node parses it again, and reports an error if it is
+   * malformed.
+   */
   target: string
   isCode: boolean
   bootstrap: string[]
@@ -22,7 +25,10 @@ export interface FetchAction {
   rendezvous?: string[]
 }
 
-/** Returns the search text to show in the URL and the browser history, or an empty string if the text resembles a secret. */
+/**
+ * Returns the search text to show in the URL and the browser history, or an empty string if the text
+ * resembles a secret.
+ */
 export function queryForUrl(text: string): string {
   return resemblesSecret(text) ? '' : text
 }
@@ -33,8 +39,8 @@ export function classifyInput(typed: string, peers: readonly NamedPeer[] = []): 
   const { kind, text } = target
   if (kind === 'nothing') return { action: 'nothing' }
   if (kind === 'invitation') return { action: 'join' }
-  // Text that could be either a file name or part of a secret is searched for. The exception is code words with a number, which
-  // are more likely a mistyped transfer code.
+  // Text that could be either a file name or part of a secret is searched for. The exception is code words
+  // with a number, which are more likely a mistyped transfer code.
   if (resemblesSecret(typed) && (kind !== 'code' || !/\d{3}/.test(text)))
     return { action: 'search', text: typed.trim() }
   const isQuery =

@@ -1,5 +1,6 @@
 /**
- * A pasted invitation for the Group view to pick up. It is a secret, so it is kept in memory and never in the URL.
+ * A pasted invitation for the Group view to pick up. It is a secret, so it is kept in memory and never in the
+ * URL.
  */
 
 import { signal } from '@preact/signals'
@@ -9,7 +10,10 @@ import { navigate } from './routes.ts'
 
 export const pastedInvitation = signal('')
 
-/** If the text contains an invitation, opens the Group view so that the user can join. @returns whether it contains one */
+/**
+ * If the text contains an invitation, opens the Group view so that the user can join.
+ * @returns whether it contains one
+ */
 export function openIfInvitation(typed: string): boolean {
   const { kind, text } = parseQueryOrTarget(typed)
   if (kind !== 'invitation') return false
@@ -18,7 +22,10 @@ export function openIfInvitation(typed: string): boolean {
   return true
 }
 
-/** Reads the invitation that a founder sends with a code, which uses the code up. A file's code fails, and stays unused. */
+/**
+ * Reads the invitation that a founder sends with a code, which uses the code up. A file's code fails, and
+ * stays unused.
+ */
 export async function receiveInvitation(code: string, signal: AbortSignal): Promise<string> {
   return new TextDecoder().decode(
     await fetchContent({ params: { cid: code }, query: { invitation: true }, signal })

@@ -36,7 +36,10 @@ function isAmong(types: readonly string[], mime: string): boolean {
   return types.some(type => `${mime}/`.startsWith(`${type}/`))
 }
 
-/** Returns how a browser may show a file. Types that can contain scripts are never rendered; at most their source text is shown. */
+/**
+ * Returns how a browser may show a file. Types that can contain scripts are never rendered; at most their
+ * source text is shown.
+ */
 export function previewKindOf(mime: string): 'picture' | 'player' | 'text' | undefined {
   if (PICTURES.test(mime)) return 'picture'
   const kind = kindOf(mime)
@@ -44,7 +47,10 @@ export function previewKindOf(mime: string): 'picture' | 'player' | 'text' | und
   return isAmong(TEXT_TYPES, mime) ? 'text' : undefined
 }
 
-/** Returns a file's extension in upper case for its badge, or an empty string if it has none of up to four characters. */
+/**
+ * Returns a file's extension in upper case for its badge, or an empty string if it has none of up to four
+ * characters.
+ */
 export function extensionLabelOf(name: string): string {
   return (/\.([a-z\d]{1,4})$/i.exec(name)?.[1] ?? '').toUpperCase()
 }

@@ -26,8 +26,8 @@ export function lazy<Props extends object>(
     const Part = loaded.value
     if (Part === undefined) return placeholder
     if (Part !== 'failed') return <Part {...props} />
-    // Only a page reload recovers from a failed chunk load, because browsers cache a failed import and an upgrade renames the
-    // chunks.
+    // Only a page reload recovers from a failed chunk load, because browsers cache a failed import and an
+    // upgrade renames the chunks.
     return (
       <p class="trouble unloaded" role="alert">
         {uiStrings.value.notLoaded}{' '}

@@ -10,7 +10,10 @@ import { CopyButton } from './copy.tsx'
 import { Menu } from './menu.tsx'
 import { showToast } from './toast.tsx'
 
-/** Saves files through the browser. On the node's computer, *Download* reaches the same disk, so this action is in a menu. */
+/**
+ * Saves files through the browser. On the node's computer, *Download* reaches the same disk, so this action
+ * is in a menu.
+ */
 export function SaveToDevice({ label, save }: { label: string; save(): void }) {
   const button = (
     <button type="button" onClick={save}>

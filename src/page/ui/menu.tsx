@@ -13,7 +13,10 @@ interface MenuProps {
   /** Replaces the ⋯ symbol and its label. */
   opener?: ComponentChildren
   class?: string | undefined
-  /** Buttons and links. They exist only while the menu is open, so a dialog that one opens belongs to the menu's owner. */
+  /**
+   * Buttons and links. They exist only while the menu is open, so a dialog that one opens belongs to the
+   * menu's owner.
+   */
   children: ComponentChildren
 }
 

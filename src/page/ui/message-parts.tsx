@@ -37,7 +37,10 @@ export function SuggestedFixLink({ reason }: { reason: Reason | undefined }) {
   )
 }
 
-/** Shows the node's original English message on request, because unlike the translation it names the affected files. */
+/**
+ * Shows the node's original English message on request, because unlike the translation it names the affected
+ * files.
+ */
 export function UntranslatedMessage({ text }: { text: string }) {
   const [isShown, setShown] = useState(false)
   return (

@@ -11,7 +11,10 @@ export function presenceText(
   return lastSeenAt === undefined ? w.group.offline : w.group.lastSeen(w.f.time(lastSeenAt))
 }
 
-/** Describes when an offline member was last seen, and whether the stored copy of their file list is incomplete. */
+/**
+ * Describes when an offline member was last seen, and whether the stored copy of their file list is
+ * incomplete.
+ */
 export function memberCatalogStatusText(member: OfflineMember, w: UiStrings): string {
   return w.keptList[member.list ?? 'whole'](peerDisplayName(member), presenceText(member, w))
 }

@@ -1,5 +1,6 @@
 /**
- * The row of every list except folder listings: an icon, a name with one line of detail, a person, a state, one action and a menu.
+ * The row of every list except folder listings: an icon, a name with one line of detail, a person, a state,
+ * one action and a menu.
  */
 import { Info } from 'lucide'
 import type { ComponentChildren } from 'preact'

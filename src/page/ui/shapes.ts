@@ -2,7 +2,9 @@
  * Generates the Map's islands as SVG paths, deterministically. Pure.
  */
 
-/** The number of points in an avatar's outline. An avatar with a radius below `SMALL_RADIUS` px gets fewer. */
+/**
+ * The number of points in an avatar's outline. An avatar with a radius below `SMALL_RADIUS` px gets fewer.
+ */
 const AVATAR_POINTS = 72
 const SMALL_POINTS = 24
 const SMALL_RADIUS = 15

@@ -16,7 +16,10 @@ interface Cue {
   lines: string[]
 }
 
-/** Whether a subtitle file has the video's name, and at most a language after it. `Talk 10.srt` is not for `Talk 1.mp4`. */
+/**
+ * Whether a subtitle file has the video's name, and at most a language after it. `Talk 10.srt` is not for
+ * `Talk 1.mp4`.
+ */
 export function isNamedAfter(video: string, subtitles: string): boolean {
   const stemOf = (name: string): string =>
     name
@@ -27,7 +30,9 @@ export function isNamedAfter(video: string, subtitles: string): boolean {
   return other.startsWith(own) && /^(?:\.\p{L}.*|[_-][a-z]{2})?$/u.test(other.slice(own.length))
 }
 
-/** Keeps only the times, text, italics, bold and underlining of SRT or WebVTT. Undefined if there is no cue. */
+/**
+ * Keeps only the times, text, italics, bold and underlining of SRT or WebVTT. Undefined if there is no cue.
+ */
 export function toWebVtt(text: string): { vtt: string; isCut: boolean } | undefined {
   const cues = cuesOf(text).sort((a, b) => a.startMs - b.startMs)
   if (cues.length === 0) return undefined

@@ -21,7 +21,10 @@ const MINUTE = 60
 const HOUR = 60 * MINUTE
 const DAY = 24 * HOUR
 
-/** Creates a value on first use. `Intl` formatters take milliseconds to create, and those of most languages are never used. */
+/**
+ * Creates a value on first use. `Intl` formatters take milliseconds to create, and those of most languages
+ * are never used.
+ */
 function lazily<T>(make: () => T): () => T {
   let made: T | undefined
   return () => {

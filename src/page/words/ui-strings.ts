@@ -28,7 +28,10 @@ export function setLanguage(name: string): void {
   void loadLanguage()
 }
 
-/** Switches to the preferred language once its strings have arrived. Never rejects: without them, the page stays in English. */
+/**
+ * Switches to the preferred language once its strings have arrived. Never rejects: without them, the page
+ * stays in English.
+ */
 export async function loadLanguage(): Promise<void> {
   try {
     if (preferredLanguage() === 'es') spanish.value ??= (await import('./es.ts')).es

@@ -1,5 +1,6 @@
 /**
- * The reasons why a hit of this node's search is not shown, or its query was not sent. `--explain` prints the counts.
+ * The reasons why a hit of this node's search is not shown, or its query was not sent. `--explain` prints the
+ * counts.
  */
 import type { SearchDropReason } from './actions.ts'
 
@@ -7,8 +8,8 @@ import type { SearchDropReason } from './actions.ts'
 export type EngineHitDropReason = Extract<SearchDropReason, 'unasked-hits' | 'hit-limit' | 'cancelled'>
 
 /**
- * The reasons why a received hit is not shown. `denied` is an exception: the hit is shown, and the provider that denied having
- * the file is listed last.
+ * The reasons why a received hit is not shown. `denied` is an exception: the hit is shown, and the provider
+ * that denied having the file is listed last.
  */
 export type HitDropReason =
   | EngineHitDropReason
@@ -23,14 +24,20 @@ export type HitDropReason =
   | 'row-full'
   /** The result page was full. The hit is retained for the next page. */
   | 'limit'
-  /** The hit's sender has not been tested with a decoy query, and the search has found another peer that returns fake hits. */
+  /**
+   * The hit's sender has not been tested with a decoy query, and the search has found another peer that
+   * returns fake hits.
+   */
   | 'per-deliverer'
   /** The hit's sender returns hits for decoy queries, which match no real file. */
   | 'liar'
   /** The provider denies having the file. */
   | 'denied'
 
-/** The reasons why this node did not send a query to a neighbour. `no-report` means that it was sent, but no report came back. */
+/**
+ * The reasons why this node did not send a query to a neighbour. `no-report` means that it was sent, but no
+ * report came back.
+ */
 export type QueryDropReason = Extract<
   SearchDropReason,
   'no-budget' | 'send-rate' | 'send-failed' | 'no-report'

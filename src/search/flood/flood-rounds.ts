@@ -1,5 +1,6 @@
 /**
- * Tracks each round of a forwarded query until all children (the neighbours that it was sent to) have reported or timed out.
+ * Tracks each round of a forwarded query until all children (the neighbours that it was sent to) have
+ * reported or timed out.
  */
 import type { Counters } from '../../base/counters.ts'
 import type { FloodReport, SearchMessage } from '../../wire/search-message.ts'
@@ -27,7 +28,10 @@ export class FloodRounds<Peer> {
   readonly #options: FloodRoundsOptions<Peer>
   /** The open forwarding rounds, oldest first. */
   readonly #open = new Set<FloodRound<Peer>>()
-  /** A silence detector for each neighbour whose flood report was awaited for a query with a timeout (`waitMs`). */
+  /**
+   * A silence detector for each neighbour whose flood report was awaited for a query with a timeout
+   * (`waitMs`).
+   */
   readonly #silences = new Map<Peer, SilenceDetector>()
 
   constructor(options: FloodRoundsOptions<Peer>) {
@@ -53,8 +57,8 @@ export class FloodRounds<Peer> {
   }
 
   /**
-   * Waits for the neighbours' reports for a forwarding round whose queries have been sent. Closes the oldest round if there are
-   * too many.
+   * Waits for the neighbours' reports for a forwarding round whose queries have been sent. Closes the oldest
+   * round if there are too many.
    */
   add(round: FloodRound<Peer>, now: number): void {
     if (round.waitMs !== undefined) this.#watchChildren(round, now)
@@ -102,7 +106,10 @@ export class FloodRounds<Peer> {
     }
   }
 
-  /** Closes expired forwarding rounds, and pings or stops waiting for silent neighbours that still owe a flood report. */
+  /**
+   * Closes expired forwarding rounds, and pings or stops waiting for silent neighbours that still owe a flood
+   * report.
+   */
   tick(now: number): void {
     const { neighbours, send } = this.#options
     for (const round of [...this.#open]) {
@@ -129,8 +136,8 @@ export class FloodRounds<Peer> {
   }
 
   /**
-   * Starts watching for silence from the neighbours that a forwarding round awaits. Must be called before the round is added to
-   * `#open`.
+   * Starts watching for silence from the neighbours that a forwarding round awaits. Must be called before the
+   * round is added to `#open`.
    */
   #watchChildren(round: FloodRound<Peer>, now: number): void {
     for (const child of [...round.waiting.keys()]) {
@@ -142,8 +149,8 @@ export class FloodRounds<Peer> {
   }
 
   /**
-   * Runs when the fixed time that legacy nodes have to report on a query has passed. Keeps waiting only for neighbours that
-   * honour `waitMs` and usually report, and forwards the buffered hits.
+   * Runs when the fixed time that legacy nodes have to report on a query has passed. Keeps waiting only for
+   * neighbours that honour `waitMs` and usually report, and forwards the buffered hits.
    */
   #onFixedDeadline(round: FloodRound<Peer>, now: number): void {
     const { neighbours, hits } = this.#options
@@ -179,7 +186,9 @@ export class FloodRounds<Peer> {
     send(parent, buildReportMessage(query.id, totals, sizeOf))
   }
 
-  /** Stops waiting for a neighbour's flood report, and counts only the traffic received from that neighbour. */
+  /**
+   * Stops waiting for a neighbour's flood report, and counts only the traffic received from that neighbour.
+   */
   #abandonChild(round: FloodRound<Peer>, child: Peer): void {
     round.waiting.delete(child)
     const { frames, bytes } = round.query.linkTo(child)

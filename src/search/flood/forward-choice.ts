@@ -1,12 +1,15 @@
 /**
- * The `forward` option: a user's function that chooses which neighbours get a flooded query. Real and simulated nodes both run it
- * through `guardForward`.
+ * The `forward` option: a user's function that chooses which neighbours get a flooded query. Real and
+ * simulated nodes both run it through `guardForward`.
  */
 import type { PeerKey, Random } from '../../base/ports.ts'
 
 /** Chooses the neighbours that get a flooded query. It must be synchronous. */
 export type Forward<Peer = PeerKey> = (choice: {
-  /** The query as it will be sent. `hops` is 0 at its origin, and a query with a `ttl` of 1 is not forwarded again. */
+  /**
+   * The query as it will be sent. `hops` is 0 at its origin, and a query with a `ttl` of 1 is not forwarded
+   * again.
+   */
   readonly query: Readonly<{ id: string; text: string; ttl: number; hops: number }>
   /** The neighbour that sent the query, or undefined for the node's own. */
   readonly from: Peer | undefined
@@ -27,7 +30,8 @@ const PROBLEMS = {
 }
 
 /**
- * Wraps a user's function so that it never throws, cannot change the caller's state, and returns a subset of `neighbours`.
+ * Wraps a user's function so that it never throws, cannot change the caller's state, and returns a subset of
+ * `neighbours`.
  *
  * @param warn - called once for each kind of problem, because peers determine how often the function runs
  */

@@ -1,8 +1,10 @@
 /**
- * Relays the hits of one query towards the requester: deduplicated, limited, and shared fairly among the children.
+ * Relays the hits of one query towards the requester: deduplicated, limited, and shared fairly among the
+ * children.
  *
- * Every source (this node and each child) may forward an equal part of the limit immediately. Further hits are buffered until all
- * sources have responded, and then taken round-robin, so that a child with many hits cannot crowd out the others.
+ * Every source (this node and each child) may forward an equal part of the limit immediately. Further hits
+ * are buffered until all sources have responded, and then taken round-robin, so that a child with many hits
+ * cannot crowd out the others.
  */
 import { MAX_QUERY_HIT_BYTES, MAX_QUERY_HITS } from '../../wire/limits.ts'
 import type { WireHit } from '../../wire/search-message.ts'
@@ -35,8 +37,10 @@ export class HitRelay<Source> {
   readonly #merges: boolean
 
   /**
-   * @param released - true to forward hits immediately instead of buffering them until all neighbours have responded
-   * @param merges - false for hits that a provider's signed receipt covers, which must arrive as they were sent
+   * @param released - true to forward hits immediately instead of buffering them until all neighbours have
+   * responded
+   * @param merges - false for hits that a provider's signed receipt covers, which must arrive as they were
+   * sent
    */
   constructor(released = false, merges = true) {
     this.#merges = merges
@@ -88,7 +92,10 @@ export class HitRelay<Source> {
     return result
   }
 
-  /** Returns the buffered hits round-robin, up to the limit. Call when all sources have responded or timed out. */
+  /**
+   * Returns the buffered hits round-robin, up to the limit. Call when all sources have responded or timed
+   * out.
+   */
   flush(): HitRelayResult {
     const result: HitRelayResult = { pass: [], repeated: 0, dropped: 0 }
     const queues = [...this.#held.values()]
@@ -100,7 +107,8 @@ export class HitRelay<Source> {
         else result.dropped++
       }
     }
-    // The query stays in memory for minutes, so keep only the counts. Late hits are forwarded without being buffered.
+    // The query stays in memory for minutes, so keep only the counts. Late hits are forwarded without being
+    // buffered.
     this.#released = true
     this.#held.clear()
     this.#known.clear()

@@ -36,8 +36,8 @@ export class HitRouter<Peer> {
   }
 
   /**
-   * Forwards a neighbour's hits (or this node's, if `source` is undefined) up to its share of the query's hit limit. A provider's
-   * receipt is never buffered.
+   * Forwards a neighbour's hits (or this node's, if `source` is undefined) up to its share of the query's hit
+   * limit. A provider's receipt is never buffered.
    */
   forward(
     query: QueryState<Peer>,
@@ -81,8 +81,8 @@ export class HitRouter<Peer> {
     const { drops, send } = this.#options
     if (relayed.repeated > 0) drops.add('hit-repeated', relayed.repeated)
     if (relayed.dropped > 0) drops.add('hit-limit', relayed.dropped)
-    // Dropped hits mark the report as truncated only if the query has no receipts, which would show the requester whose hits are
-    // missing.
+    // Dropped hits mark the report as truncated only if the query has no receipts, which would show the
+    // requester whose hits are missing.
     if (relayed.dropped > 0 && round !== undefined && query.receipts === undefined)
       round.totals.truncated = true
     if (relayed.pass.length === 0 && receipt === undefined) return

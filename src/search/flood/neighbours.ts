@@ -1,6 +1,6 @@
 /**
- * The engine's neighbours and their rate limits. A departed neighbour's limits are retained for a while, because reconnecting
- * must not refill a token bucket.
+ * The engine's neighbours and their rate limits. A departed neighbour's limits are retained for a while,
+ * because reconnecting must not refill a token bucket.
  */
 import { SeenTable } from '../../base/seen-table.ts'
 import type { BucketRate } from '../../base/token-bucket.ts'

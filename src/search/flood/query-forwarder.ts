@@ -1,5 +1,6 @@
 /**
- * Sends a query to as many neighbours as its budget and the rate limits allow, and divides the remaining budget among them.
+ * Sends a query to as many neighbours as its budget and the rate limits allow, and divides the remaining
+ * budget among them.
  */
 import type { Random } from '../../base/ports.ts'
 import { sample } from '../../base/random.ts'
@@ -25,8 +26,8 @@ export interface QueryForwarderOptions<Peer> {
 }
 
 /**
- * A link that can spend a smaller query budget than this counts as rate-limited by recent floods. An idle link can spend about
- * 1,300.
+ * A link that can spend a smaller query budget than this counts as rate-limited by recent floods. An idle
+ * link can spend about 1,300.
  */
 const RATE_LIMITED_BELOW = 1_024
 
@@ -69,8 +70,8 @@ export class QueryForwarder<Peer> {
   }
 
   /**
-   * Sends the query to the targets. If the budget does not cover them all, a random subset is chosen and the round is marked as
-   * truncated.
+   * Sends the query to the targets. If the budget does not cover them all, a random subset is chosen and the
+   * round is marked as truncated.
    */
   #forwardWithinBudget(
     round: FloodRound<Peer>,

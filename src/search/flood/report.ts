@@ -34,8 +34,8 @@ export function addReport(total: FloodReport, part: FloodReport): void {
 }
 
 /**
- * Clamps a report to what is possible for a peer that was given `budget`. The peer and its descendants sent at most that many
- * queries, so at most `budget + 1` nodes can have responded, each over one link.
+ * Clamps a report to what is possible for a peer that was given `budget`. The peer and its descendants sent
+ * at most that many queries, so at most `budget + 1` nodes can have responded, each over one link.
  */
 export function clampReport(report: FloodReport, budget: number): FloodReport {
   return {
@@ -49,7 +49,10 @@ export function clampReport(report: FloodReport, budget: number): FloodReport {
   }
 }
 
-/** Builds the report message for the neighbour that sent the query. The totals include this message and its size. */
+/**
+ * Builds the report message for the neighbour that sent the query. The totals include this message and its
+ * size.
+ */
 export function buildReportMessage(
   id: string,
   { nodes, queries, answers, bytes, duplicates, truncated, busy, released, visits }: FloodReport,

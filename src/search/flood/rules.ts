@@ -13,7 +13,9 @@ import {
 } from '../constants.ts'
 import { UNMEASURED_RTT_MS } from '../silence-detector.ts'
 
-/** The cost limits of one flood. The simulator raises them to measure a flood that is limited only by its ttl. */
+/**
+ * The cost limits of one flood. The simulator raises them to measure a flood that is limited only by its ttl.
+ */
 export interface FloodLimits {
   /** The maximum budget of one query at one node, in forwarded queries. */
   budget: number
@@ -44,7 +46,10 @@ export function maxBudget(query: { ownOnly: boolean }, limits: FloodLimits): num
   return query.ownOnly ? limits.classicBudget : limits.budget
 }
 
-/** Validates the ttl, hops and budget of a query. The wire decoder also does, but an engine may be given messages that bypass it. */
+/**
+ * Validates the ttl, hops and budget of a query. The wire decoder also does, but an engine may be given
+ * messages that bypass it.
+ */
 export function isWellFormed({ ttl, hops, budget }: Query, limits: FloodLimits): boolean {
   return (
     Number.isInteger(ttl) &&

@@ -1,15 +1,15 @@
 /**
- * A sweep is the kind of flood used in a large network. It has no budget and no reports. Each node asks a few neighbours, its
- * feeders, to send it every sweep, so it receives a sweep about once per feeder regardless of its number of neighbours. Rules:
- * ../../wire/SPEC.md, "Sweeps".
+ * A sweep is the kind of flood used in a large network. It has no budget and no reports. Each node asks a few
+ * neighbours, its feeders, to send it every sweep, so it receives a sweep about once per feeder regardless of
+ * its number of neighbours. Rules: ../../wire/SPEC.md, "Sweeps".
  */
 import type { Query } from '../../wire/search-message.ts'
 import { FORWARDED_SWEEP_COST, OWN_SWEEP_COST, SWEEP_UPSTREAM_COUNT } from '../constants.ts'
 import type { NeighbourInfo } from './actions.ts'
 
 /**
- * A neighbour that this node may ask to forward every sweep. Neighbours are chosen by `lot`, a random number per link, because
- * choosing by age or speed would partition the network.
+ * A neighbour that this node may ask to forward every sweep. Neighbours are chosen by `lot`, a random number
+ * per link, because choosing by age or speed would partition the network.
  */
 type Candidate = Pick<NeighbourInfo, 'wantsSweeps'> & { lot: number }
 
@@ -21,8 +21,8 @@ export function isSweepUpstream({ lot }: Candidate, links: readonly Candidate[])
 }
 
 /**
- * Whether more than a third of the neighbours forward sweeps. Nodes of 0.5.0 and earlier respond to a sweep but do not forward
- * it.
+ * Whether more than a third of the neighbours forward sweeps. Nodes of 0.5.0 and earlier respond to a sweep
+ * but do not forward it.
  */
 export function canSweep(neighbours: readonly Pick<NeighbourInfo, 'wantsSweeps'>[]): boolean {
   return 3 * neighbours.filter(({ wantsSweeps }) => wantsSweeps !== undefined).length > neighbours.length

@@ -22,8 +22,8 @@ export interface Gap {
 }
 
 /**
- * How many providers and files are known, and how many of them a search has covered. This node counts as a provider if it shares
- * anything. Restricted files are not counted.
+ * How many providers and files are known, and how many of them a search has covered. This node counts as a
+ * provider if it shares anything. Restricted files are not counted.
  */
 export interface CoverageTotals {
   providers: number
@@ -40,7 +40,9 @@ export interface ProvidersToSearch {
   isJoining: boolean
   /** Whether there are so many providers that some catalog heads may have been dropped. */
   hasHorizon: boolean
-  /** Whether this node has evidence of a network, but no neighbour from which new catalog heads could arrive. */
+  /**
+   * Whether this node has evidence of a network, but no neighbour from which new catalog heads could arrive.
+   */
   isCutOff?: boolean
 }
 
@@ -52,7 +54,9 @@ export function censusGaps({ isJoining, hasHorizon, isCutOff }: ProvidersToSearc
   return reasons
 }
 
-/** The search state of a provider's public files, or of the restricted files that it shares with this node. */
+/**
+ * The search state of a provider's public files, or of the restricted files that it shares with this node.
+ */
 export interface SearchedProvider extends Omit<KnownProvider, 'listing'> {
   readonly isRestricted: boolean
   state: 'cached' | 'open' | 'covered' | GapReason
@@ -72,13 +76,13 @@ export interface SearchedProvider extends Omit<KnownProvider, 'listing'> {
 }
 
 /**
- * The maximum number of rescans of a catalog cache that changed while it was read. A rescan is cheaper than querying providers,
- * but the cache may never stop changing.
+ * The maximum number of rescans of a catalog cache that changed while it was read. A rescan is cheaper than
+ * querying providers, but the cache may never stop changing.
  */
 const MAX_RESCANS = 2
 /**
- * The number of responses after which a provider that keeps returning cursors is abandoned: two million files at the smallest
- * page size.
+ * The number of responses after which a provider that keeps returning cursors is abandoned: two million files
+ * at the smallest page size.
  */
 const MAX_RESPONSES = 40_000
 
@@ -112,7 +116,8 @@ export class CoverageTracker {
       if (known?.state === 'covered' || (known !== undefined && !usesCache)) continue
       const source = known ?? sourceOf(provider, false)
       this.#public.set(provider.peer, source)
-      // While a provider is scanning its shares, its cached catalog lacks entries that the provider itself can find.
+      // While a provider is scanning its shares, its cached catalog lacks entries that the provider itself
+      // can find.
       if (usesCache && provider.cacheStamp !== undefined && listing !== 'scanning')
         Object.assign(source, provider, { state: 'cached', isUnlisted: listing !== 'whole' })
     }
@@ -141,8 +146,8 @@ export class CoverageTracker {
   }
 
   /**
-   * Marks cached providers as covered after a complete read of the catalog cache. A provider whose entries were replaced during
-   * the read must be searched again.
+   * Marks cached providers as covered after a complete read of the catalog cache. A provider whose entries
+   * were replaced during the read must be searched again.
    */
   onCacheRead(providers: readonly KnownProvider[]): void {
     const stamps = new Map(providers.map(({ peer, cacheStamp }) => [peer, cacheStamp]))

@@ -24,7 +24,9 @@ export function recordFloodExtent(flood: StageReport, report: FloodReport): void
   if (nodes > peersWithHops) flood.peersUntold = nodes - peersWithHops
 }
 
-/** Counts the peers that are 1, 2, ... hops away, each at the lowest hop count at which the query reached it. */
+/**
+ * Counts the peers that are 1, 2, ... hops away, each at the lowest hop count at which the query reached it.
+ */
 export function peersByHop(visits: readonly Visit[]): number[] {
   const nearest = new Map<string, number>()
   for (const { peer, hops } of visits) nearest.set(peer, Math.min(hops, nearest.get(peer) ?? hops))

@@ -1,6 +1,6 @@
 /**
- * Collects every path at which a search has found a file. A hit keeps few providers and one path for each, which would hide a
- * folder whose files are all in other folders too. Pure.
+ * Collects every path at which a search has found a file. A hit keeps few providers and one path for each,
+ * which would hide a folder whose files are all in other folders too. Pure.
  */
 import { compareNames, folderOf, locationsOf, remoteFolderPath } from '../../base/hit-folders.ts'
 import type { PeerKey } from '../../base/ports.ts'
@@ -9,7 +9,10 @@ import type { Hit, HitLocation, HitRow } from './results.ts'
 
 /** The maximum number of locations that one search records. */
 const MAX_LOCATIONS = 50_000
-/** The estimated heap size of a recorded location, and the additional size of one that waits for a page, in bytes. */
+/**
+ * The estimated heap size of a recorded location, and the additional size of one that waits for a page, in
+ * bytes.
+ */
 const SEEN_BYTES = 200
 const PENDING_BYTES = 200
 
@@ -62,7 +65,10 @@ export class HitLocations {
     )
   }
 
-  /** Assigns locations to a page: those in the folders of its hits, and in folders that no later hit would reveal. */
+  /**
+   * Assigns locations to a page: those in the folders of its hits, and in folders that no later hit would
+   * reveal.
+   */
   closePage({ rows, isShown, limit, showsFoldersAlone }: ClosedPage): void {
     const cids = new Set(rows.map(({ cid }) => cid))
     const onPage = new Map<PeerKey, Set<string>>()

@@ -24,8 +24,8 @@ export class HitPool {
   }
 
   /**
-   * Adds or merges a hit. A public hit replaces a restricted one, because a file name from a restricted share must not appear in
-   * a public hit.
+   * Adds or merges a hit. A public hit replaces a restricted one, because a file name from a restricted share
+   * must not appear in a public hit.
    */
   add(hit: StageHit): void {
     const known = this.#hits.get(hit.entry.cid)
@@ -44,7 +44,10 @@ export class HitPool {
   }
 }
 
-/** Merges two hits for one cid. The result uses this node's name for the file, or else the name that best matches the query. */
+/**
+ * Merges two hits for one cid. The result uses this node's name for the file, or else the name that best
+ * matches the query.
+ */
 function merged(known: StageHit, hit: StageHit): StageHit {
   const isBetter = !isOwnHit(known) && (isOwnHit(hit) || (hit.score ?? 0) > (known.score ?? 0))
   const [named, other] = isBetter ? [hit, known] : [known, hit]

@@ -1,15 +1,17 @@
 /**
- * Decides which hits a search trusts. A file reported by two peers, or by a peer that has passed a test, is shown immediately. A
- * file reported by only one peer is held back until that peer has been tested with a decoy: a query that matches nothing. A peer
- * that fabricates hits for every query also returns hits for the decoy.
- * After a liar was recently detected, agreement between two untested peers is not enough, because they may be colluding.
+ * Decides which hits a search trusts. A file reported by two peers, or by a peer that has passed a test, is
+ * shown immediately. A file reported by only one peer is held back until that peer has been tested with a
+ * decoy: a query that matches nothing. A peer that fabricates hits for every query also returns hits for the
+ * decoy.
+ * After a liar was recently detected, agreement between two untested peers is not enough, because they may be
+ * colluding.
  *
  *   unknown ──has sent hits for a while──▶ tested ──no hits──▶ passed: its hits are shown
  *                                            │ └─no response──▶ silent: its hits are shown last
  *                                            └─hits──▶ liar: its hits are never shown
  *
- * By protocol, a probed neighbour without matches sends nothing, so its silence counts as a response. All other peers always
- * respond. Flood hits are attributed to their provider, never to a relay.
+ * By protocol, a probed neighbour without matches sends nothing, so its silence counts as a response. All
+ * other peers always respond. Flood hits are attributed to their provider, never to a relay.
  *
  * Pure. The caller sends the decoys.
  */
@@ -36,7 +38,8 @@ export interface StageHit extends Hit {
 export type DecoyChannel = 'probe' | 'index' | 'find'
 
 /**
- * A request to send a decoy query (one that matches nothing) to a single peer. Its cost is charged to the search stage `stage`.
+ * A request to send a decoy query (one that matches nothing) to a single peer. Its cost is charged to the
+ * search stage `stage`.
  */
 export interface DecoyRequest {
   peer: PeerKey
@@ -59,14 +62,19 @@ interface Sender {
 
 export interface HitVerifierOptions {
   reputation: Reputation
-  /** Called with the stage of each hit that is dropped because it came from a peer that failed a decoy test. */
+  /**
+   * Called with the stage of each hit that is dropped because it came from a peer that failed a decoy test.
+   */
   onFakeHit?: (stage: SearchStage) => void
 }
 
 export class HitVerifier {
   readonly #options: HitVerifierOptions
   readonly #senders = new Map<PeerKey, Sender>()
-  /** For each cid whose hits are withheld until a decoy test, the peers that sent those hits, in order of arrival. */
+  /**
+   * For each cid whose hits are withheld until a decoy test, the peers that sent those hits, in order of
+   * arrival.
+   */
   readonly #sendersOf = new Map<string, Set<Sender>>()
   readonly #shown = new Set<string>()
   #decoys = 0
@@ -87,8 +95,8 @@ export class HitVerifier {
   }
 
   /**
-   * The number of files whose hits are withheld until a sender passes a decoy test. The protocols limit how many one sender can
-   * add.
+   * The number of files whose hits are withheld until a sender passes a decoy test. The protocols limit how
+   * many one sender can add.
    */
   get withheldFileCount(): number {
     return this.#sendersOf.size
@@ -145,7 +153,8 @@ export class HitVerifier {
     for (const [peer, sender] of this.#senders) {
       const { state, way: channel, stage, firstHitAt, held } = sender
       if ((expected.size >= ROWS_TO_CONFIRM && !testsAll) || requests.length >= capacity) break
-      // In `find` responses a provider reports only its own files, so waiting for a second sender is pointless.
+      // In `find` responses a provider reports only its own files, so waiting for a second sender is
+      // pointless.
       const hasWaited =
         channel === 'find' || isFinalRound || suspectsCollusion || now >= firstHitAt + DECOY_DELAY_MS
       const newCids = [...held.keys()].filter(cid => !expected.has(cid))
@@ -199,8 +208,8 @@ export class HitVerifier {
   }
 
   /**
-   * Releases and returns the withheld hits of senders that were never tested, because the search reached its limit of decoy
-   * queries.
+   * Releases and returns the withheld hits of senders that were never tested, because the search reached its
+   * limit of decoy queries.
    */
   releaseUntestedHits(): StageHit[] {
     return this.#releaseHits(this.#sendersInState('unknown').flatMap(({ held }) => [...held.keys()]))
@@ -296,8 +305,8 @@ export class HitVerifier {
 }
 
 /**
- * Returns the decoy timeout. A neighbour gets twice its response time for the real query; silence for that long counts as a
- * response.
+ * Returns the decoy timeout. A neighbour gets twice its response time for the real query; silence for that
+ * long counts as a response.
  */
 function decoyTimeoutMs({ way: channel, responseMs }: Sender): number {
   // A provider gets extra time, so that a slow connection does not cause its hits to be shown last.

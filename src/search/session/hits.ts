@@ -1,5 +1,6 @@
 /**
- * Validates hits received from other peers, keeping those that match the query and name a provider other than this node.
+ * Validates hits received from other peers, keeping those that match the query and name a provider other than
+ * this node.
  */
 import type { PeerKey } from '../../base/ports.ts'
 import { matches, type ParsedQuery } from '../../catalog/index.ts'
@@ -26,7 +27,10 @@ export interface CheckedHits {
   hits: Hit[]
   /** The number of hits that do not match the query. */
   misfits: number
-  /** The number of hits whose only provider is this node. They are dropped, because local state is authoritative. */
+  /**
+   * The number of hits whose only provider is this node. They are dropped, because local state is
+   * authoritative.
+   */
   own: number
 }
 

@@ -1,5 +1,6 @@
 /**
- * Remembers providers that did not respond, so that later searches report them immediately instead of waiting again. Pure.
+ * Remembers providers that did not respond, so that later searches report them immediately instead of waiting
+ * again. Pure.
  */
 import { backoffMs } from '../../base/backoff.ts'
 import type { PeerKey } from '../../base/ports.ts'
@@ -12,7 +13,10 @@ const FIRST_RETRY_MS = 5_000
 const LONGEST_RETRY_MS = 5 * 60_000
 
 export interface MissingProvider {
-  /** The sequence number of the provider's catalog head when it failed to respond. A newer head shows that it is back online. */
+  /**
+   * The sequence number of the provider's catalog head when it failed to respond. A newer head shows that it
+   * is back online.
+   */
   seq: number
   reason: 'unreachable' | 'horizon'
 }

@@ -7,8 +7,8 @@ import { promoteExactFolderMatch } from '../../catalog/index.ts'
 import { type Hit, isOwnHit } from './results.ts'
 
 /**
- * Sorts results by the integer part of their score, best first. Where that is equal, files that can be downloaded now precede
- * this node's own and offline files, and senders are interleaved round-robin.
+ * Sorts results by the integer part of their score, best first. Where that is equal, files that can be
+ * downloaded now precede this node's own and offline files, and senders are interleaved round-robin.
  *
  * @param results - each is a file, or the files of one folder with the best first
  */

@@ -15,7 +15,10 @@ const MAX_IDLE_PAGES = 3
 
 export class SearchProgress {
   coverage = new CoverageTracker()
-  /** The cids shown on any result page so far. A cid's result row is retained only if it may still gain a provider. */
+  /**
+   * The cids shown on any result page so far. A cid's result row is retained only if it may still gain a
+   * provider.
+   */
   shown = new Map<string, HitRow | undefined>()
   /** The cids that an earlier search has shown, and that this one omits. */
   excluded: ReadonlySet<string> = new Set()
@@ -27,7 +30,9 @@ export class SearchProgress {
   local: { cursor?: string | undefined } | undefined = {}
   /** Whether the neighbour probe and the word index lookup have finished. */
   hasLookedUp = false
-  /** Whether a search of a large network has been widened to query every provider, as with the `wide` option. */
+  /**
+   * Whether a search of a large network has been widened to query every provider, as with the `wide` option.
+   */
   isWidened = false
   /** The outcome of the flood to all providers, once it has ended. */
   flood: { truncated: boolean; busy: boolean; released: boolean; isSweep: boolean } | undefined
@@ -54,8 +59,8 @@ export class SearchProgress {
   }
 
   /**
-   * Returns a copy of the search progress for the next result page to modify, so that an interrupted page leaves the original
-   * unchanged.
+   * Returns a copy of the search progress for the next result page to modify, so that an interrupted page
+   * leaves the original unchanged.
    */
   copy(): SearchProgress {
     return Object.assign(new SearchProgress(), this, {

@@ -1,10 +1,10 @@
 /**
  * Decides which providers of the top result rows are asked to confirm that they currently have the file.
  *
- * Hits from other peers are unverified, so several providers are queried concurrently and the search waits for their responses.
- * Catalog entries are signed by their provider and kept up to date, so one check usually suffices: their providers are queried
- * one at a time, connected ones first, until one confirms, and the search waits only briefly. Index records stored on this node
- * are also unverified.
+ * Hits from other peers are unverified, so several providers are queried concurrently and the search waits
+ * for their responses. Catalog entries are signed by their provider and kept up to date, so one check usually
+ * suffices: their providers are queried one at a time, connected ones first, until one confirms, and the
+ * search waits only briefly. Index records stored on this node are also unverified.
  */
 import type { PeerKey } from '../../base/ports.ts'
 import { PROVIDERS_TO_CONFIRM, ROWS_TO_CONFIRM } from '../constants.ts'
@@ -39,7 +39,8 @@ export class ProviderConfirmations {
   }
 
   /**
-   * Returns the confirmation requests to send for a row that is new or has changed, or after one of its providers has responded.
+   * Returns the confirmation requests to send for a row that is new or has changed, or after one of its
+   * providers has responded.
    *
    * @param when - `start`: the search may finish immediately, so signed catalog hits are not confirmed yet
    */

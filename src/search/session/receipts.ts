@@ -1,5 +1,6 @@
 /**
- * Matches the receipts of one flood with its hits. A receipt counts only once every hit that it covers has arrived. Pure.
+ * Matches the receipts of one flood with its hits. A receipt counts only once every hit that it covers has
+ * arrived. Pure.
  */
 import type { PeerKey } from '../../base/ports.ts'
 import type { Entry } from '../../wire/entry.ts'

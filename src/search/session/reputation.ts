@@ -1,6 +1,6 @@
 /**
- * Remembers across searches, in bounded memory, which peers recently returned hits for a decoy and which passed the test. A
- * verdict expires after a while, and the peer is then tested again.
+ * Remembers across searches, in bounded memory, which peers recently returned hits for a decoy and which
+ * passed the test. A verdict expires after a while, and the peer is then tested again.
  */
 import type { PeerKey } from '../../base/ports.ts'
 import { SeenTable } from '../../base/seen-table.ts'
@@ -26,8 +26,8 @@ export class Reputation {
   }
 
   /**
-   * Returns the peer's verdict, or undefined if it is untested or the verdict has expired. A `liar` verdict overrides a later
-   * pass.
+   * Returns the peer's verdict, or undefined if it is untested or the verdict has expired. A `liar` verdict
+   * overrides a later pass.
    */
   verdictOf(peer: PeerKey, now: number): DecoyVerdict | undefined {
     if (this.isLiar(peer, now)) return 'liar'

@@ -17,7 +17,10 @@ import { type HitRow, SearchResults, withHit } from './results.ts'
 import type { SearchStageTracker } from './search-stage-tracker.ts'
 import type { SearchSessionOptions } from './session-steps.ts'
 
-/** The maximum number of hits from one folder on a result page that is grouped by folder, unless the page limit is higher. */
+/**
+ * The maximum number of hits from one folder on a result page that is grouped by folder, unless the page
+ * limit is higher.
+ */
 const FOLDER_HITS = 100
 /** A page that is grouped by folder stops searching for more folders after this many hits. */
 const MAX_GROUPED_HITS = 2_000
@@ -68,7 +71,10 @@ export class ResultPage {
     return this.results.size + waiting < MAX_GROUPED_HITS ? this.#freeSlots : 0
   }
 
-  /** Adds trusted hits. A hit for a row that is already shown updates it immediately; a new hit is pooled until `fill`. */
+  /**
+   * Adds trusted hits. A hit for a row that is already shown updates it immediately; a new hit is pooled
+   * until `fill`.
+   */
   add(hits: readonly StageHit[], elapsedMs: number): void {
     const { shown, pool, locations } = this.#progress
     for (const hit of hits) {
@@ -111,7 +117,10 @@ export class ResultPage {
     }
   }
 
-  /** Fills the rest of the result page. The `unverified` hits, whose senders have not passed a decoy test, are used last. */
+  /**
+   * Fills the rest of the result page. The `unverified` hits, whose senders have not passed a decoy test, are
+   * used last.
+   */
   close(unverified: readonly StageHit[], elapsedMs: number): void {
     this.fill([], elapsedMs)
     this.add(unverified, elapsedMs)
@@ -127,14 +136,19 @@ export class ResultPage {
     })
   }
 
-  /** Retains for later result pages the rows that may still gain one of the `unfinished` peers as a provider. */
+  /**
+   * Retains for later result pages the rows that may still gain one of the `unfinished` peers as a provider.
+   */
   retainRows(unfinished: readonly PeerKey[]): void {
     for (const row of this.results.first(this.results.size))
       if (unfinished.some(peer => !row.providers.some(({ peerId }) => peerId === peer)))
         this.#progress.shown.set(row.cid, row)
   }
 
-  /** Groups the pooled hits into results. On a grouped page, hits that share a folder form one result, best first. */
+  /**
+   * Groups the pooled hits into results. On a grouped page, hits that share a folder form one result, best
+   * first.
+   */
   #waitingResults(): StageHit[][] {
     const hits = [...this.#progress.pool.values()]
     if (!this.#options.isGrouped) return hits.map(hit => [hit])

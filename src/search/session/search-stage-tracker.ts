@@ -14,35 +14,39 @@ export interface StageReport {
   hits: number
   elapsedMs: number
   /**
-   * The number of decoys (queries that match nothing) sent to peers that were the only source of a hit. Included in `messages`
-   * and `bytes`.
+   * The number of decoys (queries that match nothing) sent to peers that were the only source of a hit.
+   * Included in `messages` and `bytes`.
    */
   decoys?: number
   /**
-   * The number of nodes that handled a flood and, in `duplicates`, the number of query messages that reached a node again. Only
-   * set for a flood.
+   * The number of nodes that handled a flood and, in `duplicates`, the number of query messages that reached
+   * a node again. Only set for a flood.
    */
   nodes?: number
   duplicates?: number
   /**
-   * Set on the catalog stage if the result page ended before all entries were examined. Set on a flood if some node did not
-   * forward the query to all recipients, did not respond or did not report; reports do not specify which.
+   * Set on the catalog stage if the result page ended before all entries were examined. Set on a flood if
+   * some node did not forward the query to all recipients, did not respond or did not report; reports do not
+   * specify which.
    */
   truncated?: true
   /**
-   * The number of peers at each hop count, starting at 1. With `trace` it is derived from `visits`. Otherwise it counts only the
-   * neighbours that were sent the query, minus those whose report is missing.
+   * The number of peers at each hop count, starting at 1. With `trace` it is derived from `visits`. Otherwise
+   * it counts only the neighbours that were sent the query, minus those whose report is missing.
    */
   peersByHop?: number[]
   /** The number of responding peers whose hop count is unknown. Only set for a flood. */
   peersUntold?: number
   /**
-   * Counts, by reason, of received hits that are not shown and, in `droppedCopies`, of queries that were not sent or got no
-   * report.
+   * Counts, by reason, of received hits that are not shown and, in `droppedCopies`, of queries that were not
+   * sent or got no report.
    */
   droppedHits?: DropCounts<HitDropReason>
   droppedCopies?: DropCounts<QueryDropReason>
-  /** Each delivery of the query, as reported by the receiving node. Only set with `trace`. A long list is truncated. */
+  /**
+   * Each delivery of the query, as reported by the receiving node. Only set with `trace`. A long list is
+   * truncated.
+   */
   visits?: Visit[]
 }
 

@@ -23,11 +23,13 @@ import { MAX_HIT_PROVIDERS } from '../../wire/limits.ts'
 import type { WireHit } from '../../wire/search-message.ts'
 import type { Hit, RowProvider } from './results.ts'
 
-/** The maximum number of provider entries that are ranked together. A file has one such entry per provider. */
+/**
+ * The maximum number of provider entries that are ranked together. A file has one such entry per provider.
+ */
 const MAX_RANKED_ENTRIES = 1_000
 /**
- * If the first read of the local catalog is incomplete, it may miss providers of a file. All providers are then looked up for
- * this many top hits, and for the best hit in this many folders.
+ * If the first read of the local catalog is incomplete, it may miss providers of a file. All providers are
+ * then looked up for this many top hits, and for the best hit in this many folders.
  */
 const COMPLETED_HITS = 50
 
@@ -37,13 +39,16 @@ export interface StoreSearchOptions {
   store: Pick<EntryStore, 'search' | 'count'> & Partial<Pick<EntryStore, 'byCid'>>
   /** Returns a peer's nickname, if it is known. */
   nicknameOf(peer: PeerKey): string | undefined
-  /** Returns the responsive neighbours. Their announcements arrive immediately, so their cached entries are current. */
+  /**
+   * Returns the responsive neighbours. Their announcements arrive immediately, so their cached entries are
+   * current.
+   */
   livePeers(): ReadonlySet<PeerKey>
   /** Returns the providers whose entries are cached. */
   cachedProviders?: (() => PeerKey[]) | undefined
   /**
-   * Starts the time slice for one read of the local catalog, and returns a function that checks whether the read may continue.
-   * Default: no limit.
+   * Starts the time slice for one read of the local catalog, and returns a function that checks whether the
+   * read may continue. Default: no limit.
    */
   beginSlice?: (() => () => boolean) | undefined
   clock: Pick<Clock, 'now'>
@@ -99,7 +104,9 @@ export class StoreSearch {
     return { hits: this.#mergeByCid([...ranked, ...rank(query, otherEntries)]), ...rest }
   }
 
-  /** Returns the matching entries of further providers for the hits that are likely to be on the result page. */
+  /**
+   * Returns the matching entries of further providers for the hits that are likely to be on the result page.
+   */
   #otherProviderEntries(query: ParsedQuery, ranked: readonly ProviderEntry[]): ProviderEntry[] {
     const bestPerFolder = Map.groupBy(ranked, ({ entry }) => folderOf(entry.path))
       .values()
@@ -118,8 +125,8 @@ export class StoreSearch {
   }
 
   /**
-   * Returns the matches that the local catalog yields in one time slice. A read without a cursor includes the best matches, and
-   * may exceed the range's limit.
+   * Returns the matches that the local catalog yields in one time slice. A read without a cursor includes the
+   * best matches, and may exceed the range's limit.
    */
   read(query: ParsedQuery, range: SearchRange, providers?: () => PeerKey[]): FoundEntries {
     const { store, beginSlice } = this.#options
@@ -163,8 +170,8 @@ export class StoreSearch {
     const keyOf = ({ cid, restricted }: ListedEntry): string => (restricted ? `private ${cid}` : cid)
     return Array.from(Map.groupBy(entries, ({ entry }) => keyOf(entry)).values(), same => {
       const named = bestNamed(same, self)
-      // A provider may have the file under several names. This node is listed first, because a response includes only a few
-      // providers.
+      // A provider may have the file under several names. This node is listed first, because a response
+      // includes only a few providers.
       const paths = new Map<PeerKey, string>()
       for (const { provider, entry } of [named, ...same])
         if (!paths.has(provider)) paths.set(provider, entry.path)
@@ -197,7 +204,9 @@ export class StoreSearch {
   }
 }
 
-/** Returns this node's entry for a file or, failing that, the top-scoring entry whose name most providers use. */
+/**
+ * Returns this node's entry for a file or, failing that, the top-scoring entry whose name most providers use.
+ */
 function bestNamed(entries: readonly ScoredEntry[], self: PeerKey): ScoredEntry {
   const best = entries.filter(({ score }) => score === entries[0]?.score)
   const byName = [...Map.groupBy(best, ({ entry }) => entry.name).values()]

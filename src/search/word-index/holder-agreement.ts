@@ -1,6 +1,6 @@
 /**
- * Tracks which results of a lookup two index servers returned independently. A result from only one server may be fabricated, and
- * results from servers that failed a decoy test are ignored.
+ * Tracks which results of a lookup two index servers returned independently. A result from only one server
+ * may be fabricated, and results from servers that failed a decoy test are ignored.
  */
 export class HolderAgreement<Peer> {
   readonly #reporters = new Map<string, Set<Peer>>()
@@ -11,8 +11,8 @@ export class HolderAgreement<Peer> {
   }
 
   /**
-   * Records an index server's results. Returns how many of them it is the second server to report, not counting servers that
-   * failed a decoy test.
+   * Records an index server's results. Returns how many of them it is the second server to report, not
+   * counting servers that failed a decoy test.
    */
   record(peer: Peer, cids: Iterable<string>): number {
     if (this.#isLiar(peer)) return 0

@@ -1,5 +1,6 @@
 /**
- * Stores index records for other peers: decides which records a server accepts, how long it stores them, and which it returns.
+ * Stores index records for other peers: decides which records a server accepts, how long it stores them, and
+ * which it returns.
  *
  * Pure. It has no routing table, and calls `countCloserServers` to check whether a key belongs at this node.
  */
@@ -137,7 +138,10 @@ export class IndexHolder<Peer extends string | number, Key, Item> {
     })
   }
 
-  /** Returns the items under a key that match a query. `full` is true if the key has more matches or records were refused. */
+  /**
+   * Returns the items under a key that match a query. `full` is true if the key has more matches or records
+   * were refused.
+   */
   find(
     {
       from,

@@ -1,5 +1,6 @@
 /**
- * Positions in the key space of the index. A position has 32 bytes, and the distance between two is their XOR.
+ * Positions in the key space of the index. A position has 32 bytes, and the distance between two is their
+ * XOR.
  */
 import { hash } from 'node:crypto'
 import type { PeerKey } from '../../base/ports.ts'
@@ -12,7 +13,9 @@ export type WordKey = string
 /** The words of one key: a single word or a pair. */
 export type KeyWords = readonly string[]
 
-/** The maximum number of cached peer positions, which is more than the number of servers that a node knows. */
+/**
+ * The maximum number of cached peer positions, which is more than the number of servers that a node knows.
+ */
 const MAX_CACHED_POSITIONS = 16_384
 const KEY_BYTES = 32
 

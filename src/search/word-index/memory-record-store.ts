@@ -89,7 +89,10 @@ export class MemoryRecordStore<Peer extends string | number, Key, Item> {
     this.#bytes += this.#recordBytes(item)
   }
 
-  /** Removes a provider's records: all of them, those under `key`, or only `items`. Returns the number removed. */
+  /**
+   * Removes a provider's records: all of them, those under `key`, or only `items`. Returns the number
+   * removed.
+   */
   remove(provider: Peer, key?: Key, items?: readonly Item[]): number {
     const before = this.#count
     const { names } = this.#providers.get(provider) ?? { names: new Map<Key, Set<string>>() }

@@ -1,6 +1,6 @@
 /**
- * The interfaces that the word index depends on. Peers and keys are opaque: the daemon uses PeerIds and digests, the simulator
- * uses numbers.
+ * The interfaces that the word index depends on. Peers and keys are opaque: the daemon uses PeerIds and
+ * digests, the simulator uses numbers.
  */
 /** The distance metric between peers and keys. */
 export interface DistanceMetric<Peer, Key> {

@@ -1,6 +1,6 @@
 /**
- * The publication state of one word, or pair of words, of this node's files: the files, the index servers, and the next refresh
- * time.
+ * The publication state of one word, or pair of words, of this node's files: the files, the index servers,
+ * and the next refresh time.
  *
  *   due ──locate──▶ locating ──holders──▶ storing ──all have responded──▶ due, one interval later
  *    └──previous holders───────────────────▶┘
@@ -26,8 +26,8 @@ export interface Publication<Peer, Key, Item> {
   /** The index servers from the last lookup, nearest first. */
   holders: Peer[]
   /**
-   * The servers that accepted records, including those that are no longer the nearest, each with the records' expiry time in ms.
-   * The most recent is last.
+   * The servers that accepted records, including those that are no longer the nearest, each with the records'
+   * expiry time in ms. The most recent is last.
    */
   readonly acceptedBy: Map<Peer, number>
   /** Whether the index servers must be looked up again, e.g. because closer servers may exist. */

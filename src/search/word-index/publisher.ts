@@ -1,9 +1,9 @@
 /**
- * Publishes this node's files to the index: decides which words of which files are sent to which servers, and when they are
- * refreshed.
+ * Publishes this node's files to the index: decides which words of which files are sent to which servers, and
+ * when they are refreshed.
  *
- * Pure. The caller executes the commands that `tick` and the other methods return, and passes the results back. A refresh reuses
- * the previous index servers, because a new lookup costs more than the store requests.
+ * Pure. The caller executes the commands that `tick` and the other methods return, and passes the results
+ * back. A refresh reuses the previous index servers, because a new lookup costs more than the store requests.
  */
 
 import { backoffMs } from '../../base/backoff.ts'
@@ -115,7 +115,10 @@ export class IndexPublisher<Peer extends string | number, Key, Item> {
     })
   }
 
-  /** Evicts the oldest items to stay within `MAX_PUBLISHED_ITEMS`. Returns the items of `added` that are new enough to publish. */
+  /**
+   * Evicts the oldest items to stay within `MAX_PUBLISHED_ITEMS`. Returns the items of `added` that are new
+   * enough to publish.
+   */
   #evictOldest(added: readonly Item[], now: number): readonly Item[] {
     if (this.#chosen.size + added.length <= MAX_PUBLISHED_ITEMS) return added
     const { modifiedTimeOf } = this.#options
@@ -210,8 +213,8 @@ export class IndexPublisher<Peer extends string | number, Key, Item> {
   }
 
   /**
-   * Builds the commands that withdraw a key's removed items from its index servers. They also go to new, closer servers, because
-   * an index server may have handed its records over to them.
+   * Builds the commands that withdraw a key's removed items from its index servers. They also go to new,
+   * closer servers, because an index server may have handed its records over to them.
    */
   #withdraw(
     { key, words, removed }: Publication<Peer, Key, Item>,
@@ -256,8 +259,9 @@ export class IndexPublisher<Peer extends string | number, Key, Item> {
   }
 
   /**
-   * Returns the delay until the next publication, shortened if the index servers are outdated or too few. In a growing network,
-   * keys move to newly joined servers, and records would otherwise be unfindable for half an hour.
+   * Returns the delay until the next publication, shortened if the index servers are outdated or too few. In
+   * a growing network, keys move to newly joined servers, and records would otherwise be unfindable for half
+   * an hour.
    */
   #nextDelayMs(publication: Publication<Peer, Key, Item>, intervalMs: number): number {
     const needsRelocation = publication.mustLocate || publication.holders.length < HOLDERS_PER_KEY
@@ -276,7 +280,10 @@ export class IndexPublisher<Peer extends string | number, Key, Item> {
     if (publication.items.size === 0 && publication.removed.size === 0) this.#deletePublication(publication)
   }
 
-  /** Returns the due publications: withdrawals first, then new words, rarest first, then the most overdue refreshes. */
+  /**
+   * Returns the due publications: withdrawals first, then new words, rarest first, then the most overdue
+   * refreshes.
+   */
   #duePublications(now: number): Publication<Peer, Key, Item>[] {
     const due = [...this.#publications.values()].filter(({ state, dueAt }) => state === 'due' && dueAt <= now)
     return due.sort(
@@ -321,8 +328,8 @@ export class IndexPublisher<Peer extends string | number, Key, Item> {
   }
 
   /**
-   * Publishes a word's items under two-word keys once its index servers have no capacity left for it. Each key combines the word
-   * with another word of the item whose servers are also full.
+   * Publishes a word's items under two-word keys once its index servers have no capacity left for it. Each
+   * key combines the word with another word of the item whose servers are also full.
    */
   #addPairs({ items, words }: Publication<Peer, Key, Item>, now: number): void {
     const [word] = words

@@ -9,13 +9,17 @@ import {
   SMALL_NETWORK_PEERS
 } from './constants.ts'
 
-/** Whether the network is large enough to use the word index. @param smallNetwork - the minimum number of peers; tests lower it */
+/**
+ * Whether the network is large enough to use the word index.
+ * @param smallNetwork - the minimum number of peers; tests lower it
+ */
 export function needsWordIndex(peersKnown: number, smallNetwork = SMALL_NETWORK_PEERS): boolean {
   return peersKnown >= smallNetwork
 }
 
 /**
- * Returns the interval between publications of a word. Records must be refreshed before half of their index servers have left.
+ * Returns the interval between publications of a word. Records must be refreshed before half of their index
+ * servers have left.
  */
 export function refreshIntervalMs(medianSessionMs: number): number {
   return Math.min(MAX_REFRESH_MS, Math.max(MIN_REFRESH_MS, medianSessionMs / 2))

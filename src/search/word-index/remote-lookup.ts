@@ -1,10 +1,11 @@
 /**
- * The index stage of one search. It first queries the servers of the rarest word. If they have no capacity left for it (the word
- * is full), the records that they refused are published under the pair of the two rarest words, or under the second word alone if
- * that is not full. The pair is queried next, because a more common word is usually also full, and the second word last.
+ * The index stage of one search. It first queries the servers of the rarest word. If they have no capacity
+ * left for it (the word is full), the records that they refused are published under the pair of the two
+ * rarest words, or under the second word alone if that is not full. The pair is queried next, because a more
+ * common word is usually also full, and the second word last.
  *
- * Pairs matter in networks of 100,000 nodes, where all words are full for 2 % of the queries. Such queries find 88 % of
- * single-provider files with pairs and 79 % without (simulated: 115 queries, one-hour sessions).
+ * Pairs matter in networks of 100,000 nodes, where all words are full for 2 % of the queries. Such queries
+ * find 88 % of single-provider files with pairs and 79 % without (simulated: 115 queries, one-hour sessions).
  *
  * Pure. The caller drives it in the same way as an `IndexWalk`.
  */
@@ -63,8 +64,9 @@ export class RemoteLookup<Peer extends string | number, Key> {
   }
 
   /**
-   * The number of nearest servers that sent a complete response. Below 2, an empty result is inconclusive. The index servers of
-   * the two-word key count only if the servers of both words are full, because no records are published under that key otherwise.
+   * The number of nearest servers that sent a complete response. Below 2, an empty result is inconclusive.
+   * The index servers of the two-word key count only if the servers of both words are full, because no
+   * records are published under that key otherwise.
    */
   get completeResponseCount(): number {
     const complete = [...this.#completeHoldersByKey, this.#completeHolders()]
@@ -85,7 +87,10 @@ export class RemoteLookup<Peer extends string | number, Key> {
     return this.#nextRequests(now)
   }
 
-  /** Handles a server's response. @param key - the key that was queried; a response for an earlier key is ignored */
+  /**
+   * Handles a server's response.
+   * @param key - the key that was queried; a response for an earlier key is ignored
+   */
   onResponse(peer: Peer, key: Key, response: LookupResponse<Peer>): void {
     if (key !== this.#key(this.#keyIndex)) return
     if (response.full) this.#full.add(peer)

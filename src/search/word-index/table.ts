@@ -1,6 +1,6 @@
 /**
- * The routing table of known index servers. It holds many servers close to this node in the key space and some from every other
- * region, so that each response brings a lookup at least one bit closer.
+ * The routing table of known index servers. It holds many servers close to this node in the key space and
+ * some from every other region, so that each response brings a lookup at least one bit closer.
  */
 import { MAX_FAILED_SERVERS, MAX_SERVER_FAILURES, PEERS_PER_BUCKET } from './constants.ts'
 import type { DistanceMetric } from './ports.ts'
@@ -13,7 +13,9 @@ export interface TableOptions<Peer, Key> {
 }
 
 interface ServerState {
-  /** Whether this node has exchanged messages with the server, as opposed to learning of it from another peer. */
+  /**
+   * Whether this node has exchanged messages with the server, as opposed to learning of it from another peer.
+   */
   isProven: boolean
   failures: number
 }
@@ -22,8 +24,8 @@ export class ServerTable<Peer extends string | number, Key> {
   readonly #options: TableOptions<Peer, Key>
   readonly #buckets = new Map<number, Map<Peer, ServerState>>()
   /**
-   * Servers that were removed after failing. They are remembered because other peers keep returning them for a while. The oldest
-   * is evicted.
+   * Servers that were removed after failing. They are remembered because other peers keep returning them for
+   * a while. The oldest is evicted.
    */
   readonly #suspects = new Set<Peer>()
 
@@ -42,8 +44,8 @@ export class ServerTable<Peer extends string | number, Key> {
   }
 
   /**
-   * Adds a server, either contacted directly (`isProven`) or reported by a peer. Long-known servers are preferred, because they
-   * tend to stay online.
+   * Adds a server, either contacted directly (`isProven`) or reported by a peer. Long-known servers are
+   * preferred, because they tend to stay online.
    */
   add(peer: Peer, { isProven }: { isProven: boolean }): void {
     const { self, commonPrefixBits } = this.#options
@@ -80,8 +82,8 @@ export class ServerTable<Peer extends string | number, Key> {
   }
 
   /**
-   * Whether a server failed recently and has not been in contact since. It is not worth querying just because another peer
-   * returns it.
+   * Whether a server failed recently and has not been in contact since. It is not worth querying just because
+   * another peer returns it.
    */
   hasFailedRecently(peer: Peer): boolean {
     return this.#suspects.has(peer)
@@ -103,7 +105,9 @@ export class ServerTable<Peer extends string | number, Key> {
   }
 }
 
-/** Evicts one server that was never contacted or whose last request failed. Returns false if there is none. */
+/**
+ * Evicts one server that was never contacted or whose last request failed. Returns false if there is none.
+ */
 function evictOne<Peer>(bucket: Map<Peer, ServerState>): boolean {
   for (const [peer, { isProven, failures }] of bucket) {
     if (isProven && failures === 0) continue

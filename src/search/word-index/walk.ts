@@ -1,6 +1,7 @@
 /**
- * The iterative lookup of Kademlia (Maymounkov and Mazières, 2002): queries the closest known servers, which return closer ones,
- * until the closest live servers have responded. At most LOOKUP_CONCURRENCY queries are pending at a time.
+ * The iterative lookup of Kademlia (Maymounkov and Mazières, 2002): queries the closest known servers, which
+ * return closer ones, until the closest live servers have responded. At most LOOKUP_CONCURRENCY queries are
+ * pending at a time.
  *
  *   new ──query──▶ pending ──response──▶ queried
  *                     ├──timeout──▶ late ──response──▶ queried
@@ -30,8 +31,8 @@ export interface WalkOptions<Peer, Key> {
   maxRequests: number
   timeoutMs(peer: Peer): number
   /**
-   * Returns a peer's group, such as its subnet, or undefined if it has none. Only the closest peer of each group counts, because
-   * the group's owner could otherwise control all index servers of a word.
+   * Returns a peer's group, such as its subnet, or undefined if it has none. Only the closest peer of each
+   * group counts, because the group's owner could otherwise control all index servers of a word.
    */
   groupOf?: ((peer: Peer) => string | number | undefined) | undefined
 }
@@ -162,7 +163,8 @@ export class IndexWalk<Peer extends string | number, Key> {
   }
 
   /**
-   * Raises the number of closest servers that must respond by `extra`, at most once per lookup. Returns whether it was raised.
+   * Raises the number of closest servers that must respond by `extra`, at most once per lookup. Returns
+   * whether it was raised.
    */
   #extendWalk(): boolean {
     const { closest, extra } = this.#options

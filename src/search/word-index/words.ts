@@ -7,12 +7,15 @@ import { MAX_QUERY_TEXT_BYTES } from '../../wire/limits.ts'
 /** The maximum word length, in bytes. A longer word does not fit in a query. */
 const MAX_WORD_BYTES = MAX_QUERY_TEXT_BYTES
 const MIN_WORD_CHARACTERS = 2
-/** Filters out tokens without a letter or digit, because the protocol's tokeniser treats an emoji's variation selector as a word. */
+/**
+ * Filters out tokens without a letter or digit, because the protocol's tokeniser treats an emoji's variation
+ * selector as a word.
+ */
 const HAS_LETTER_OR_DIGIT = /[\p{L}\p{N}]/u
 
 /**
- * Words that do not help to identify a file: the function words of some languages, and common file extensions. They are written
- * without accents, as `protocolTokensOf` returns them.
+ * Words that do not help to identify a file: the function words of some languages, and common file
+ * extensions. They are written without accents, as `protocolTokensOf` returns them.
  */
 const STOP_WORDS = new Set(
   `a an and are as at be by for from in is it of on or the to with
@@ -38,8 +41,8 @@ export function isIndexWord(word: string): boolean {
 }
 
 /**
- * Returns the distinct index words of a path, tokenised both as is and after `normaliseCharacters`, which removes e.g. the
- * invisible characters after an emoji.
+ * Returns the distinct index words of a path, tokenised both as is and after `normaliseCharacters`, which
+ * removes e.g. the invisible characters after an emoji.
  */
 export function indexWords(path: string): string[] {
   const plain = normaliseCharacters(path)
@@ -47,12 +50,17 @@ export function indexWords(path: string): string[] {
   return [...new Set(plain === path ? words : [...words, ...protocolTokensOf(plain)])].filter(isIndexWord)
 }
 
-/** Returns the words by which a query can be looked up, rarest first. Empty if it has only stop words and filters. */
+/**
+ * Returns the words by which a query can be looked up, rarest first. Empty if it has only stop words and
+ * filters.
+ */
 export function lookupWords(query: ParsedQuery, frequency: WordFrequency): string[] {
   return rarestFirst(query.wireWords.filter(isIndexWord), frequency)
 }
 
-/** Sorts words rarest first. Ties go to the longer word, which is usually rarer in the rest of the network. */
+/**
+ * Sorts words rarest first. Ties go to the longer word, which is usually rarer in the rest of the network.
+ */
 export function rarestFirst(words: readonly string[], frequency: WordFrequency): string[] {
   if (words.length < 2) return [...words]
   const counted = words.map(word => ({ word, count: frequency(word) }))

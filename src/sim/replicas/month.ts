@@ -1,6 +1,6 @@
 /**
- * Simulates the durability of replicated files while nodes go offline, return or leave permanently. Uses the real node's repair
- * rules; time advances in discrete steps.
+ * Simulates the durability of replicated files while nodes go offline, return or leave permanently. Uses the
+ * real node's repair rules; time advances in discrete steps.
  */
 import { sample, seededRandom } from '../../base/random.ts'
 import {

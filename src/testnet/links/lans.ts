@@ -61,7 +61,10 @@ export class Lans {
     return this.#of(index).map(({ lan }) => lan)
   }
 
-  /** Returns a node's address without its PeerId: on a LAN of `from` if there is one. Undefined if it is on no LAN. */
+  /**
+   * Returns a node's address without its PeerId: on a LAN of `from` if there is one. Undefined if it is on no
+   * LAN.
+   */
   addressOf(index: number, from = index): string | undefined {
     const own = this.#of(index)
     const attachment = own.find(({ lan }) => this.#on(from, lan)) ?? own[0]

@@ -1,6 +1,6 @@
 /**
- * One end of a memory connection. It sends directly, and receives everything, including the other side's close or reset,
- * through the emulated link.
+ * One end of a memory connection. It sends directly, and receives everything, including the other side's
+ * close or reset, through the emulated link.
  */
 import type { AbortOptions, MultiaddrConnection } from '@libp2p/interface'
 import { AbstractMultiaddrConnection, type SendResult } from '@libp2p/utils'
@@ -10,7 +10,9 @@ import type { MessageReader } from './message-reader.ts'
 import type { Packet } from './pipe.ts'
 
 const END = new Uint8Array(0)
-/** The parts of a write up to this size are joined, because copying them costs less than delivering each one. */
+/**
+ * The parts of a write up to this size are joined, because copying them costs less than delivering each one.
+ */
 const MAX_JOINED_BYTES = 4_096
 
 export class LinkedConnection extends AbstractMultiaddrConnection {

@@ -1,5 +1,6 @@
 /**
- * Emulates the links between the in-memory nodes of a test network: delay, rate limits, outages and message tracing.
+ * Emulates the links between the in-memory nodes of a test network: delay, rate limits, outages and message
+ * tracing.
  */
 import { inspect } from 'node:util'
 import type { MultiaddrConnection, Upgrader } from '@libp2p/interface'
@@ -101,7 +102,10 @@ export class Links implements Disposable {
     return this.#indexes.get(peerId)
   }
 
-  /** Sets the conditions of a link. Omitted options take the network's default. @throws RangeError for invalid conditions */
+  /**
+   * Sets the conditions of a link. Omitted options take the network's default.
+   * @throws RangeError for invalid conditions
+   */
   set(a: number, b: number, options: LinkOptions): void {
     const conditions = conditionsOf(options, this.#default, this.#minDelayMs)
     for (const direction of this.#bothDirections(a, b))

@@ -1,6 +1,6 @@
 /**
- * Finds the protocol messages in one direction of an unencrypted connection: a handshake, then yamux frames, whose streams
- * begin with multistream-select and continue with length-prefixed messages.
+ * Finds the protocol messages in one direction of an unencrypted connection: a handshake, then yamux frames,
+ * whose streams begin with multistream-select and continue with length-prefixed messages.
  */
 import { Uint8ArrayList } from 'uint8arraylist'
 import { describeMessage, isFramed, PING_BYTES, PING_PROTOCOL, streamCodecOf } from './message-types.ts'
@@ -12,7 +12,10 @@ export interface Message {
   type: string
   /** The message size, including the length prefix and any file data but not the muxer's headers. */
   bytes: number
-  /** The frame without its length prefix, if it can be decoded. Latin-1 text takes far less memory than a small buffer. */
+  /**
+   * The frame without its length prefix, if it can be decoded. Latin-1 text takes far less memory than a
+   * small buffer.
+   */
   payload?: string | undefined
 }
 
@@ -38,7 +41,8 @@ export class MessageReader {
   }
 
   /**
-   * Reads one handshake frame. Such frames are never empty, so a zero in place of a length marks the start of the yamux frames.
+   * Reads one handshake frame. Such frames are never empty, so a zero in place of a length marks the start of
+   * the yamux frames.
    */
   #readHandshake(): boolean {
     if (this.#buffer.byteLength === 0) return false

@@ -66,8 +66,8 @@ export function streamCodecOf(protocol: string): StreamCodec | undefined {
 }
 
 /**
- * Returns a message's type, and the number of raw bytes that follow its frame. Protocols without a decoder get the type
- * `message`.
+ * Returns a message's type, and the number of raw bytes that follow its frame. Protocols without a decoder
+ * get the type `message`.
  */
 export function describeMessage(protocol: string, payload: Uint8Array): { type: string; rawBytes: number } {
   // A gossipsub RPC is named after its first protobuf field: 1 is subscriptions, 2 is messages.

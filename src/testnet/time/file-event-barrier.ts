@@ -1,6 +1,7 @@
 /**
- * Holds virtual time until the system has reported earlier changes to files. Linux reports them at once, but macOS and Windows do
- * so later, when virtual minutes may have passed. The barrier changes a file of its own, and waits for that event.
+ * Holds virtual time until the system has reported earlier changes to files. Linux reports them at once, but
+ * macOS and Windows do so later, when virtual minutes may have passed. The barrier changes a file of its own,
+ * and waits for that event.
  */
 import { mkdtempSync, rmSync, watch, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -1,6 +1,6 @@
 /**
- * Tells which in-memory node the running code belongs to, so that a node can be paused. All its timers and input pass through
- * its context.
+ * Tells which in-memory node the running code belongs to, so that a node can be paused. All its timers and
+ * input pass through its context.
  */
 import { AsyncLocalStorage } from 'node:async_hooks'
 
@@ -19,7 +19,10 @@ export class NodeContext {
     return current.getStore()
   }
 
-  /** Runs work that belongs to no node, such as that of a link or of the test, so that no pause holds its timers. */
+  /**
+   * Runs work that belongs to no node, such as that of a link or of the test, so that no pause holds its
+   * timers.
+   */
   static outside<T>(task: () => T): T {
     return current.exit(task)
   }

@@ -1,6 +1,6 @@
 /**
- * Detects the work of this process that finishes without a timer: immediates, disk requests, cryptography, and the requests of
- * the nodes' threads.
+ * Detects the work of this process that finishes without a timer: immediates, disk requests, cryptography,
+ * and the requests of the nodes' threads.
  */
 import { createHook, type HookCallbacks } from 'node:async_hooks'
 import { hasBackgroundWork, trackBackgroundWork } from '../../adapters/os/background-work.ts'
@@ -9,8 +9,8 @@ import { replaceProperty } from './replace-property.ts'
 /** File system requests, as `process.getActiveResourcesInfo` names them. */
 const DISK_REQUESTS = new Set(['FSReqCallback', 'FSReqPromise', 'CloseReq'])
 /**
- * The real pause after a watched file has changed, in ms. File times advance in steps of up to 16 ms, so a second edit could
- * otherwise have the same time as the first, although virtual minutes lie between them.
+ * The real pause after a watched file has changed, in ms. File times advance in steps of up to 16 ms, so a
+ * second edit could otherwise have the same time as the first, although virtual minutes lie between them.
  */
 const FILE_TIME_STEP_MS = 20
 

@@ -1,6 +1,7 @@
 /**
- * Delivers the results of disks and threads in the order of their requests. Which of them finishes first depends on the machine's
- * load, and would otherwise change the order of a node's messages and random choices.
+ * Delivers the results of disks and threads in the order of their requests. Which of them finishes first
+ * depends on the machine's load, and would otherwise change the order of a node's messages and random
+ * choices.
  */
 import fs, { type FileHandle } from 'node:fs/promises'
 import { syncBuiltinESMExports } from 'node:module'

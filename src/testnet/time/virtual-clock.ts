@@ -1,5 +1,6 @@
 /**
- * A clock that advances only when told to, and its timers, which behave like Node's. After `release`, they run in real time.
+ * A clock that advances only when told to, and its timers, which behave like Node's. After `release`, they
+ * run in real time.
  */
 import { AsyncResource } from 'node:async_hooks'
 import { setRealTimeout } from '../../adapters/os/background-work.ts'
@@ -22,7 +23,10 @@ export class VirtualClock {
   readonly byId = new Map<number, VirtualTimer>()
   nextId = FIRST_TIMER_ID
 
-  /** Jumps to the next due time, and runs each of its timers in a task of its own. Returns false if no timer is pending. */
+  /**
+   * Jumps to the next due time, and runs each of its timers in a task of its own. Returns false if no timer
+   * is pending.
+   */
   advance(): boolean {
     const next = this.queue.earliest()
     if (next === undefined) return false
@@ -89,7 +93,10 @@ export class VirtualTimer implements Disposable {
     this.#realTimer = setRealTimeout(() => this.fire(), delayMs).unref()
   }
 
-  /** The timer of a paused node fires once when the node resumes, unless it has been cleared or refreshed by then. */
+  /**
+   * The timer of a paused node fires once when the node resumes, unless it has been cleared or refreshed by
+   * then.
+   */
   fireWhenAwake(): void {
     const { queue } = this.#clock
     const fire = (): void => void (!this.#isClosed && queue.dueTimeOf(this) === undefined && this.fire())
@@ -130,7 +137,10 @@ export class VirtualTimer implements Disposable {
     return this.#hasRef
   }
 
-  /** Node's `clearTimeout` cancels any timer object by clearing this property, which lets it cancel a released timer. */
+  /**
+   * Node's `clearTimeout` cancels any timer object by clearing this property, which lets it cancel a released
+   * timer.
+   */
   get _onTimeout(): () => void {
     return this.#task
   }

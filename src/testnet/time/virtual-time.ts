@@ -14,7 +14,10 @@ import { installVirtualGlobals } from './virtual-globals.ts'
 
 /** The real interval between checks while a disk or a thread is working, in ms. */
 const POLL_MS = 1
-/** After this many busy turns of the event loop, results are delivered anyway, because a loop may be polling for one. */
+/**
+ * After this many busy turns of the event loop, results are delivered anyway, because a loop may be polling
+ * for one.
+ */
 const MAX_BUSY_TURNS = 1_000
 
 /** A timeout may set another one. */
@@ -27,8 +30,8 @@ export interface ReplayDates {
 }
 
 /**
- * Returns dates that do not depend on the time of day. The disk's times stay real, so the clock starts a day or two later: every
- * file then looks old, however much real time the test has taken.
+ * Returns dates that do not depend on the time of day. The disk's times stay real, so the clock starts a day
+ * or two later: every file then looks old, however much real time the test has taken.
  */
 export function replayDates(): ReplayDates {
   const today = Math.floor(Date.now() / DAY_MS) * DAY_MS
@@ -90,8 +93,8 @@ export class VirtualTime implements Disposable {
   }
 
   /**
-   * Runs out the timeouts that stopped nodes have left. They would otherwise fire at a random moment of the next network, with
-   * which they share caches and libp2p's locks.
+   * Runs out the timeouts that stopped nodes have left. They would otherwise fire at a random moment of the
+   * next network, with which they share caches and libp2p's locks.
    */
   async expireTimeoutsOfNodes(): Promise<void> {
     for (let round = 0; round < MAX_EXPIRY_ROUNDS && this.#clock.expireTimeoutsOfNodes(); round++)

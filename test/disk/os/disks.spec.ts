@@ -45,8 +45,8 @@ describe('A disk', () => {
   })
 
   /**
-   * Returns the network disk type in the watcher's warning for a folder whose real path is `real`, and asserts that
-   * `isOnNetworkDisk` agrees.
+   * Returns the network disk type in the watcher's warning for a folder whose real path is `real`, and
+   * asserts that `isOnNetworkDisk` agrees.
    */
   async function kindAt(real: string): Promise<string | undefined> {
     await using folder = await temporaryFolder()

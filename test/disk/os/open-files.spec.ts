@@ -1,6 +1,6 @@
 /**
- * On Windows, renaming fails while a program has the source or the target open. libuv reports ERROR_ACCESS_DENIED as EPERM and
- * ERROR_SHARING_VIOLATION as EBUSY (src/win/error.c).
+ * On Windows, renaming fails while a program has the source or the target open. libuv reports
+ * ERROR_ACCESS_DENIED as EPERM and ERROR_SHARING_VIOLATION as EBUSY (src/win/error.c).
  */
 import assert from 'node:assert/strict'
 import fs from 'node:fs'

@@ -292,8 +292,8 @@ describe('SqliteEntryStore', () => {
   }
 
   /**
-   * Takes the write lock until the returned connection is closed. The store cannot distinguish this from a disk that rejects
-   * writes.
+   * Takes the write lock until the returned connection is closed. The store cannot distinguish this from a
+   * disk that rejects writes.
    */
   function lock(): DatabaseSync {
     const blocker = new DatabaseSync(path)

@@ -83,7 +83,10 @@ const STORES: Record<string, (path: string, onCorrupt: () => void) => Store> = {
   }
 }
 
-/** Shell commands that damage a database. The database is `$0`, and the folder `old` has an earlier copy of its files. */
+/**
+ * Shell commands that damage a database. The database is `$0`, and the folder `old` has an earlier copy of
+ * its files.
+ */
 const CORRUPTIONS = {
   deleted: 'rm "$0"*',
   'deleted without its log': 'rm "$0"',

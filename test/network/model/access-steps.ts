@@ -1,5 +1,6 @@
 /**
- * The steps of the model-based test that change access rights, and the check that the observer obtains only what it may read.
+ * The steps of the model-based test that change access rights, and the check that the observer obtains only
+ * what it may read.
  */
 
 import assert from 'node:assert/strict'

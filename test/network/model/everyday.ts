@@ -1,6 +1,6 @@
 /**
- * The everyday mode of the model-based test. Nothing is restored or damaged, so no safeguard may withhold a file or ask for
- * confirmation.
+ * The everyday mode of the model-based test. Nothing is restored or damaged, so no safeguard may withhold a
+ * file or ask for confirmation.
  */
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
@@ -116,7 +116,10 @@ class EverydaySteps {
     assert.equal((await node.follows())[0]!.path, renamed)
   }
 
-  /** The author receives a copy of an unshared file privately, and then moves the original's folder into the share. */
+  /**
+   * The author receives a copy of an unshared file privately, and then moves the original's folder into the
+   * share.
+   */
   async handBack(which: number): Promise<void> {
     const [author, pupil] = [this.#world.node(AUTHOR), this.#world.node(pick(HOLDERS, which))]
     const name = `sheet ${this.#count++}`
@@ -182,7 +185,10 @@ function downloadsOf(world: World, index: number): string {
   return join(world.node(index).folder, 'downloads')
 }
 
-/** Runs every kind of step `rounds` times, in a random order. Remounting needs root. @returns the number of steps */
+/**
+ * Runs every kind of step `rounds` times, in a random order. Remounting needs root.
+ * @returns the number of steps
+ */
 export async function runEverydaySequence(seed: number, rounds: number): Promise<number> {
   const hasDisks = (await smallDiskSkipReason()) === undefined
   const names = STEPS.flatMap(name =>

@@ -1,6 +1,6 @@
 /**
- * The steps of the model-based test in which a private file is inside a public share, and a node's state is incomplete or
- * outdated.
+ * The steps of the model-based test in which a private file is inside a public share, and a node's state is
+ * incomplete or outdated.
  */
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
@@ -75,8 +75,8 @@ export class ExposureSteps {
   }
 
   /**
-   * The receiver overwrites its data folder with a copy that is older than a private download, and later confirms its shares
-   * while they are being scanned.
+   * The receiver overwrites its data folder with a copy that is older than a private download, and later
+   * confirms its shares while they are being scanned.
    */
   async restoreInPlace(how: 'get' | 'follow', use: (typeof USES)[number]): Promise<void> {
     await this.shareAbove('get', use)
@@ -101,8 +101,8 @@ export class ExposureSteps {
   }
 
   /**
-   * The receiver loses its privacy ledger, and confirms its shares right after starting. The confirmation must list every private
-   * file that it publishes.
+   * The receiver loses its privacy ledger, and confirms its shares right after starting. The confirmation
+   * must list every private file that it publishes.
    */
   async confirmEarly(use: (typeof USES)[number]): Promise<void> {
     await this.shareAbove('get', use)
@@ -207,8 +207,8 @@ export class ExposureSteps {
   }
 
   /**
-   * Runs a node with a temporary data folder that `prepare` fills, and checks that it exposes no private file. Then restarts it
-   * with its own data folder.
+   * Runs a node with a temporary data folder that `prepare` fills, and checks that it exposes no private
+   * file. Then restarts it with its own data folder.
    */
   async #startWith(index: number, prepare: (data: string) => Promise<unknown>): Promise<void> {
     const data = this.#world.freshFolder()
@@ -230,7 +230,10 @@ export class ExposureSteps {
     })
   }
 
-  /** Asserts that the peer lists no private file to another node. In a group, that member stands in for the observer. */
+  /**
+   * Asserts that the peer lists no private file to another node. In a group, that member stands in for the
+   * observer.
+   */
   async #assertNotListedBy({ peerId, address }: { peerId: string; address: string }): Promise<void> {
     const member = HOLDERS.map(index => this.#world.node(index)).find(each => each.peerId !== peerId)!
     const entries = await eventually(async () => {

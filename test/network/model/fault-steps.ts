@@ -1,6 +1,6 @@
 /**
- * The steps of the model-based test that inject a fault at the author or a follower. Each step ends its fault, and waits until
- * the followers have converged.
+ * The steps of the model-based test that inject a fault at the author or a follower. Each step ends its
+ * fault, and waits until the followers have converged.
  */
 import assert from 'node:assert/strict'
 import {
@@ -39,7 +39,9 @@ export class FaultSteps {
     this.#follows = follows
   }
 
-  /** A file that the author keeps writing neither blocks the other files nor disappears from the followers. */
+  /**
+   * A file that the author keeps writing neither blocks the other files nor disappears from the followers.
+   */
   async busyFile(kind: Kind): Promise<void> {
     const { feed, path } = await this.#withNewFile(kind)
     {
@@ -53,7 +55,8 @@ export class FaultSteps {
           `${path} was removed`
         )
     }
-    // A scan does not wait for a busy file, so the author's cid is final only once the followers have all of that file.
+    // A scan does not wait for a busy file, so the author's cid is final only once the followers have all of
+    // that file.
     for (const index of HOLDERS)
       await this.#waitForFollow(feed, index, `gets all of ${path}`, follow =>
         assert.equal(stateOf(join(follow.path, path)), stateOf(join(feed.root, path)))
@@ -98,7 +101,10 @@ export class FaultSteps {
     await this.#publish(feed, [])
   }
 
-  /** A follower receives an unrelated folder with the same name as the followed folder, possibly before the follow starts. */
+  /**
+   * A follower receives an unrelated folder with the same name as the followed folder, possibly before the
+   * follow starts.
+   */
   async namesake(kind: Kind, index: number, changes: Change[]): Promise<void> {
     const root = join(this.#world.freshFolder(), FEED_NAMES[kind])
     await writeTree(root, { 'a.txt': `unrelated ${this.#count++}`, 'sub/unrelated': 'unrelated' })
@@ -152,7 +158,10 @@ export class FaultSteps {
     await this.#publish(feed, changes)
   }
 
-  /** A node is restored from a backup that predates the latest version. The author's clock may have been wrong for that version. */
+  /**
+   * A node is restored from a backup that predates the latest version. The author's clock may have been wrong
+   * for that version.
+   */
   async restoreRecords(
     kind: Kind,
     index: number,

@@ -1,5 +1,6 @@
 /**
- * The steps of the model-based test that change followed folders. Each step ends when the followers have converged.
+ * The steps of the model-based test that change followed folders. Each step ends when the followers have
+ * converged.
  */
 import assert from 'node:assert/strict'
 import { existsSync, mkdirSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
@@ -201,8 +202,8 @@ export class FollowSteps {
   }
 
   /**
-   * Waits for every feed to converge after a node has lost records. A follower may then list earlier files of the author as local
-   * differences; this step discards them, as its user would.
+   * Waits for every feed to converge after a node has lost records. A follower may then list earlier files of
+   * the author as local differences; this step discards them, as its user would.
    */
   async recover(confused: number | undefined): Promise<void> {
     for (const feed of this.#feeds.values()) {
@@ -237,11 +238,11 @@ export class FollowSteps {
   }
 
   /**
-   * Waits until the followers have the current version. Meanwhile, whenever a follower reports "up-to-date", its local copy must
-   * match the version that it last finished.
+   * Waits until the followers have the current version. Meanwhile, whenever a follower reports "up-to-date",
+   * its local copy must match the version that it last finished.
    *
-   * @param confused - a follower that may list differences that its user has not caused; if it is the restored author, both
-   *   followers may
+   * @param confused - a follower that may list differences that its user has not caused; if it is the
+   *   restored author, both followers may
    */
   async converge(feed: Feed, followers = HOLDERS, confused?: number): Promise<void> {
     const claimOf = async (index: number) => {

@@ -1,6 +1,6 @@
 /**
- * The steps of the model-based test on an album and an inbox. The second holder acts as a member that tries to read the other
- * members' inbox files.
+ * The steps of the model-based test on an album and an inbox. The second holder acts as a member that tries
+ * to read the other members' inbox files.
  */
 import assert from 'node:assert/strict'
 import { existsSync, readFileSync, rmSync } from 'node:fs'
@@ -66,7 +66,10 @@ export class GroupFolderSteps {
     await this.#snoop()
   }
 
-  /** The creator's local copy of a member's files remains after the member leaves, and is updated again after it rejoins. */
+  /**
+   * The creator's local copy of a member's files remains after the member leaves, and is updated again after
+   * it rejoins.
+   */
   async leaveFolder(kind: Kind, member: number): Promise<void> {
     await this.contribute(kind, member, 100, null, false)
     const [node, id] = [this.#world.node(member), this.#ids.get(kind)!]

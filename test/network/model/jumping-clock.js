@@ -1,4 +1,7 @@
-/** Preload with --import: shifts the time that a node reads by the milliseconds in the file `clock` beside its data folder. */
+/**
+ * Preload with --import: shifts the time that a node reads by the milliseconds in the file `clock` beside its
+ * data folder.
+ */
 import { existsSync, readFileSync, watch } from 'node:fs'
 import { join } from 'node:path'
 

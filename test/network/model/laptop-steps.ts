@@ -1,6 +1,6 @@
 /**
- * The steps of the model-based test in which an author is restored, replaced or moved. The holders follow its photos: a shared
- * folder, or in a group its subfolder of an album.
+ * The steps of the model-based test in which an author is restored, replaced or moved. The holders follow its
+ * photos: a shared folder, or in a group its subfolder of an album.
  */
 
 import assert from 'node:assert/strict'
@@ -33,8 +33,8 @@ export class LaptopSteps {
   }
 
   /**
-   * @param offlineFollower - the follower that is offline during the mishap; with `isBehind`, it also misses the last version
-   *   before it
+   * @param offlineFollower - the follower that is offline during the mishap; with `isBehind`, it also misses
+   *   the last version before it
    */
   async mishap(what: Mishap, offlineFollower: number | null, isBehind: boolean): Promise<void> {
     const world = this.#world
@@ -121,15 +121,18 @@ export class LaptopSteps {
       })
   }
 
-  /** Releases the files that a restored node withholds because they are newer than its backup, as its user would. */
+  /**
+   * Releases the files that a restored node withholds because they are newer than its backup, as its user
+   * would.
+   */
   async #confirmRestore(): Promise<void> {
     const client = await this.#world.client(this.#index!)
     await client.request('POST /shares/confirm')
   }
 
   /**
-   * Replaces the author with a new device without a backup. It receives the old photos from the other members, as another
-   * device's files.
+   * Replaces the author with a new device without a backup. It receives the old photos from the other
+   * members, as another device's files.
    */
   async #replace(): Promise<void> {
     await this.#world.end(this.#index!, 'kill')

@@ -1,6 +1,7 @@
 /**
- * The law of naming, on one random history in virtual time: however Ben names Ana's or Cleo's `Course`, at its first download or at an
- * update, and whoever else may see it, he has one copy of each. The messages are true, and his own names for them stay private.
+ * The law of naming, on one random history in virtual time: however Ben names Ana's or Cleo's `Course`, at
+ * its first download or at an update, and whoever else may see it, he has one copy of each. The messages are
+ * true, and his own names for them stay private.
  */
 import assert from 'node:assert/strict'
 import { existsSync, mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs'

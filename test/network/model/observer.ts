@@ -1,6 +1,7 @@
 /**
- * An outsider that tries to obtain private data after each step. It consists of a node that searches and browses, and an
- * independent host that records gossip and requests cids directly, whether or not they are listed.
+ * An outsider that tries to obtain private data after each step. It consists of a node that searches and
+ * browses, and an independent host that records gossip and requests cids directly, whether or not they are
+ * listed.
  */
 import assert from 'node:assert/strict'
 import { type GossipSub, gossipsub, StrictNoSign } from '@chainsafe/libp2p-gossipsub'
@@ -80,7 +81,10 @@ export class Observer implements AsyncDisposable {
     await assert.rejects(this.#peer.probe(address, [...cids]), 'a refused host was answered')
   }
 
-  /** Asserts that the observer, being outside the group, gets no connection, name, gossip or block from any member. */
+  /**
+   * Asserts that the observer, being outside the group, gets no connection, name, gossip or block from any
+   * member.
+   */
   async assertShutOut(members: readonly TestNode[], cids: Iterable<string>): Promise<void> {
     await Promise.all(members.map(member => this.assertRefusedBy(member, cids)))
     const { hits } = await this.#node.search({ text: 'readme', timeoutMs: 500 })

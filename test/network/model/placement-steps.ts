@@ -1,5 +1,6 @@
 /**
- * The steps of the model-based test that save nearly equal folders, and follow a folder into a directory that the user made.
+ * The steps of the model-based test that save nearly equal folders, and follow a folder into a directory that
+ * the user made.
  */
 import assert from 'node:assert/strict'
 import { readdirSync, readFileSync, renameSync, rmSync } from 'node:fs'
@@ -26,7 +27,10 @@ export class PlacementSteps {
     this.#world = world
   }
 
-  /** Students start from one template, and the receiver collects their projects. No directory may hold two students' work. */
+  /**
+   * Students start from one template, and the receiver collects their projects. No directory may hold two
+   * students' work.
+   */
   async collectProjects(actions: Action[]): Promise<void> {
     const name = `project ${this.#count++}`
     const receiver = () => this.#world.node(RECEIVER)

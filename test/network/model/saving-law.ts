@@ -1,6 +1,7 @@
 /**
- * The law of saving, on one random history in virtual time: whatever parts of Ana's folder Ben has fetched, one update or follow leaves
- * every unedited file as Ana has it. His edits and Cleo's nearly equal folder stay, and what he has restricted stays restricted.
+ * The law of saving, on one random history in virtual time: whatever parts of Ana's folder Ben has fetched,
+ * one update or follow leaves every unedited file as Ana has it. His edits and Cleo's nearly equal folder
+ * stay, and what he has restricted stays restricted.
  */
 import assert from 'node:assert/strict'
 import {
@@ -180,7 +181,10 @@ class History {
     await this.#net.sleep(SCAN_MS)
   }
 
-  /** Virtual time cannot show that a file is being written, so this file waits because it is a link to a missing disk. */
+  /**
+   * Virtual time cannot show that a file is being written, so this file waits because it is a link to a
+   * missing disk.
+   */
   async #updateWhileWaiting(): Promise<void> {
     const path = this.#pick(this.#anasFiles())
     const [original, aside] = [join(this.#rootOf(ANA), path), join(this.#net.folder, 'aside')]

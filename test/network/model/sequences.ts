@@ -1,6 +1,6 @@
 /**
- * Runs random sequences of steps on real nodes, and checks that every reported success is real and that nothing is lost or
- * exposed. `P2PNODE_FUZZ_SEED` repeats a run, and `NODE_DEBUG=model` prints its steps.
+ * Runs random sequences of steps on real nodes, and checks that every reported success is real and that
+ * nothing is lost or exposed. `P2PNODE_FUZZ_SEED` repeats a run, and `NODE_DEBUG=model` prints its steps.
  */
 
 import assert from 'node:assert/strict'

@@ -1,5 +1,6 @@
 /**
- * The steps of the model-based test. Each step verifies a reported success against the disks at the moment it is reported.
+ * The steps of the model-based test. Each step verifies a reported success against the disks at the moment it
+ * is reported.
  */
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
@@ -31,7 +32,10 @@ export class Model {
   /** The puts, by cid. `stored` differs from `content` if the put is encrypted. */
   readonly puts = new Map<string, { link: string; content: Snapshot; stored: Snapshot }>()
   readonly dropped = new Set<string>()
-  /** The names and cids of restricted followed folders and of local edits, which the observer must never obtain. */
+  /**
+   * The names and cids of restricted followed folders and of local edits, which the observer must never
+   * obtain.
+   */
   readonly hidden = { names: new Set<string>(), cids: new Set<string>() }
 
   remember(root: string): void {
@@ -145,7 +149,10 @@ export class Steps {
     assert.deepEqual(this.#intactHolders(cid), HOLDERS, '"safe" is not true after an audit')
   }
 
-  /** Kills a node during a step, which may then fail but must not report a false success. Repeating the step must succeed. */
+  /**
+   * Kills a node during a step, which may then fail but must not report a false success. Repeating the step
+   * must succeed.
+   */
   async interrupt(step: 'get' | 'send' | 'put', item: string, node: number, afterMs: number): Promise<void> {
     const stop = new AbortController()
     if (step === 'get') await this.share(item)

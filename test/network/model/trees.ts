@@ -74,7 +74,10 @@ export function sharedPart(tree: Snapshot): Snapshot {
   )
 }
 
-/** Returns `tree` without the reported paths. These may be absolute, begin with the tree's name, or be relative to its root. */
+/**
+ * Returns `tree` without the reported paths. These may be absolute, begin with the tree's name, or be
+ * relative to its root.
+ */
 export function without(
   tree: Snapshot,
   root: string,

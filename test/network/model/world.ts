@@ -1,5 +1,6 @@
 /**
- * The system under test: an author, two holders, a receiver and an observer, as processes. In a group, only the observer is outside.
+ * The system under test: an author, two holders, a receiver and an observer, as processes. In a group, only
+ * the observer is outside.
  */
 
 import assert from 'node:assert/strict'
@@ -80,7 +81,9 @@ export class World implements AsyncDisposable {
     return this.#disks[index]!
   }
 
-  /** Shifts the time that one node reads, until the result is disposed. The machine's clock is not changed. */
+  /**
+   * Shifts the time that one node reads, until the result is disposed. The machine's clock is not changed.
+   */
   shiftClock(index: number, ms: number): Disposable {
     const file = join(this.node(index).folder, 'clock')
     writeFileSync(file, String(ms))

@@ -1,5 +1,6 @@
 /**
- * Simulates echo engines joined by links, in virtual time. Messages pass through the codec, and each link preserves their order.
+ * Simulates echo engines joined by links, in virtual time. Messages pass through the codec, and each link
+ * preserves their order.
  */
 
 import {
@@ -31,7 +32,10 @@ export interface EchoOptions {
   values?: (node: number, name: string) => readonly string[]
   /** Modifies a message in flight, or drops it by returning undefined. */
   tamper?: (from: number, to: number, message: AggregateMessage) => AggregateMessage | undefined
-  /** Skips the codec. Meant for large networks, where base58 conversion of PeerIds would take most of the time. */
+  /**
+   * Skips the codec. Meant for large networks, where base58 conversion of PeerIds would take most of the
+   * time.
+   */
   withoutCodec?: boolean
   /** The time to verify the signatures of one answer, in ms. */
   checkMs?: number

@@ -166,7 +166,8 @@ describe('an aggregate query (echo algorithm)', () => {
 
   it('completes as soon as the last answer arrives', () => {
     const net = new EchoNetwork({ nodes: 9, edges: ring(9), latency: () => 10 })
-    // The farthest nodes are 4 links away. Their questions cross on the link between them, and the answers take 4 links back.
+    // The farthest nodes are 4 links away. Their questions cross on the link between them, and the answers
+    // take 4 links back.
     assert.equal(net.runQuestion(0).at, 90)
   })
 

@@ -5,7 +5,9 @@ const NOW = 1_750_000_000_000
 const MINUTE_MS = 60_000
 
 describe('ClockSkewEstimate, which reads the timestamps of catalog heads (signed summaries),', () => {
-  /** `minutes` is how far the clock of each reporting peer is ahead. The remaining neighbours send no head. */
+  /**
+   * `minutes` is how far the clock of each reporting peer is ahead. The remaining neighbours send no head.
+   */
   const cases: Array<{ name: string; minutes: number[]; neighbours: number; expect: number }> = [
     { name: 'no peer', minutes: [], neighbours: 0, expect: 0 },
     { name: 'the only neighbour', minutes: [11], neighbours: 1, expect: 11 },

@@ -1,6 +1,6 @@
 /**
- * Tests how real catalogs learn the distance to a provider. The topic delivers heads without a hop count, neighbours report hop
- * counts later, and pages arrive at arbitrary times.
+ * Tests how real catalogs learn the distance to a provider. The topic delivers heads without a hop count,
+ * neighbours report hop counts later, and pages arrive at arbitrary times.
  */
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
@@ -29,7 +29,10 @@ class Neighbourhood {
   readonly #ana = ownCatalog('ana')
   readonly #heads = new Map<string, SignedHead>()
   readonly #nodes = new Map<number, Node>()
-  /** For each neighbour that ana has sent a head to, the `seq` of the last head that it got from her or from the topic. */
+  /**
+   * For each neighbour that ana has sent a head to, the `seq` of the last head that it got from her or from
+   * the topic.
+   */
   readonly #sentByAna = new Map<number, number>()
   #onTopic: Array<{ from: number; to: number; published: PublishedHead }> = []
   #published = 0

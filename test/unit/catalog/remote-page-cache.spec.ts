@@ -33,7 +33,10 @@ function headOf(name: string, seq: number, sets: Entry[][], claims: Partial<Head
   return { ...headOver(name, hashesOf(sets), seq), files: sets.flat().length, ...claims }
 }
 
-/** Delivers a head, its page list and the pages in `arriving`. Returns the last verdict that is not a rejection. */
+/**
+ * Delivers a head, its page list and the pages in `arriving`. Returns the last verdict that is not a
+ * rejection.
+ */
 function deliver(pages: RemotePageCache, head: Head, sets: Entry[][], arriving = sets) {
   pages.onHead(head)
   return [

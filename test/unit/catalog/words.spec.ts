@@ -8,7 +8,9 @@ import { entry } from './fixtures.ts'
 const finds = (query: string, name: string): boolean => matches(parseQuery(query, 0), entry(`share/${name}`))
 
 describe('a query', () => {
-  /** Realistic file names, with queries that must match them (`found`) and queries that must not (`missed`). */
+  /**
+   * Realistic file names, with queries that must match them (`found`) and queries that must not (`missed`).
+   */
   const names: Array<{ script: string; name: string; found: string[]; missed?: string[] }> = [
     {
       script: 'Latin',

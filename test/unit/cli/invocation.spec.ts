@@ -15,7 +15,9 @@ describe('the command prefix returned by programInvocation', () => {
 
   after(() => rm(home, { recursive: true }))
 
-  /** Returns the invocation of the program at `path` from `cwd`. Both paths are relative to the home folder. */
+  /**
+   * Returns the invocation of the program at `path` from `cwd`. Both paths are relative to the home folder.
+   */
   const invocationOf = (cwd: string, path: string, env: Record<string, string> = {}) =>
     programInvocation({ env, cwd: join(home, cwd), platform: 'linux', home }, join(home, path))
 

@@ -6,7 +6,10 @@ import { startArguments } from '../../../src/daemon/core/start-arguments.ts'
 import type { DaemonOptions } from '../../../src/daemon.ts'
 import { aProcessContext } from '../../support/cli-context.ts'
 
-/** Returns the options that `start` parses from `args`, with an empty environment and a different working directory. */
+/**
+ * Returns the options that `start` parses from `args`, with an empty environment and a different working
+ * directory.
+ */
 function parseStartArguments(args: readonly string[]): DaemonOptions {
   const command = addStartOptions(new Command().option('--data <dir>'))
   const flags = command.parse([...args], { from: 'user' }).opts<StartFlags & { data: string }>()

@@ -94,7 +94,10 @@ const text = (from: string): Uint8Array => Uint8Array.from(Buffer.from(from))
 const many = (count: number, name: (i: number) => string): Map<string, Uint8Array> =>
   new Map(Array.from({ length: count }, (_, i) => [name(i), text(`${i % 10}`)]))
 
-/** Returns the file names of the IPIP-499 folder test vectors: 11 characters each, except the last, which has `lastLength`. */
+/**
+ * Returns the file names of the IPIP-499 folder test vectors: 11 characters each, except the last, which has
+ * `lastLength`.
+ */
 function vectorNames(lastLength: number): string[] {
   const letters = 'abcdefghijklmnopqrstuvwxyz01234567890-_'
   const stream = vectorBytes('hamt-unixfs-v1-2025', 4_765 * 11 + lastLength)
@@ -125,8 +128,8 @@ describe('buildDirectory', () => {
 
   it('matches the reference importer on random trees @slow', async () => {
     const name = fc.string({ unit: 'grapheme', minLength: 1, maxLength: 12 }).filter(
-      // The importer splits names at slashes, treats a backslash before a slash as an escape, and drops '.'. No real folder has
-      // an entry named '.' or '..'.
+      // The importer splits names at slashes, treats a backslash before a slash as an escape, and drops '.'.
+      // No real folder has an entry named '.' or '..'.
       part => part.isWellFormed() && !/^\.\.?$|[/\\]/.test(part)
     )
     const path = fc.array(name, { minLength: 1, maxLength: 4 }).map(parts => parts.join('/'))
@@ -173,8 +176,8 @@ describe('buildDirectory', () => {
     })
   }
 
-  // The cids from Kubo 0.43.1 with `ipfs add -r` and this profile. IPIP-499, HAMTDirectory threshold: `block-bytes`, counted over
-  // all links.
+  // The cids from Kubo 0.43.1 with `ipfs add -r` and this profile. IPIP-499, HAMTDirectory threshold:
+  // `block-bytes`, counted over all links.
   for (const { folders, files, cid } of [
     { folders: 3_000, files: 0, cid: 'bafybeic4lgwa7r7qxzr3plyghwc7wykazvmwrzbxbcn3mffmdpot5o7zpu' },
     { folders: 0, files: 5_000, cid: 'bafybeifs7xihs7wlr5qlt5l3jpgck6xjsvyqcmqpp5q2ngg7jmzruqbvta' },

@@ -5,7 +5,9 @@ import { createCipheriv } from 'node:crypto'
 import { blockCount, blockLength, buildManifest, type Manifest, sha256 } from '../../../src/content/index.ts'
 import { BLOCK_BYTES, HASH_BYTES } from '../../../src/wire/limits.ts'
 
-/** Returns the bytes of an IPIP-499 test vector: the ChaCha20 key stream, keyed with the SHA-256 of `seed`. */
+/**
+ * Returns the bytes of an IPIP-499 test vector: the ChaCha20 key stream, keyed with the SHA-256 of `seed`.
+ */
 export function vectorBytes(seed: string, length: number): Uint8Array {
   return createCipheriv('chacha20', sha256(Buffer.from(seed)), Buffer.alloc(16)).update(Buffer.alloc(length))
 }

@@ -1,5 +1,6 @@
 /**
- * Compares the simulator's constructed steady state of the catalogs with the state to which real catalogs converge.
+ * Compares the simulator's constructed steady state of the catalogs with the state to which real catalogs
+ * converge.
  */
 import assert from 'node:assert/strict'
 import { CACHE_LIMITS, estimateEntryBytes } from '../../../src/catalog/index.ts'
@@ -12,8 +13,9 @@ import { EvolvedCatalogues } from './evolved-catalogues.ts'
 const FILES_PER_NODE = 6
 
 /**
- * Asserts that both states agree. From the first hop that does not fit, a cache keeps only some providers, depending on which
- * heads arrive first. There only the entry counts must agree; at closer hops the providers must too.
+ * Asserts that both states agree. From the first hop that does not fit, a cache keeps only some providers,
+ * depending on which heads arrive first. There only the entry counts must agree; at closer hops the providers
+ * must too.
  */
 export function compareCatalogues(options: {
   nodes: number
@@ -53,7 +55,8 @@ export function compareCatalogues(options: {
     const largest = Math.max(...[...expected, ...actual].map(sizeOf))
     // Both caches stop when no further provider fits.
     assert.ok(Math.abs(entries(actual) - entries(expected)) < largest, `node ${node}`)
-    // Above the limit on uncached heads, which heads are kept depends on the order in which neighbours send them.
+    // Above the limit on uncached heads, which heads are kept depends on the order in which neighbours send
+    // them.
     const heads = constructed.headsAt(node).map(({ provider }) => provider)
     if (nodes <= limits.maxUncachedHeads)
       assert.deepEqual(evolved.censusOf(node).sort(), heads.sort(), `node ${node}`)

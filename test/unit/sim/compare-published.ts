@@ -1,5 +1,6 @@
 /**
- * Compares the records that the simulator assumes a node publishes with the records that a real publisher sends to holders.
+ * Compares the records that the simulator assumes a node publishes with the records that a real publisher
+ * sends to holders.
  */
 import assert from 'node:assert/strict'
 import { seededRandom } from '../../../src/base/random.ts'
@@ -9,8 +10,8 @@ import { wordFromId } from '../../../src/sim/simulated-file-names.ts'
 import { World } from '../../../src/sim/world.ts'
 
 /**
- * Compares only the largest libraries, because only they approach a limit. Returns the highest number of distinct words among
- * them.
+ * Compares only the largest libraries, because only they approach a limit. Returns the highest number of
+ * distinct words among them.
  */
 export function comparePublished(options: { nodes: number; filesPerNode: number; compared: number }): number {
   const { nodes, filesPerNode, compared } = options

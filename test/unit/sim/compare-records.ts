@@ -1,8 +1,9 @@
 /**
- * Compares the simulator's constructed placement of index records with the placement that results from churn and republishing.
+ * Compares the simulator's constructed placement of index records with the placement that results from churn
+ * and republishing.
  *
- * Three statistics must agree: the probability that each of the closest servers has a record, the number of holders per record,
- * and the lookup success rate.
+ * Three statistics must agree: the probability that each of the closest servers has a record, the number of
+ * holders per record, and the lookup success rate.
  */
 import assert from 'node:assert/strict'
 import { HOLDERS_PER_KEY, LOOKUP_CLOSEST_SERVERS } from '../../../src/search/word-index/index.ts'
@@ -15,12 +16,15 @@ const SESSION_MS = 3_600_000
 const CHECKED_SERVERS = 20
 export interface RecordComparison {
   nodes: number
-  /** The number of words published at any time in the evolved network, and of records sampled in the constructed one. */
+  /**
+   * The number of words published at any time in the evolved network, and of records sampled in the
+   * constructed one.
+   */
   words: number
   records: number
   /**
-   * The allowed difference between two fractions, doubled for the holder counts. Not all of the difference is random:
-   * docs/teaching/simulator.md lists what the model omits.
+   * The allowed difference between two fractions, doubled for the holder counts. Not all of the difference is
+   * random: docs/teaching/simulator.md lists what the model omits.
    */
   tolerance: number
 }

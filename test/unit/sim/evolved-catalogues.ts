@@ -42,7 +42,9 @@ export class EvolvedCatalogues {
     })
   }
 
-  /** Has every node send new heads to its neighbours and pull the pages that it wants, until nothing changes. */
+  /**
+   * Has every node send new heads to its neighbours and pull the pages that it wants, until nothing changes.
+   */
   converge(): void {
     for (let hasChanged = true; hasChanged; ) {
       hasChanged = false

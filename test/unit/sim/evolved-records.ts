@@ -1,9 +1,9 @@
 /**
- * Simulates a word index under churn: nodes join and leave, publishers republish their words, and holders keep records until they
- * expire. It runs the production classes in virtual time; only walks are idealised.
+ * Simulates a word index under churn: nodes join and leave, publishers republish their words, and holders
+ * keep records until they expire. It runs the production classes in virtual time; only walks are idealised.
  *
- * A node that leaves is immediately replaced by a new one at a random position, so the node count is constant. Each publisher has
- * one file with one word, and is replaced by a publisher with another word.
+ * A node that leaves is immediately replaced by a new one at a random position, so the node count is
+ * constant. Each publisher has one file with one word, and is replaced by a publisher with another word.
  */
 import type { Random } from '../../../src/base/ports.ts'
 import { seededRandom } from '../../../src/base/random.ts'

@@ -55,8 +55,8 @@ describe('NAT traversal in the simulator', () => {
   const all = [...nat.publicNodes, ...nat.natNodes]
 
   /**
-   * Picks two nodes without a link or a common neighbour. The requester has the provider's current addresses unless `ageMs` is
-   * given.
+   * Picks two nodes without a link or a common neighbour. The requester has the provider's current addresses
+   * unless `ageMs` is given.
    */
   function aPair(
     from: RouterType,

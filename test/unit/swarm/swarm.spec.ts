@@ -245,7 +245,10 @@ describe('Swarm', () => {
     assert.ok(requested(swarm, 50).has('ann'))
   })
 
-  /** Returns the peak number of blocks in flight to a source with this rate and round-trip time, midway through a long file. */
+  /**
+   * Returns the peak number of blocks in flight to a source with this rate and round-trip time, midway
+   * through a long file.
+   */
   function windowAt(rate: number, roundTripMs: number): number {
     const swarm = new Swarm({ blocks: 3_000 }, seededRandom(1))
     swarm.addSource('ann', 'all', 0)

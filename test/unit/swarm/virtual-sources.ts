@@ -10,7 +10,10 @@ export interface ScriptedSource {
   /** The upload rate, in bytes/s. */
   rate: number
   have?: BlockAvailability
-  /** Returns how the source handles a block request: it sends the block, sends bad bytes, stays silent, refuses or is busy. */
+  /**
+   * Returns how the source handles a block request: it sends the block, sends bad bytes, stays silent,
+   * refuses or is busy.
+   */
   answer?: (block: number, now: number) => 'good' | 'bad' | 'silent' | 'refused' | 'busy'
 }
 

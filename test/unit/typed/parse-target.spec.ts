@@ -21,7 +21,8 @@ describe('parsing typed or pasted text', () => {
           for (const gap of ['\n', '\r\n> ', ' ']) {
             const text = link.replace(new RegExp(`.{${width}}(?=.)`, 'g'), `$&${gap}`)
             assert.equal(parseQueryOrTarget(text).text, link, text)
-            // If the last line is full width, the parser cannot tell whether the next word is part of the name.
+            // If the last line is full width, the parser cannot tell whether the next word is part of the
+            // name.
             if (link.length % width !== 0)
               assert.equal(parseQueryOrTarget(`${text}\nthanks`).text, link, text)
           }

@@ -39,7 +39,10 @@ const TRUST = z.object({
   )
 })
 
-/** The stored list of trusted networks. If the file is damaged, no network is trusted, and none becomes trusted implicitly. */
+/**
+ * The stored list of trusted networks. If the file is damaged, no network is trusted, and none becomes
+ * trusted implicitly.
+ */
 export class TrustFile extends JsonFile<SavedTrust | undefined> {
   #wasDamaged = false
 

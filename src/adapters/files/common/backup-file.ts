@@ -1,6 +1,6 @@
 /**
- * The file that `group backup` writes: JSON and its checksum, ASCII-armoured like a private key. Shares withhold files in that
- * format whatever their name, and the armour survives a change of line endings.
+ * The file that `group backup` writes: JSON and its checksum, ASCII-armoured like a private key. Shares
+ * withhold files in that format whatever their name, and the armour survives a change of line endings.
  */
 
 import { createHash, randomBytes } from 'node:crypto'
@@ -104,7 +104,10 @@ export async function writeBackup(path: string, backup: Backup, replace: boolean
   }
 }
 
-/** Reads and validates a backup file. @throws NodeError `not-found`, `bad-input` or `disk`. No error quotes the file's content. */
+/**
+ * Reads and validates a backup file.
+ * @throws NodeError `not-found`, `bad-input` or `disk`. No error quotes the file's content.
+ */
 export async function readBackup(path: string): Promise<Backup> {
   let text = ''
   try {

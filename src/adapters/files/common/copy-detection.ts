@@ -1,10 +1,12 @@
 /**
- * Detects that the whole data folder was copied, as when it is restored from a backup. A marker file records its write time and
- * its own identity (inode and birth time); a copy of it is created or written later. A change of owner or mode alters only the
- * ctime, but on disks without birth times the ctime is the only evidence of a copy. The marker is recreated each time that it is
- * written, so that an earlier marker does not match even if it is copied over the current one.
+ * Detects that the whole data folder was copied, as when it is restored from a backup. A marker file records
+ * its write time and its own identity (inode and birth time); a copy of it is created or written later. A
+ * change of owner or mode alters only the ctime, but on disks without birth times the ctime is the only
+ * evidence of a copy. The marker is recreated each time that it is written, so that an earlier marker does
+ * not match even if it is copied over the current one.
  *
- * Until the user confirms a copy, its marker also records the period for which privacy records may be missing.
+ * Until the user confirms a copy, its marker also records the period for which privacy records may be
+ * missing.
  */
 import { mkdirSync, readFileSync, rmSync, type Stats, statSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'

@@ -1,6 +1,6 @@
 /**
- * Detects the loss of a stored file that restricts access, which would otherwise read as "no restrictions". A marker file in
- * `witnesses/` records the minimum size, or number of changes, that the stored file must have.
+ * Detects the loss of a stored file that restricts access, which would otherwise read as "no restrictions". A
+ * marker file in `witnesses/` records the minimum size, or number of changes, that the stored file must have.
  */
 import { hash } from 'node:crypto'
 import { readFileSync, rmSync } from 'node:fs'
@@ -38,7 +38,8 @@ export class DataLossMarker {
   }
 
   /**
-   * Whether `text` is outdated content of the protected file. Markers of version 0.4.0 listed the content digests of some files.
+   * Whether `text` is outdated content of the protected file. Markers of version 0.4.0 listed the content
+   * digests of some files.
    */
   isSuperseded(text: string): boolean {
     return this.#read().split(' ').indexOf(digestOf(text)) > 0

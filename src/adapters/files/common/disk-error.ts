@@ -38,8 +38,8 @@ export function isMissing(error: unknown): boolean {
 }
 
 /**
- * Whether the error is unrelated to the file itself, e.g. too many files are open, or the disk or its connection is not
- * responding.
+ * Whether the error is unrelated to the file itself, e.g. too many files are open, or the disk or its
+ * connection is not responding.
  */
 export function isTransient(error: unknown): boolean {
   return [

@@ -39,8 +39,8 @@ export const SAVED_GROUP_SCHEMA = z.looseObject({
 })
 
 /**
- * The content of `group.json`. `isEntering` is set until the node has cleared what it stored in the network that it left for the
- * group.
+ * The content of `group.json`. `isEntering` is set until the node has cleared what it stored in the network
+ * that it left for the group.
  */
 export type SavedGroup = GroupState & { isEntering?: boolean | undefined }
 
@@ -75,7 +75,10 @@ export class GroupFile {
     await this.#writer.save(SAVED_GROUP_SCHEMA.encode({ ...state, format: 1 }))
   }
 
-  /** Returns the error for a missing identity key. Only the group's founder can issue itself another membership ticket. */
+  /**
+   * Returns the error for a missing identity key. Only the group's founder can issue itself another
+   * membership ticket.
+   */
   missingIdentityError(): NodeError {
     const message = `the group file ${this.path} belongs to an identity key that is missing from the data folder; restore the file named key, or run: p2pnode group restore FILE; to join as a new device instead, run: p2pnode group leave --force, start the node, and join with an invitation`
     return new NodeError({ code: 'disk', message })

@@ -1,9 +1,9 @@
 /**
  * A durable JSON list in which the cost of an update depends on the size of the update, not of the list.
  *
- * A short list is rewritten on each update. Updates of a long one are appended to `NAME.journal`, one batch per line, and merged
- * into the list when the journal outgrows it. Replaying a journal over the merged list changes nothing, so a crash between the
- * merge and the removal of the journal is harmless.
+ * A short list is rewritten on each update. Updates of a long one are appended to `NAME.journal`, one batch
+ * per line, and merged into the list when the journal outgrows it. Replaying a journal over the merged list
+ * changes nothing, so a crash between the merge and the removal of the journal is harmless.
  */
 
 import { open, readFile } from 'node:fs/promises'
@@ -18,7 +18,10 @@ import { diskError, isMissing } from './disk-error.ts'
 import { JsonList, type StateFileOptions } from './state-files.ts'
 import { syncFolder } from './sync-folder.ts'
 
-/** Up to this size, rewriting the list file costs about as much as appending to its journal: one sync of a few disk pages. */
+/**
+ * Up to this size, rewriting the list file costs about as much as appending to its journal: one sync of a few
+ * disk pages.
+ */
 const SHORT_LIST_BYTES = 16 * 1024
 
 /** New values by key; null removes the item. */
@@ -56,7 +59,10 @@ export class JournaledList<Item extends object> {
       path === dataPath(dirname(path), 'shares.json') ? dataPath(dirname(path), 'group-datastore') : undefined
   }
 
-  /** Returns all readable items, and sets damaged files aside. Call it before any update. @throws NodeError `disk` */
+  /**
+   * Returns all readable items, and sets damaged files aside. Call it before any update.
+   * @throws NodeError `disk`
+   */
   async load(): Promise<Item[]> {
     const items = await this.#list.load()
     this.#items = new Map(items.map(item => [this.#keyOf(item), item]))
@@ -66,8 +72,8 @@ export class JournaledList<Item extends object> {
   }
 
   /**
-   * Saves changes and removals. The update is durable once the promise resolves, and not applied if it rejects. Concurrent calls
-   * share one write.
+   * Saves changes and removals. The update is durable once the promise resolves, and not applied if it
+   * rejects. Concurrent calls share one write.
    * @throws NodeError `disk`
    */
   update(changed: readonly Item[], removedKeys: readonly string[] = []): Promise<void> {
@@ -108,8 +114,8 @@ export class JournaledList<Item extends object> {
     const batch = structuredClone(pending)
     const spare = batch.values().some(item => item === null) ? this.#spare : undefined
     try {
-      // A short list has a journal only after the disk was full. Merges the journal first, so that other changes do not use up
-      // the disk block reserved for removals.
+      // A short list has a journal only after the disk was full. Merges the journal first, so that other
+      // changes do not use up the disk block reserved for removals.
       const isShort = this.#listBytes < SHORT_LIST_BYTES
       if (this.#journalBytes > (isShort ? 0 : this.#listBytes)) await this.#rewrite(this.#items)
       if (this.#journalBytes === 0 && this.#listBytes < SHORT_LIST_BYTES)
@@ -154,14 +160,15 @@ export class JournaledList<Item extends object> {
   }
 
   async #replay(): Promise<void> {
-    // The expected size is read before and after reading the journal, because another node may be appending to the journal or
-    // merging it.
+    // The expected size is read before and after reading the journal, because another node may be appending
+    // to the journal or merging it.
     const expected = this.#lossMarker?.expectedBytes() ?? 0
     const bytes = await readFile(this.#journal).catch(error => {
       if (isMissing(error)) return Buffer.alloc(0)
       throw diskError(error, 'read', this.#journal)
     })
-    // A line without a trailing newline is an unfinished write, which was never reported to the caller as saved.
+    // A line without a trailing newline is an unfinished write, which was never reported to the caller as
+    // saved.
     this.#journalBytes = bytes.lastIndexOf('\n') + 1
     const isTruncated = this.#journalBytes < Math.min(expected, this.#lossMarker?.expectedBytes() ?? 0)
     let damage: unknown = isTruncated ? new Error(`${this.#journal} is missing or truncated`) : undefined

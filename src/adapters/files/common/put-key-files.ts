@@ -1,6 +1,6 @@
 /**
- * Stores the keys of files encrypted by the `put` command, in `put-keys/`. Each key has its own file, which is never rewritten,
- * so a damaged file loses only one key.
+ * Stores the keys of files encrypted by the `put` command, in `put-keys/`. Each key has its own file, which
+ * is never rewritten, so a damaged file loses only one key.
  */
 
 import { mkdir, readFile } from 'node:fs/promises'

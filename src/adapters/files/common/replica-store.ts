@@ -1,6 +1,6 @@
 /**
- * Stores the state of the replicas that peers store for this node, and that this node stores for them: `replicas.json` and
- * `replica-drops.json`.
+ * Stores the state of the replicas that peers store for this node, and that this node stores for them:
+ * `replicas.json` and `replica-drops.json`.
  */
 import * as z from 'zod'
 import type { ListStore, ReplicatedFileStore } from '../../../node/features/replicas/ports.ts'

@@ -1,5 +1,6 @@
 /**
- * Stores the member records and catalog heads of a group's devices. Other members resend them if they are lost.
+ * Stores the member records and catalog heads of a group's devices. Other members resend them if they are
+ * lost.
  */
 import * as z from 'zod'
 import type { RosterEntry } from '../../../node/network/group/roster.ts'

@@ -1,6 +1,6 @@
 /**
- * Node state stored in small JSON files: the node's values for aggregate queries, its saved searches, the result rows of its last
- * search, and the sequence number of its last catalog head.
+ * Node state stored in small JSON files: the node's values for aggregate queries, its saved searches, the
+ * result rows of its last search, and the sequence number of its last catalog head.
  */
 
 import { mkdir, readFile, writeFile } from 'node:fs/promises'
@@ -47,7 +47,10 @@ export class JsonFile<Value> {
     this.#options = options
   }
 
-  /** Returns the stored value, or `empty` if the file does not exist yet or was damaged. @throws NodeError `disk` */
+  /**
+   * Returns the stored value, or `empty` if the file does not exist yet or was damaged.
+   * @throws NodeError `disk`
+   */
   async load(): Promise<Value> {
     const text = await this.#read().catch(error => {
       throw diskError(error, 'read', this.#path)
@@ -65,8 +68,8 @@ export class JsonFile<Value> {
   }
 
   /**
-   * Reads the file. If it is missing although its `DataLossMarker` shows that it existed, recreates it empty, so that it counts
-   * as damaged.
+   * Reads the file. If it is missing although its `DataLossMarker` shows that it existed, recreates it empty,
+   * so that it counts as damaged.
    */
   async #read(): Promise<string | undefined> {
     const isExpected = (this.#lossMarker?.expectedBytes() ?? 0) > 0
@@ -104,8 +107,8 @@ export class JsonFile<Value> {
 }
 
 /**
- * The format number of list elements; an element without one has format 1. A later release must use a higher number for any
- * element that this release would misread.
+ * The format number of list elements; an element without one has format 1. A later release must use a higher
+ * number for any element that this release would misread.
  */
 const FORMAT = 1
 const ELEMENT = z.object({ format: z.number().default(1) })
@@ -116,8 +119,9 @@ interface Formats<Item> {
 }
 
 /**
- * A list stored in a JSON file. Each element is parsed separately, so an unreadable one does not affect the others. Fields and
- * whole elements written by a newer release are ignored but preserved, so they survive a downgrade.
+ * A list stored in a JSON file. Each element is parsed separately, so an unreadable one does not affect the
+ * others. Fields and whole elements written by a newer release are ignored but preserved, so they survive a
+ * downgrade.
  */
 export class JsonList<Item extends object> {
   readonly #file: JsonFile<unknown[]>
@@ -145,7 +149,10 @@ export class JsonList<Item extends object> {
     this.#file = new JsonFile(path, { schema: z.array(z.unknown()).max(most), empty: [] }, options)
   }
 
-  /** Returns the readable items. If any is unreadable, the original file is set aside. @throws NodeError `disk` */
+  /**
+   * Returns the readable items. If any is unreadable, the original file is set aside.
+   * @throws NodeError `disk`
+   */
   async load(): Promise<Item[]> {
     const items: Item[] = []
     let damage: unknown
@@ -250,7 +257,10 @@ const ROWS = z.array(
   })
 )
 
-/** The result rows of the last search. They are loaded all or none, because rows are identified by their position. */
+/**
+ * The result rows of the last search. They are loaded all or none, because rows are identified by their
+ * position.
+ */
 export class JsonSearchRowStore extends JsonFile<SavedResultRow[]> implements ResultRowStore {
   constructor(path: string, options?: StateFileOptions) {
     super(path, { schema: ROWS, empty: [] }, options)
@@ -258,8 +268,8 @@ export class JsonSearchRowStore extends JsonFile<SavedResultRow[]> implements Re
 }
 
 /**
- * The `seq` of the last catalog head or folder version, or 0 if there was none. It is stored so that new heads and versions do
- * not look outdated after the clock is set back.
+ * The `seq` of the last catalog head or folder version, or 0 if there was none. It is stored so that new
+ * heads and versions do not look outdated after the clock is set back.
  */
 export class SeqFile extends JsonFile<number> {
   constructor(path: string, options?: StateFileOptions) {

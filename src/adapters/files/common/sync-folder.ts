@@ -15,7 +15,10 @@ export function syncFolder(path: string): Promise<void> {
   )
 }
 
-/** Creates a folder like a recursive `mkdir`, but also accepts the root of a drive, for which `mkdir` fails with EPERM on Windows. */
+/**
+ * Creates a folder like a recursive `mkdir`, but also accepts the root of a drive, for which `mkdir` fails
+ * with EPERM on Windows.
+ */
 export async function ensureFolder(path: string): Promise<string | undefined> {
   DataFolderGuard.checkWritable(path)
   if (dirname(path) !== path) return await mkdir(path, { recursive: true })

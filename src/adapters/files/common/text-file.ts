@@ -1,6 +1,6 @@
 /**
- * Reads user-edited text files: UTF-8, UTF-16 with a byte order mark (PowerShell 5, Notepad) or Windows-1252, with any line
- * endings.
+ * Reads user-edited text files: UTF-8, UTF-16 with a byte order mark (PowerShell 5, Notepad) or Windows-1252,
+ * with any line endings.
  */
 import { isUtf8 } from 'node:buffer'
 import { createReadStream } from 'node:fs'

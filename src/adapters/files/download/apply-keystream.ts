@@ -1,6 +1,9 @@
 import { createCtrCipher } from '../../../encryption/index.ts'
 
-/** Converts between the plaintext on disk and the ciphertext that the cid identifies. Without a key, returns the bytes unchanged. */
+/**
+ * Converts between the plaintext on disk and the ciphertext that the cid identifies. Without a key, returns
+ * the bytes unchanged.
+ */
 export function applyKeystream(bytes: Uint8Array, position: number, key: Uint8Array | undefined): Uint8Array {
   return key === undefined ? bytes : createCtrCipher(key, position)(bytes)
 }

@@ -1,6 +1,6 @@
 /**
- * Replaces, moves and removes files that the user may be saving at the same moment. Each change is one synchronous step in the
- * write worker: check the file, rename it, and check it again under its new name.
+ * Replaces, moves and removes files that the user may be saving at the same moment. Each change is one
+ * synchronous step in the write worker: check the file, rename it, and check it again under its new name.
  */
 import { randomBytes } from 'node:crypto'
 import { lstatSync, renameSync, type Stats, unlinkSync } from 'node:fs'
@@ -31,8 +31,8 @@ const CHANGES = { move, remove: removeIfUnchanged, restore: restoreFromTrash }
 export type FileChangeFunctions = typeof CHANGES
 
 /**
- * Replaces, moves or removes a file. While Windows refuses a rename, the whole step is retried, including the check for user
- * edits.
+ * Replaces, moves or removes a file. While Windows refuses a rename, the whole step is retried, including the
+ * check for user edits.
  */
 export function applyFileChange(
   change: keyof FileChangeFunctions,
@@ -44,8 +44,8 @@ export function applyFileChange(
 /**
  * Renames `from` over `target`, and moves the old file to the trash.
  *
- * @returns the new path of `from`, which is a numbered name next to `target` if the old file was edited during the step.
- *   Undefined if the old file was edited earlier, in which case nothing is changed
+ * @returns the new path of `from`, which is a numbered name next to `target` if the old file was edited
+ *   during the step. Undefined if the old file was edited earlier, in which case nothing is changed
  */
 export function replaceIfUnchanged(from: string, target: string, old: ReplacedFile): string | undefined {
   const exchange = fileSwapperIn(dirname(from))
@@ -78,7 +78,10 @@ export function replaceIfUnchanged(from: string, target: string, old: ReplacedFi
   return wasEdited(old.trashed, before, old) ? restoreFromTrash(old.trashed, target) : target
 }
 
-/** Puts the old file in the trash, by a hard link if possible, so that it keeps its name until the new file replaces it. */
+/**
+ * Puts the old file in the trash, by a hard link if possible, so that it keeps its name until the new file
+ * replaces it.
+ */
 function putInTrash(target: string, old: ReplacedFile): 'linked' | 'moved' | 'changed' {
   try {
     if (tryLink(target, old.trashed) === 'linked') return 'linked'
@@ -92,8 +95,9 @@ function putInTrash(target: string, old: ReplacedFile): 'linked' | 'moved' | 'ch
 }
 
 /**
- * Replaces `target` with `from`, but preserves the displaced file, which the user may have just saved. `from` is first moved into
- * the trash and swapped from there, so that a crash cannot leave the wrong content at `from`.
+ * Replaces `target` with `from`, but preserves the displaced file, which the user may have just saved. `from`
+ * is first moved into the trash and swapped from there, so that a crash cannot leave the wrong content at
+ * `from`.
  * @returns the path of the displaced file; undefined if the swap failed, and nothing has changed
  */
 function swapIn(from: string, target: string, trashed: string, exchange: SwapFiles): string | undefined {
@@ -105,8 +109,8 @@ function swapIn(from: string, target: string, trashed: string, exchange: SwapFil
 }
 
 /**
- * Whether a file that is hard-linked into the trash is still unchanged. The final check follows every step that may wait for the
- * disk.
+ * Whether a file that is hard-linked into the trash is still unchanged. The final check follows every step
+ * that may wait for the disk.
  */
 function isReadyToReplace(target: string, before: Stats, old: ReplacedFile): boolean {
   const linked = statsAt(target)
@@ -114,8 +118,8 @@ function isReadyToReplace(target: string, before: Stats, old: ReplacedFile): boo
   const expected = { ...old, stamp: fileStampOf(linked) }
   syncFolderSync(dirname(old.trashed))
   try {
-    // An editor's rename can hold the folder's lock for milliseconds, while `lstat` still shows the old file. This no-op rename
-    // waits for the lock.
+    // An editor's rename can hold the folder's lock for milliseconds, while `lstat` still shows the old file.
+    // This no-op rename waits for the lock.
     if (process.platform === 'linux') renameSync(target, target)
   } catch (error) {
     if (!isMissing(error)) throw error
@@ -123,7 +127,9 @@ function isReadyToReplace(target: string, before: Stats, old: ReplacedFile): boo
   return statsIfUnchanged(target, expected) !== undefined
 }
 
-/** Moves a file to `trashed`, or deletes it. @returns false if the file was edited, in which case it is kept */
+/**
+ * Moves a file to `trashed`, or deletes it. @returns false if the file was edited, in which case it is kept
+ */
 export function removeIfUnchanged(path: string, expected: ExpectedFileState, trashed?: string): boolean {
   const to = trashed ?? temporaryBeside(path)
   const before = statsIfUnchanged(path, expected)
@@ -148,12 +154,16 @@ export function move(
   if (path === undefined) return undefined
   const stamp = stampAfterRename(path, before)
   if (expected === undefined || !wasEdited(path, before, expected)) return { path, placed: true, stamp }
-  // The user edited the file during the move, at either its old or its new path, so both paths are kept where possible.
+  // The user edited the file during the move, at either its old or its new path, so both paths are kept where
+  // possible.
   if (tryLink(path, from) !== 'linked') putBack(path, from)
   return undefined
 }
 
-/** Moves a trashed file back to `path`. @returns the numbered path to which a file that occupied `path` was moved, or else `path` */
+/**
+ * Moves a trashed file back to `path`.
+ * @returns the numbered path to which a file that occupied `path` was moved, or else `path`
+ */
 export function restoreFromTrash(trashed: string, path: string): string {
   if (renameIfFree(trashed, path)) return path
   for (let number = 2; ; number++) {
@@ -191,7 +201,10 @@ function numbered(path: string, number: number): string {
   return number === 1 ? path : join(dirname(path), numberedName(basename(path), number))
 }
 
-/** Returns a temporary path in the same folder. It is named like a part file, which shares and followed folders ignore. */
+/**
+ * Returns a temporary path in the same folder. It is named like a part file, which shares and followed
+ * folders ignore.
+ */
 function temporaryBeside(path: string): string {
   return join(dirname(path), `.${randomBytes(6).toString('hex')}_move.part`)
 }

@@ -1,6 +1,6 @@
 /**
- * Persists downloads across restarts. Each download has its own files for its record and its bitmap of verified blocks, so that a
- * damaged file does not affect other downloads.
+ * Persists downloads across restarts. Each download has its own files for its record and its bitmap of
+ * verified blocks, so that a damaged file does not affect other downloads.
  */
 
 import { existsSync } from 'node:fs'
@@ -63,8 +63,8 @@ export class DiskDownloadStore implements DownloadStorePort {
   }
 
   /**
-   * Saves a download record durably. Preview downloads are not saved, because they end when the node stops. @throws NodeError
-   * `disk`
+   * Saves a download record durably. Preview downloads are not saved, because they end when the node stops.
+   * @throws NodeError `disk`
    */
   async save(record: DownloadRecord): Promise<void> {
     if (record.owner === 'preview') return
@@ -82,7 +82,10 @@ export class DiskDownloadStore implements DownloadStorePort {
     })
   }
 
-  /** Migration from data folder format 2, which had a separate queue for replicas in `folder`. Safe to repeat after a crash. */
+  /**
+   * Migration from data folder format 2, which had a separate queue for replicas in `folder`. Safe to repeat
+   * after a crash.
+   */
   async adoptReplicas(folder: string): Promise<void> {
     if (!existsSync(folder)) return
     for (const { record, have } of await new DiskDownloadStore(folder, this.#onCorrupt).load()) {

@@ -1,7 +1,7 @@
 /**
- * Applies a file's modification time and executable bit, as reported by its source, to the downloaded file. The source is
- * untrusted, so a future date is ignored, and only a file with a program's magic number is made executable. Memory cards mark
- * every picture as executable, and desktops trust an executable launcher.
+ * Applies a file's modification time and executable bit, as reported by its source, to the downloaded file.
+ * The source is untrusted, so a future date is ignored, and only a file with a program's magic number is made
+ * executable. Memory cards mark every picture as executable, and desktops trust an executable launcher.
  */
 import type { FileAttributes } from '../../../wire/file-message.ts'
 import { errorCode } from '../common/disk-error.ts'

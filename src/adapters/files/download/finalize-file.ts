@@ -1,6 +1,6 @@
 /**
- * Gives a finished file its final name. An existing file is never overwritten unless the caller requests it, even if another
- * process takes the name at the same moment.
+ * Gives a finished file its final name. An existing file is never overwritten unless the caller requests it,
+ * even if another process takes the name at the same moment.
  */
 import { linkSync, renameSync, unlinkSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
@@ -16,7 +16,10 @@ import { errorCode } from '../common/disk-error.ts'
 /** The highest number tried for `name (2).ext`. The value is a guess. */
 const MAX_NUMBER = 10_000
 
-/** Error codes of file systems that have no hard links: FAT, some network disks, Android; exFAT on Windows (EISDIR). */
+/**
+ * Error codes of file systems that have no hard links: FAT, some network disks, Android; exFAT on Windows
+ * (EISDIR).
+ */
 const NO_LINKS = new Set(['EPERM', 'ENOTSUP', 'EOPNOTSUPP', 'ENOSYS', 'EMLINK', 'EXDEV', 'EINVAL', 'EISDIR'])
 
 /** File operations for this thread. Synchronous calls are cheaper, but only a worker may block on a disk. */

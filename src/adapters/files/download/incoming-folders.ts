@@ -46,7 +46,8 @@ export function diskIncomingFolders(disks: MountedDisks): IncomingFolders {
     createPrivate: path =>
       writingIn(dirname(path), async () => {
         await mkdir(path, { recursive: true, mode: 0o700 })
-        // The folder needs its own ignore file although it is hidden, because an enclosing share may include hidden folders.
+        // The folder needs its own ignore file although it is hidden, because an enclosing share may include
+        // hidden folders.
         await writeFile(join(path, '.p2pignore'), '*\n')
         return await realpath(path)
       }),

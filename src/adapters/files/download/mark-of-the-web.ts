@@ -1,6 +1,6 @@
 /**
- * Marks files as downloaded from the network, so that the system warns before it runs them: the Mark of the Web on Windows, and
- * the quarantine attribute on macOS.
+ * Marks files as downloaded from the network, so that the system warns before it runs them: the Mark of the
+ * Web on Windows, and the quarantine attribute on macOS.
  */
 
 import { readdirSync, unlinkSync, writeFileSync } from 'node:fs'
@@ -35,8 +35,8 @@ export class MarkOfTheWeb {
   }
 
   /**
-   * Marks the files as downloaded, which on Windows changes their modification time. Never throws. @returns an error message for
-   * each failure
+   * Marks the files as downloaded, which on Windows changes their modification time. Never throws.
+   * @returns an error message for each failure
    */
   mark(paths: readonly string[]): string[] {
     const { platform, run } = this.#system
@@ -51,7 +51,8 @@ export class MarkOfTheWeb {
     const stream = `${path}:Zone.Identifier`
     if (this.#hasStreams.get(root) !== false) writeFileSync(stream, ZONE)
     if (!this.#hasStreams.has(root)) {
-      // Some file systems, such as those of WSL and Wine, create a visible file with this name instead of a stream.
+      // Some file systems, such as those of WSL and Wine, create a visible file with this name instead of a
+      // stream.
       const isFile = this.#system.listFolder(dirname(path)).some(name => isStreamName(name, basename(path)))
       if (isFile) unlinkSync(stream)
       this.#hasStreams.set(root, !isFile)

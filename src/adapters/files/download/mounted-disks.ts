@@ -1,7 +1,7 @@
 /**
- * Remembers the mount points of disks that downloads were written to. When such a disk is unmounted, its mount point is an
- * ordinary folder: files written there would fill another disk, and be hidden once the disk is remounted. A missing shared folder
- * is handled the same way.
+ * Remembers the mount points of disks that downloads were written to. When such a disk is unmounted, its
+ * mount point is an ordinary folder: files written there would fill another disk, and be hidden once the disk
+ * is remounted. A missing shared folder is handled the same way.
  */
 
 import { basename, dirname, join } from 'node:path'
@@ -25,8 +25,8 @@ export class MountedDisks {
   readonly #topFolders: () => SharedRoot[]
   #known: Promise<string[]> | undefined
   /**
-   * Paths that `recheckMounted` skips: the path that was checked last and, if it does not exist, its folder. Empty if that path is on a
-   * remembered disk or inside a `SharedRoot`.
+   * Paths that `recheckMounted` skips: the path that was checked last and, if it does not exist, its folder.
+   * Empty if that path is on a remembered disk or inside a `SharedRoot`.
    */
   #unwatched: string[] = []
 
@@ -60,7 +60,8 @@ export class MountedDisks {
       const message = `the shared folder ${missing.path} is missing; put it back, or run: ${missing.advice}`
       throw new NodeError({ code: 'disk', reason: 'path-missing', message, isAway: true })
     }
-    // Reload the mount points next time, because the user may delete `disks.json` as the error message advises.
+    // Reload the mount points next time, because the user may delete `disks.json` as the error message
+    // advises.
     this.#known = undefined
     const message = `the disk at ${missing} is not mounted (if the disk was permanently removed, delete ${this.#file})`
     throw new NodeError({ code: 'disk', message, isAway: true })

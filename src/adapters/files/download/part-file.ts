@@ -1,6 +1,6 @@
 /**
- * A download's file on disk: a `.part` file beside the target path, written at block offsets, and renamed only when it is
- * complete.
+ * A download's file on disk: a `.part` file beside the target path, written at block offsets, and renamed
+ * only when it is complete.
  */
 
 import { hash } from 'node:crypto'
@@ -23,15 +23,15 @@ import { allocatedBytesOf, makeSparse } from './sparse-files.ts'
 import type { WriteThread } from './write-thread.ts'
 
 /**
- * The parts of a download's id that go into the name of its part file: enough to distinguish two downloads of the same name, and
- * the suffix that identifies the owning node.
+ * The parts of a download's id that go into the name of its part file: enough to distinguish two downloads of
+ * the same name, and the suffix that identifies the owning node.
  */
 const ID_IN_NAME = /^([0-9a-f]{8})[0-9a-f]*(_[0-9A-Za-z]+)?/
 /** Bytes written between background syncs, so that the final sync has little left to wait for. */
 const SYNC_BYTES = 32 * 1024 * 1024
 /**
- * Matches the distinctive name of a part file, and captures its owning node. Names from version 0.1.0 have no owner and do not
- * match.
+ * Matches the distinctive name of a part file, and captures its owning node. Names from version 0.1.0 have no
+ * owner and do not match.
  */
 const PART_NAME = /\.[0-9a-f]{8}_([0-9A-Za-z]+)\.part$/
 
@@ -98,7 +98,10 @@ export class DiskPartFile {
   readonly #thread: WriteThread
   readonly #gate: DiskGate | undefined
   #unsyncedBytes = 0
-  /** The chain of background syncs. Stays rejected after a failure, because the system reports a write error only once. */
+  /**
+   * The chain of background syncs. Stays rejected after a failure, because the system reports a write error
+   * only once.
+   */
   #syncing: Promise<void> = Promise.resolve()
   #closed = false
 
@@ -142,7 +145,9 @@ export class DiskPartFile {
     return isValid
   }
 
-  /** Leaves holes where the file system supports them. Writes only over data that an earlier run left there. */
+  /**
+   * Leaves holes where the file system supports them. Writes only over data that an earlier run left there.
+   */
   async zeroFill(blocks: readonly number[], size: number, signal: AbortSignal): Promise<void> {
     try {
       const { size: before } = await this.#handle.stat()
@@ -172,7 +177,10 @@ export class DiskPartFile {
     })
   }
 
-  /** Reads the bytes at the offset of block number `block`, written or not. Returns fewer bytes at the end of the file. */
+  /**
+   * Reads the bytes at the offset of block number `block`, written or not. Returns fewer bytes at the end of
+   * the file.
+   */
   async read(block: number): Promise<Uint8Array> {
     const bytes = Buffer.allocUnsafeSlow(BLOCK_BYTES)
     let length = 0
@@ -254,10 +262,11 @@ export async function deletePartFilesIn(folder: string, id: string): Promise<voi
 }
 
 /**
- * Deletes this node's part files in a folder that belong to no download. Keeps those of other nodes, and a user's own `x.part`.
- * Never rejects.
+ * Deletes this node's part files in a folder that belong to no download. Keeps those of other nodes, and a
+ * user's own `x.part`. Never rejects.
  *
- * @param options.ids - returns the ids of the downloads that may have a part file; called for each part file found
+ * @param options.ids - returns the ids of the downloads that may have a part file; called for each part file
+ * found
  */
 export async function deleteOrphanedPartFiles({ folder, self, ids }: StrayPartsOptions): Promise<void> {
   for (const entry of await readdir(folder, { withFileTypes: true }).catch(() => [])) {

@@ -1,6 +1,6 @@
 /**
- * Writes the files that browsers upload to the `receive` command. Part files are recorded in the data folder before they are
- * created, so that they can be found after a crash, whichever folder they are in.
+ * Writes the files that browsers upload to the `receive` command. Part files are recorded in the data folder
+ * before they are created, so that they can be found after a crash, whichever folder they are in.
  */
 
 import { createHash } from 'node:crypto'
@@ -35,7 +35,10 @@ export class DiskReceivedFiles implements ReceivedFiles {
   readonly #list: JsonList<{ path: string }>
   readonly #writing = new Set<string>()
   readonly #folders = new UploadFolders()
-  /** Serialises the final renames by case-folded path, so that two identical uploads that finish together are saved once. */
+  /**
+   * Serialises the final renames by case-folded path, so that two identical uploads that finish together are
+   * saved once.
+   */
   readonly #placing = new KeyedTaskQueue<string>(1)
   #recorded: Promise<Set<string>> | undefined
 
@@ -47,7 +50,10 @@ export class DiskReceivedFiles implements ReceivedFiles {
     this.#list = new JsonList(file, { schema, keyOf: ({ path }) => path }, options)
   }
 
-  /** Returns a safe name for an upload. The name is never hidden, so it cannot be a `.p2pignore` or a shell's startup file. */
+  /**
+   * Returns a safe name for an upload. The name is never hidden, so it cannot be a `.p2pignore` or a shell's
+   * startup file.
+   */
   safeName(text: string): string {
     const name = safeName(text)
     return isHiddenName(name) ? safeName(`_${name}`) : name
@@ -113,7 +119,8 @@ export class DiskReceivedFiles implements ReceivedFiles {
     const duplicate = await duplicateOf(requestedPath)
     if (duplicate !== undefined) return { path: duplicate, duplicate: true }
     for (const reason of this.#marks.mark([part.path])) onError(new Error(reason))
-    // Sets the modification time before the file is recorded as private, because on some file systems that record includes it.
+    // Sets the modification time before the file is recorded as private, because on some file systems that
+    // record includes it.
     if (modified !== undefined) await utimes(part.path, new Date(), new Date(modified)).catch(onError)
     const reserved = new Set((await file.beforeFinalize(part.path, cid)).map(caseFoldedPath))
     const isReserved = (path: string): boolean => reserved.has(caseFoldedPath(path))
@@ -162,8 +169,8 @@ export class DiskReceivedFiles implements ReceivedFiles {
 }
 
 /**
- * Passes the stream through, and appends the digest of each block to `digests`. The last digest covers the remainder, which may
- * be empty.
+ * Passes the stream through, and appends the digest of each block to `digests`. The last digest covers the
+ * remainder, which may be empty.
  */
 async function* hashBlocks(
   bytes: AsyncIterable<Uint8Array>,

@@ -1,5 +1,6 @@
 /**
- * The layout of `<data>/replicas`: each replica in `files/CID/AUTHOR`, and its signed replica order in `orders/CID.AUTHOR`.
+ * The layout of `<data>/replicas`: each replica in `files/CID/AUTHOR`, and its signed replica order in
+ * `orders/CID.AUTHOR`.
  */
 import type { Dirent } from 'node:fs'
 import { readdir, readFile, rm, rmdir } from 'node:fs/promises'

@@ -1,5 +1,6 @@
 /**
- * `restricted.json`, in which versions up to 0.3.0 store the cids that other nodes share privately with this node.
+ * `restricted.json`, in which versions up to 0.3.0 store the cids that other nodes share privately with this
+ * node.
  */
 import { rm } from 'node:fs/promises'
 import * as z from 'zod'

@@ -109,7 +109,10 @@ export function decodeRecord(text: string): DownloadRecord {
   }
 }
 
-/** Serialises a download record. A preference for certain sources is not stored, so it lasts only until the node restarts. */
+/**
+ * Serialises a download record. A preference for certain sources is not stored, so it lasts only until the
+ * node restarts.
+ */
 export function encodeRecord({
   owner,
   finish,

@@ -1,5 +1,6 @@
 /**
- * Finds out whether gaps in a file are free. exFAT and FAT fill every gap with zeros, as does NTFS unless the file is marked as sparse.
+ * Finds out whether gaps in a file are free. exFAT and FAT fill every gap with zeros, as does NTFS unless the
+ * file is marked as sparse.
  */
 import { dirname } from 'node:path'
 import { debuglog } from 'node:util'

@@ -1,6 +1,6 @@
 /**
- * Checks whether a file has changed since a folder update examined it. The functions are synchronous, for use in the write
- * worker.
+ * Checks whether a file has changed since a folder update examined it. The functions are synchronous, for use
+ * in the write worker.
  */
 import { hash } from 'node:crypto'
 import { type BigIntStats, closeSync, lstatSync, openSync, readSync, type Stats } from 'node:fs'
@@ -14,8 +14,8 @@ import { fileAttributesOf } from './file-attributes.ts'
 const MAX_REREAD_BYTES = 4 * BLOCK_BYTES
 
 /**
- * Returns a file stamp, which encodes the inode, size, mtime and ctime; see `TargetStats.stamp`. `Stats` and `BigIntStats` give
- * the same stamp.
+ * Returns a file stamp, which encodes the inode, size, mtime and ctime; see `TargetStats.stamp`. `Stats` and
+ * `BigIntStats` give the same stamp.
  */
 export function fileStampOf(stats: Stats | BigIntStats): string {
   const stable = stableAttributesOf(stats)
@@ -26,7 +26,10 @@ export function fileStampOf(stats: Stats | BigIntStats): string {
   return [stable.inode ? inode : 0, stats.size, mtimeMs, stable.ctime ? ctimeMs : 0].join(' ')
 }
 
-/** Returns the unsigned inode number. Node reports one of 2^63 or more as negative in `BigIntStats`, and as positive in `Stats`. */
+/**
+ * Returns the unsigned inode number. Node reports one of 2^63 or more as negative in `BigIntStats`, and as
+ * positive in `Stats`.
+ */
 export function inodeOf({ ino }: BigIntStats): bigint {
   return BigInt.asUintN(64, ino)
 }
@@ -58,8 +61,8 @@ export function statsAt(path: string): Stats | undefined {
 }
 
 /**
- * Returns the file's stats, or undefined if it has changed. A new mode or hard link also changes the stamp, so if the stamp
- * differs, the content is compared with `digests`.
+ * Returns the file's stats, or undefined if it has changed. A new mode or hard link also changes the stamp,
+ * so if the stamp differs, the content is compared with `digests`.
  */
 export function statsIfUnchanged(
   path: string,
@@ -73,8 +76,8 @@ export function statsIfUnchanged(
 }
 
 /**
- * Whether the size and mtime are unchanged. Ignores what a link or rename changes: the ctime, the link count and, on some disks,
- * the inode number.
+ * Whether the size and mtime are unchanged. Ignores what a link or rename changes: the ctime, the link count
+ * and, on some disks, the inode number.
  */
 export function isSameAfterRename(before: Stats, now: Stats | undefined): now is Stats {
   return now?.size === before.size && now.mtimeMs === before.mtimeMs
@@ -87,8 +90,8 @@ export function wasEdited(path: string, before: Stats, { size, digests }: Expect
 }
 
 /**
- * Returns the stamp of a file that was just renamed to `path`. If the file has already changed, returns an empty stamp, which
- * matches no file.
+ * Returns the stamp of a file that was just renamed to `path`. If the file has already changed, returns an
+ * empty stamp, which matches no file.
  */
 export function stampAfterRename(path: string, before: Stats): string {
   const now = statsAt(path)

@@ -1,6 +1,6 @@
 /**
- * The trash for files that folder updates replace or remove: `.p2pnode-trash/TIME/PATH`. An ignore file keeps it out of shares
- * and `p2pnode send` transfers.
+ * The trash for files that folder updates replace or remove: `.p2pnode-trash/TIME/PATH`. An ignore file keeps
+ * it out of shares and `p2pnode send` transfers.
  */
 
 import { dirname, join, relative, sep } from 'node:path'
@@ -21,7 +21,10 @@ import type { WriteThread } from './write-thread.ts'
 /** ISO 8601 without colons, which Windows does not allow. */
 const TIMESTAMP = /^(\d{4}-\d\d-\d\dT\d\d)(\d\d)(\d\d\.\d{3}Z)$/
 
-/** A trash with more files than this is listed at most once in `RELIST_MS`, so that it does not slow every folder update down. */
+/**
+ * A trash with more files than this is listed at most once in `RELIST_MS`, so that it does not slow every
+ * folder update down.
+ */
 const SMALL_TRASH_FILES = 32
 const RELIST_MS = 10 * 60_000
 
@@ -67,7 +70,8 @@ export class DiskTrash implements Trash {
   async prune(root: string, now: number, currentAt: number): Promise<number> {
     const trash = join(root, TRASH_FOLDER)
     const { at = -Infinity, bytes = 0 } = this.#listed.get(root) ?? {}
-    // Reuses the cached size only well below the trash's size limit, because near the limit it has to be exact.
+    // Reuses the cached size only well below the trash's size limit, because near the limit it has to be
+    // exact.
     if (Math.abs(now - at) < RELIST_MS && bytes < MAX_TRASH_BYTES / 2) return bytes
     this.#listed.delete(root)
     try {
@@ -110,7 +114,10 @@ async function removeEmptyFolders(folder: string, root: string): Promise<void> {
     await rmdir(at)
 }
 
-/** Lists the trashed files. Skips files outside a timestamp folder, because a folder update did not put them there. */
+/**
+ * Lists the trashed files. Skips files outside a timestamp folder, because a folder update did not put them
+ * there.
+ */
 async function listFiles(trash: string): Promise<Array<TrashedFile & { absolute: string }>> {
   const files: Array<TrashedFile & { absolute: string }> = []
   for (const entry of await readdir(trash, { recursive: true, withFileTypes: true })) {

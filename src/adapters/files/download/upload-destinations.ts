@@ -1,5 +1,6 @@
 /**
- * Finds the destination of an upload: an existing file with the same content, or a folder that was created for uploads.
+ * Finds the destination of an upload: an existing file with the same content, or a folder that was created
+ * for uploads.
  */
 
 import { basename, dirname, join } from 'node:path'
@@ -15,14 +16,18 @@ const MAX_REMEMBERED = 10_000
 const COMPARE_BYTES = 256 * 1024
 
 /**
- * Creates the folders for uploads. An upload never enters a folder that already existed in the receiving folder, because that may
- * be a group folder, the data folder, a symlink, or a folder from which the system runs programs.
+ * Creates the folders for uploads. An upload never enters a folder that already existed in the receiving
+ * folder, because that may be a group folder, the data folder, a symlink, or a folder from which the system
+ * runs programs.
  */
 export class UploadFolders {
   /** The inode of each top-level folder that was created for uploads, by path. */
   readonly #created = new Map<string, bigint>()
 
-  /** Creates the nested folders `names` inside `inbox`, where missing. A name that is already in use gets a numeric suffix. */
+  /**
+   * Creates the nested folders `names` inside `inbox`, where missing. A name that is already in use gets a
+   * numeric suffix.
+   */
   async ensureFolders(
     inbox: string,
     names: readonly string[],

@@ -15,10 +15,16 @@ import { faultIfDiskFull } from './free-space-check.ts'
 import type { MountedDisks } from './mounted-disks.ts'
 import { partPath } from './part-file.ts'
 
-/** Bytes written between free space checks. Each check requires space for this many more bytes, or for the rest of the file. */
+/**
+ * Bytes written between free space checks. Each check requires space for this many more bytes, or for the
+ * rest of the file.
+ */
 const SPACE_CHECK_BYTES = 64 * 1024 * 1024
 
-/** @param self - this node's peer id, used in part file names so that the node can find its leftovers after a crash */
+/**
+ * @param self - this node's peer id, used in part file names so that the node can find its leftovers after a
+ * crash
+ */
 export function uploadedFileWriter(self: string, disks?: MountedDisks): FileWriter {
   return {
     async write(file) {
@@ -46,7 +52,9 @@ export function newPartPath(target: string, self: string): string {
   return partPath(target, `${randomBytes(6).toString('hex')}_${self.slice(-4)}`)
 }
 
-/** Creates and syncs a part file. @returns its size @throws NodeError `bad-input` if that differs from `size` */
+/**
+ * Creates and syncs a part file. @returns its size @throws NodeError `bad-input` if that differs from `size`
+ */
 export async function writePartFile(
   path: string,
   { folder, bytes, size = Infinity, signal }: Omit<Parameters<FileWriter['write']>[0], 'names'>

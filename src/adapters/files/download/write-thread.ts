@@ -1,5 +1,6 @@
 /**
- * The thread that writes downloaded data, so that the event loop is free for the network. Each network disk has its own thread.
+ * The thread that writes downloaded data, so that the event loop is free for the network. Each network disk
+ * has its own thread.
  */
 
 import { dirname } from 'node:path'
@@ -25,8 +26,8 @@ import type {
 } from './write-worker.ts'
 
 /**
- * Idle time before the thread exits. On a slow connection or a busy CPU, blocks arrive many seconds apart, and restarting the
- * thread costs more than writing 20 of them.
+ * Idle time before the thread exits. On a slow connection or a busy CPU, blocks arrive many seconds apart,
+ * and restarting the thread costs more than writing 20 of them.
  */
 const IDLE_MS = 60_000
 
@@ -42,15 +43,20 @@ export class WriteThread {
     this.#openFiles = openFiles
   }
 
-  /** Starts the thread ahead of expected work, because starting it takes as long as writing a hundred small files. */
+  /**
+   * Starts the thread ahead of expected work, because starting it takes as long as writing a hundred small
+   * files.
+   */
   start(): void {
     this.#threadOf(undefined).start()
   }
 
-  /** Verifies a block, and writes it if it is valid. @returns whether it was valid @throws NodeError `disk` */
+  /**
+   * Verifies a block, and writes it if it is valid. @returns whether it was valid @throws NodeError `disk`
+   */
   async write(block: BlockToWrite, gate: DiskGate | undefined): Promise<boolean> {
-    // Copies the block's digest, because it is a view into a buffer of all the file's digests, which would be cloned to the
-    // worker in full.
+    // Copies the block's digest, because it is a view into a buffer of all the file's digests, which would be
+    // cloned to the worker in full.
     const request = { ...block, digest: new Uint8Array(block.digest) }
     const response = await this.#request(gate, request, [block.bytes.buffer]).catch(error =>
       Promise.reject(diskError(error, 'write', block.path))
@@ -100,7 +106,10 @@ export class WriteThread {
     }).catch(error => Promise.reject(diskError(error, 'read', paths[0] ?? '')))
   }
 
-  /** Stops all threads. Pending requests fail, except on a network disk, whose thread exits after its last response. */
+  /**
+   * Stops all threads. Pending requests fail, except on a network disk, whose thread exits after its last
+   * response.
+   */
   async stop(): Promise<void> {
     this.#isStopped = true
     await Promise.all(this.#threads.values().map(thread => thread.stop()))
@@ -110,7 +119,8 @@ export class WriteThread {
     gate: DiskGate | undefined,
     files: FileToFinalize[]
   ): Promise<BatchResponse['results']> {
-    // Packs the files' content into one buffer that is transferred to the worker, instead of cloning a buffer for each file.
+    // Packs the files' content into one buffer that is transferred to the worker, instead of cloning a buffer
+    // for each file.
     const memory = Buffer.allocUnsafeSlow(files.reduce((sum, { bytes }) => sum + (bytes?.length ?? 0), 0))
     let end = 0
     const moved = (bytes: Uint8Array): Uint8Array => {
@@ -157,7 +167,10 @@ function trashOf({ onExists }: FileToFinalize): string | undefined {
   return typeof onExists === 'string' ? undefined : onExists.replaces && dirname(onExists.replaces.trashed)
 }
 
-/** Sends one request per disk, because another disk may be mounted inside a folder. @returns the results in the order of the items */
+/**
+ * Sends one request per disk, because another disk may be mounted inside a folder.
+ * @returns the results in the order of the items
+ */
 async function byDisk<Item, Result>(
   items: Item[],
   pathOf: (item: Item) => string,

@@ -1,8 +1,8 @@
 /**
  * The worker thread for downloads: verifies and writes blocks, and gives complete files their final names.
  *
- * Files are synced while the next blocks are hashed. All other calls are synchronous, because nothing else runs in this thread
- * and they take a third of the CPU time of asynchronous calls.
+ * Files are synced while the next blocks are hashed. All other calls are synchronous, because nothing else
+ * runs in this thread and they take a third of the CPU time of asynchronous calls.
  */
 
 import { hash } from 'node:crypto'
@@ -56,8 +56,8 @@ export interface FileToFinalize {
   onExists: OverwritePolicy
   attributes?: FileAttributes | undefined
   /**
-   * The complete content, which overwrites anything that an earlier download attempt left in `part`. Undefined if `part` already
-   * has the content; the part file is then kept on failure.
+   * The complete content, which overwrites anything that an earlier download attempt left in `part`.
+   * Undefined if `part` already has the content; the part file is then kept on failure.
    */
   bytes?: Uint8Array | undefined
   /** The file size in bytes. */
@@ -122,16 +122,21 @@ function writeBlock({ fd, path, position, bytes, digest, key }: BlockToWrite): b
   }
 }
 
-/** Finalizes a batch of files. All are written before the first is synced, so that the file system can flush them together. */
+/**
+ * Finalizes a batch of files. All are written before the first is synced, so that the file system can flush
+ * them together.
+ */
 async function placeAll(files: readonly FileToFinalize[]): Promise<BatchResponse> {
   const fault = freeSpaceFaultFor(files)
   if (fault !== undefined) return { results: files.map(() => ({ fault })), unmarked: [] }
 
   const written = files.map(file => attempt(file, () => prepare(file)))
-  // Frees the buffer that holds the content of all files in the batch, without waiting for garbage collection.
+  // Frees the buffer that holds the content of all files in the batch, without waiting for garbage
+  // collection.
   ;(files[0]?.bytes?.buffer as ArrayBuffer | undefined)?.transfer(0)
 
-  // Marking a file as downloaded can change its modification time, so it is done before the date and mode are set.
+  // Marking a file as downloaded can change its modification time, so it is done before the date and mode are
+  // set.
   const unmarked = marks.mark(files.filter((_, i) => 'value' in written[i]!).map(({ part }) => part))
   for (const [i, step] of written.entries())
     if ('value' in step) setAttributes(step.value, files[i]!.attributes ?? {})
@@ -188,7 +193,9 @@ function freeSpaceFaultFor(files: readonly FileToFinalize[]): NodeFault | undefi
 
 export type ValueOrFault<T> = { value: T } | FaultResponse
 
-/** Converts an error to a fault, so that one failing file does not prevent the others from being finalized. */
+/**
+ * Converts an error to a fault, so that one failing file does not prevent the others from being finalized.
+ */
 function attempt<T>(file: FileToFinalize, work: () => T): ValueOrFault<T> {
   try {
     return { value: work() }
@@ -223,7 +230,10 @@ function prepare({ part, bytes, size, attributes = {} }: FileToFinalize): number
   }
 }
 
-/** Sets the date and mode. Ignores errors from a disk that does not support them, because only the content matters. */
+/**
+ * Sets the date and mode. Ignores errors from a disk that does not support them, because only the content
+ * matters.
+ */
 function setAttributes(fd: number, attributes: FileAttributes): void {
   const hasAttributes =
     attributes.modified !== undefined || attributes.executable !== undefined || attributes.private
@@ -266,7 +276,10 @@ function sync(fd: number, { isOnNetwork }: FileToFinalize): Promise<Error | unde
   })
 }
 
-/** Syncs in this thread, because workers share libuv's pool with the main thread, and a hung disk would exhaust it. */
+/**
+ * Syncs in this thread, because workers share libuv's pool with the main thread, and a hung disk would
+ * exhaust it.
+ */
 function fsyncInThread(fd: number, done: (error: Error | null) => void): void {
   try {
     fsyncSync(fd)

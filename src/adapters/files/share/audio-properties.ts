@@ -1,6 +1,6 @@
 /**
- * Determines the duration and bitrate of an audio file. The tag parser reads only the start of a file, so it lacks both values
- * for Ogg, and extrapolates them from the first frames of MP3 and raw AAC.
+ * Determines the duration and bitrate of an audio file. The tag parser reads only the start of a file, so it
+ * lacks both values for Ogg, and extrapolates them from the first frames of MP3 and raw AAC.
  */
 import type { IFormat } from 'music-metadata'
 import type { AudioProperties } from '../../../wire/tags.ts'
@@ -10,8 +10,8 @@ const OGG_PAGE_BYTES = 65_307
 const OGG_HEADER_BYTES = 27
 const OPUS_RATE = 48_000
 /**
- * Probe positions, as fractions of the audio's length. An MP3 counts as constant bitrate if each position has a run of frames
- * with the bitrate that the parser reported.
+ * Probe positions, as fractions of the audio's length. An MP3 counts as constant bitrate if each position has
+ * a run of frames with the bitrate that the parser reported.
  */
 const PROBES = [0.2, 0.4, 0.6, 0.8]
 const PROBE_BYTES = 12_000
@@ -32,7 +32,8 @@ export function readAudioProperties(format: IFormat, file: RandomAccessFile): Au
 }
 
 /**
- * Derives the duration and bitrate from the sample count in the last Ogg page. Undefined for chained streams and damaged files.
+ * Derives the duration and bitrate from the sample count in the last Ogg page. Undefined for chained streams
+ * and damaged files.
  */
 function oggProperties(
   { codec, sampleRate }: IFormat,
@@ -79,7 +80,10 @@ function mpegProperties(format: IFormat, file: RandomAccessFile): AudioPropertie
   return isStated ? { duration, bitrate: (8 * audioBytes) / duration } : {}
 }
 
-/** Whether frame headers follow each other at the distance that the bitrate implies. A frame may have one byte of padding. */
+/**
+ * Whether frame headers follow each other at the distance that the bitrate implies. A frame may have one byte
+ * of padding.
+ */
 function hasConstantFrames(bytes: Buffer, { codec = '', bitrate = 0, sampleRate = 1 }: IFormat): boolean {
   const samples = /^MPEG 2.* Layer 3$/.test(codec) ? 576 : 1_152
   const frameBytes = Math.floor((samples * bitrate) / 8 / sampleRate)

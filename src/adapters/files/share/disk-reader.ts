@@ -1,5 +1,6 @@
 /**
- * Reads the files that this node serves from their original location, block by block, for as long as they are unchanged.
+ * Reads the files that this node serves from their original location, block by block, for as long as they are
+ * unchanged.
  */
 
 import { basename } from 'node:path'
@@ -32,7 +33,10 @@ import { attributesIfUnchanged, isUnchanged } from './file-metadata.ts'
 import { HandleCache } from './handle-cache.ts'
 import { batchedWorkerCall } from './read-thread.ts'
 
-/** Interval between checks that the path still names the same file. The open file itself is checked with every block. */
+/**
+ * Interval between checks that the path still names the same file. The open file itself is checked with every
+ * block.
+ */
 const PATH_CHECK_MS = 1_000
 /** Reads of files up to this size are batched, so that the read thread handles many in one message. */
 const MAX_GROUPED_BYTES = 64 * 1024
@@ -40,7 +44,8 @@ const MAX_GROUPED_BYTES = 64 * 1024
 const attributesInGroup = batchedWorkerCall('attributes', attributesOnDisk)
 
 /**
- * Returns the concatenated block digests of the file version that `file` describes. Called only for files of more than one block.
+ * Returns the concatenated block digests of the file version that `file` describes. Called only for files of
+ * more than one block.
  */
 type Digests = (file: FileMetadata) => Promise<Uint8Array> | Uint8Array | undefined
 
@@ -78,7 +83,8 @@ export class DiskReader implements FileReader, OpenFiles {
   }
 
   /**
-   * Returns the file's attributes: undefined if the file is missing or has changed, and `unknown` if its disk is not responding.
+   * Returns the file's attributes: undefined if the file is missing or has changed, and `unknown` if its disk
+   * is not responding.
    */
   async #attributesOf(file: FileMetadata): Promise<FileAttributes | 'unknown' | undefined> {
     try {

@@ -10,7 +10,10 @@ import { READ_FLAGS } from '../common/read-flags.ts'
 import { fileAttributesOf } from '../download/file-attributes.ts'
 import { fileStampOf, inodeOf } from '../download/stamp.ts'
 
-/** The fields of `BigIntStats` that a scan needs, as an array because that is cheapest to pass between threads. */
+/**
+ * The fields of `BigIntStats` that a scan needs, as an array because that is cheapest to pass between
+ * threads.
+ */
 export type PackedStats = [
   mode: number,
   modified: number,
@@ -90,7 +93,10 @@ export function openToRead(path: string): number {
   return openSync(path, READ_FLAGS)
 }
 
-/** Fills `into` from the file, starting at `position`. Blocks on the disk. Returns false if the file ends first. */
+/**
+ * Fills `into` from the file, starting at `position`. Blocks on the disk. Returns false if the file ends
+ * first.
+ */
 export function readFully(fd: number, into: Uint8Array, position: number): boolean {
   for (let read = 0; read < into.length; ) {
     const bytes = readSync(fd, into, read, into.length - read, position + read)

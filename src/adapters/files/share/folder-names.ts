@@ -3,15 +3,17 @@
  */
 import { isUtf8 } from 'node:buffer'
 
-/** The names in a folder: `good` has the valid UTF-8 names, sorted; `bad` has the others, decoded as Latin-1. */
+/**
+ * The names in a folder: `good` has the valid UTF-8 names, sorted; `bad` has the others, decoded as Latin-1.
+ */
 export interface FolderNames {
   good: string[]
   bad: string[]
 }
 
 /**
- * Sorts names that were read as text. Returns undefined if a name may have been malformed; the folder must then be read as bytes,
- * which is much slower.
+ * Sorts names that were read as text. Returns undefined if a name may have been malformed; the folder must
+ * then be read as bytes, which is much slower.
  */
 export function folderNamesFromStrings(names: string[]): FolderNames | undefined {
   return names.some(name => name.includes('\ufffd')) ? undefined : { good: names.sort(), bad: [] }

@@ -9,9 +9,9 @@ import { errorCode } from '../common/disk-error.ts'
 import { type FolderListener, type SystemWatch, startGatedWatch, startWatch } from './system-watch.ts'
 
 /**
- * The number of watch events in one event-loop tick above which some events may have been lost: Linux queues 16,384 per process
- * (see fs.inotify.max_queued_events), and Node does not report an overflow. Some queued events belong to folders that are no
- * longer watched.
+ * The number of watch events in one event-loop tick above which some events may have been lost: Linux queues
+ * 16,384 per process (see fs.inotify.max_queued_events), and Node does not report an overflow. Some queued
+ * events belong to folders that are no longer watched.
  */
 const MANY_EVENTS = 8_192
 const MANY_FOLDERS = 10_000
@@ -58,8 +58,8 @@ export class FolderWatches {
   }
 
   /**
-   * Watches the direct children of a folder. With `recursive`, which only macOS and Windows support well, also watches its
-   * subfolders.
+   * Watches the direct children of a folder. With `recursive`, which only macOS and Windows support well,
+   * also watches its subfolders.
    *
    * @throws if the folder does not exist, or the system has run out of watches (ENOSPC, EMFILE)
    */
@@ -99,7 +99,8 @@ export class FolderWatches {
   }
 
   readonly #onWatchEvent: OnWatchEvent = (watch, name) => {
-    // An event without a file name may mean that the folder was deleted and its watch ended, so later listeners get a new watch.
+    // An event without a file name may mean that the folder was deleted and its watch ended, so later
+    // listeners get a new watch.
     if (name === null && this.#watched.get(watch.key) === watch) this.#watched.delete(watch.key)
     if (this.#eventCount++ === 0) setImmediate(() => this.#checkForOverflow())
   }

@@ -1,6 +1,6 @@
 /**
- * Caches open file handles, because the next block is likely to be requested soon. Keeps only a few, and briefly, because an open
- * file cannot be deleted on Windows and prevents its disk from being ejected.
+ * Caches open file handles, because the next block is likely to be requested soon. Keeps only a few, and
+ * briefly, because an open file cannot be deleted on Windows and prevents its disk from being ejected.
  */
 
 import { basename, dirname, join } from 'node:path'
@@ -10,7 +10,10 @@ import type { OpenFiles } from '../common/open-files.ts'
 import { READ_FLAGS } from '../common/read-flags.ts'
 
 export interface HandleCacheOptions {
-  /** The maximum number of idle handles. Handles in use are not limited here, because the upload slots bound them. */
+  /**
+   * The maximum number of idle handles. Handles in use are not limited here, because the upload slots bound
+   * them.
+   */
   maxIdle: number
   /** The time after which an idle handle is closed. */
   idleMs: number
@@ -18,8 +21,8 @@ export interface HandleCacheOptions {
 
 const DEFAULTS: Readonly<HandleCacheOptions> = { maxIdle: 64, idleMs: 5_000 }
 /**
- * The idle time for a handle on a network disk. It is short, because a file that is open on a hung disk can keep the process from
- * exiting.
+ * The idle time for a handle on a network disk. It is short, because a file that is open on a hung disk can
+ * keep the process from exiting.
  */
 const NETWORK_IDLE_MS = 100
 
@@ -43,7 +46,9 @@ export class HandleCache implements OpenFiles {
     this.#options = { ...DEFAULTS, ...options }
   }
 
-  /** Calls `read` with an open handle, which it must not retain. Errors from opening the file are propagated. */
+  /**
+   * Calls `read` with an open handle, which it must not retain. Errors from opening the file are propagated.
+   */
   async use<Result>(path: string, read: (handle: FileHandle) => Promise<Result>): Promise<Result> {
     while (this.#blockedPaths.has(path)) await this.#blockedPaths.get(path)
     const slot = this.#slots.get(path) ?? this.#open(path)
@@ -148,7 +153,10 @@ async function close(slot: Slot): Promise<void> {
   slot.closed.resolve()
 }
 
-/** Adds each path with its parent folder resolved, because shares use real paths, and downloads the path that the user gave. */
+/**
+ * Adds each path with its parent folder resolved, because shares use real paths, and downloads the path that
+ * the user gave.
+ */
 async function withRealPaths(paths: readonly string[]): Promise<string[]> {
   const all = new Set(paths)
   for (const [folder, inside] of Map.groupBy(paths, path => dirname(path))) {

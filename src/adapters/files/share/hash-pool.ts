@@ -1,8 +1,8 @@
 /**
  * Hashes files on all cores, off the main thread.
  *
- * A large file is split into ranges, which several workers hash concurrently; small files are batched, many to a message. Workers
- * start on demand and exit after being idle for a while.
+ * A large file is split into ranges, which several workers hash concurrently; small files are batched, many
+ * to a message. Workers start on demand and exit after being idle for a while.
  */
 
 import { availableParallelism } from 'node:os'
@@ -18,26 +18,26 @@ import { describeDiskError } from '../common/disk-error.ts'
 import { newReadThread, type ReadThread, sharedReadThread } from './read-thread.ts'
 
 /**
- * The maximum number of blocks in a `BlockRangeToHash`: about 50 ms of work, which is how long a cancelled range keeps being
- * hashed.
+ * The maximum number of blocks in a `BlockRangeToHash`: about 50 ms of work, which is how long a cancelled
+ * range keeps being hashed.
  */
 const UNIT_BLOCKS = 64
 /**
- * The maximum numbers of block ranges and of blocks per worker message: enough to make the messaging overhead small compared with
- * the hashing.
+ * The maximum numbers of block ranges and of blocks per worker message: enough to make the messaging overhead
+ * small compared with the hashing.
  */
 const MAX_BATCH_UNITS = 64
 const MAX_BATCH_BLOCKS = UNIT_BLOCKS
 /** How long hashing is throttled after the user's last search or streamed block, in ms. */
 const THROTTLE_MS = 500
 /**
- * The pause after each batch while throttled, as a multiple of the time the batch took. Hashing never stops completely, because
- * streaming a film takes hours.
+ * The pause after each batch while throttled, as a multiple of the time the batch took. Hashing never stops
+ * completely, because streaming a film takes hours.
  */
 const PAUSE_FACTOR = 9
 /**
- * While hashing is throttled, a hashing thread pauses only after a batch of at least this size, so that a small file that was just
- * saved becomes searchable immediately.
+ * While hashing is throttled, a hashing thread pauses only after a batch of at least this size, so that a
+ * small file that was just saved becomes searchable immediately.
  */
 const MIN_PAUSING_BYTES = 8 * BLOCK_BYTES
 const SMALL_FILE_BYTES = 64 * 1_024
@@ -58,7 +58,10 @@ export type HashResponse =
 interface Task {
   unit: BlockRangeToHash
   gate: DiskGate | undefined
-  /** Whether the file has failed or is no longer wanted, so that its remaining block ranges need not be hashed. */
+  /**
+   * Whether the file has failed or is no longer wanted, so that its remaining block ranges need not be
+   * hashed.
+   */
   isCancelled(): boolean
   resolve(response: HashResponse): void
 }
@@ -128,7 +131,10 @@ export class HashPool implements FileHasher {
     this.#dispatch()
   }
 
-  /** Throttles hashing while the user waits for other work that needs the CPU or disk. Call it repeatedly while that work lasts. */
+  /**
+   * Throttles hashing while the user waits for other work that needs the CPU or disk. Call it repeatedly
+   * while that work lasts.
+   */
   throttle(): void {
     this.#throttledUntil = performance.now() + THROTTLE_MS
   }
@@ -141,8 +147,8 @@ export class HashPool implements FileHasher {
   }
 
   /**
-   * Returns the callbacks to notify when `signal` aborts. They share one listener, because adding a listener for each file of a
-   * share would take quadratic time.
+   * Returns the callbacks to notify when `signal` aborts. They share one listener, because adding a listener
+   * for each file of a share would take quadratic time.
    */
   #getAbortCallbacks(signal: AbortSignal): Set<(reason: unknown) => void> {
     const known = this.#waiting.get(signal)
@@ -182,7 +188,8 @@ export class HashPool implements FileHasher {
       await take({ file, firstBlock: 0, blocks })
       return digests
     }
-    // Submit only a few block ranges at a time, so that a small file that arrives later does not wait for all of a large one.
+    // Submit only a few block ranges at a time, so that a small file that arrives later does not wait for all
+    // of a large one.
     const units = unitsOf(file)
     const takeNext = async (): Promise<void> => {
       for (let unit = units.next(); !unit.done; unit = units.next()) await take(unit.value)
@@ -204,7 +211,8 @@ export class HashPool implements FileHasher {
 
   #dispatch(): void {
     while (this.#queue.length > 0 && !this.#stopping.signal.aborted && !this.#paused) {
-      // Small files all go to the shared read thread, because even one thread hashes them faster than a scan finds them.
+      // Small files all go to the shared read thread, because even one thread hashes them faster than a scan
+      // finds them.
       const thread = this.#queue.every(isSmall) ? sharedReadThread : this.#idleThread()
       if (thread == null || (thread === sharedReadThread && this.#usesSharedThread)) return
       const batch = this.#takeBatch()
@@ -251,7 +259,9 @@ export class HashPool implements FileHasher {
     return idle.find(({ isRunning }) => isRunning) ?? idle[0]
   }
 
-  /** Takes the next block ranges of one disk from the queue, few enough to leave work for the other workers. */
+  /**
+   * Takes the next block ranges of one disk from the queue, few enough to leave work for the other workers.
+   */
   #takeBatch(): Task[] {
     const fairShare = Math.max(1, Math.ceil(this.#queue.length / this.#maxThreads))
     const batch: Task[] = []

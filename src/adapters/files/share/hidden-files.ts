@@ -6,7 +6,8 @@ import { join, relative, sep } from 'node:path'
 import { run, windowsFolder } from '../../os/programs.ts'
 
 /**
- * The number of folders whose hidden files are listed one by one, before a scan switches to one recursive listing of the share.
+ * The number of folders whose hidden files are listed one by one, before a scan switches to one recursive
+ * listing of the share.
  */
 const MAX_SEPARATE_LISTINGS = 8
 const MAX_LISTING_BYTES = 256 * 1024 ** 2
@@ -34,7 +35,10 @@ export class HiddenFiles {
     this.#signal = signal
   }
 
-  /** Prepares for a scan of the whole share. Listing its hidden files starts on first use, so that it never outlives the scan. */
+  /**
+   * Prepares for a scan of the whole share. Listing its hidden files starts on first use, so that it never
+   * outlives the scan.
+   */
   prepareFullScan(): void {
     this.#isFullScan = true
   }
@@ -74,7 +78,8 @@ function keyOf(path: string): string {
 
 const listWithDir: HiddenFileLister = async (folder, { recursive, signal }) => {
   const SystemRoot = windowsFolder()
-  // The folder is passed in a variable, so cmd does not interpret its name. `dir` fails when it finds nothing.
+  // The folder is passed in a variable, so cmd does not interpret its name. `dir` fails when it finds
+  // nothing.
   const command = `dir /a:h /b ${recursive ? '/s ' : ''}"%FOLDER%" 2>nul & exit 0`
   const listing = run('cmd', ['/d', '/u', '/v:off', '/c', command], {
     cwd: SystemRoot,
@@ -91,6 +96,9 @@ const listWithDir: HiddenFileLister = async (folder, { recursive, signal }) => {
   return recursive ? lines : lines.map(name => join(folder, name))
 }
 
-/** The platform's function for listing hidden files. Undefined on systems where only a leading dot hides a file. */
+/**
+ * The platform's function for listing hidden files. Undefined on systems where only a leading dot hides a
+ * file.
+ */
 export const listHiddenFiles: HiddenFileLister | undefined =
   process.platform === 'win32' ? listWithDir : undefined

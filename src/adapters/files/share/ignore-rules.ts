@@ -1,6 +1,6 @@
 /**
- * Decides which files of a folder are not shared: hidden, temporary and unfinished files, and those that the owner's ignore files
- * match.
+ * Decides which files of a folder are not shared: hidden, temporary and unfinished files, and those that the
+ * owner's ignore files match.
  */
 
 import { hash } from 'node:crypto'
@@ -34,8 +34,8 @@ export function isIgnoreFile(name: string): boolean {
  * Reads the ignore files in a folder.
  *
  * @param path - the folder's path inside the share; empty for the share's root
- * @throws if an ignore file exists but cannot be read, because sharing the files that it excludes would be worse than sharing
- *   nothing
+ * @throws if an ignore file exists but cannot be read, because sharing the files that it excludes would be
+ *   worse than sharing nothing
  */
 export async function readIgnoreFiles(absolute: string, path: string): Promise<IgnoreFile[]> {
   const files = await Promise.all(
@@ -79,11 +79,14 @@ export function rulesReader(root: string): (folder: string) => Promise<IgnoreRul
   return rulesIn
 }
 
-/** The ignore rules for the contents of one folder. Its own rules follow those of its ancestors, and the last matching rule wins. */
+/**
+ * The ignore rules for the contents of one folder. Its own rules follow those of its ancestors, and the last
+ * matching rule wins.
+ */
 export class IgnoreRules {
   /**
-   * The matcher for the owner's rules. Not created if there are none, because the `ignore` package caches every path that it has
-   * tested.
+   * The matcher for the owner's rules. Not created if there are none, because the `ignore` package caches
+   * every path that it has tested.
    */
   readonly #ownerRules: Ignore | undefined
 
@@ -99,7 +102,10 @@ export class IgnoreRules {
         this.#ownerRules.add({ pattern: relativeToShare(folder, text).normalize('NFC'), mark: path })
   }
 
-  /** Whether a path, or a folder above it, is ignored. @param path - the path inside the share, separated by `/` */
+  /**
+   * Whether a path, or a folder above it, is ignored.
+   * @param path - the path inside the share, separated by `/`
+   */
   ignores(path: string, isFolder: boolean): boolean {
     return this.ignoreReason(path, isFolder) != null
   }
@@ -135,7 +141,8 @@ function relativeToShare(folder: string, text: string): string {
   const [, not = '', rule = ''] = /^(!?)(.*)$/s.exec(text) ?? []
   const bare = rule.replace(/^\//, '')
   if (folder === '' || text.startsWith('#') || bare.trim() === '') return text
-  // A rule with a slash before its last character is relative to the folder; any other matches a name at any depth.
+  // A rule with a slash before its last character is relative to the folder; any other matches a name at any
+  // depth.
   const depth = /\/./.test(rule.trimEnd()) ? '' : '**/'
   return `${not}/${folder.replace(/[\\*?[]/g, '\\$&')}/${depth}${bare}`
 }

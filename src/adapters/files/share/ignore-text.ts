@@ -1,6 +1,6 @@
 /**
- * Decodes the lines of an ignore file in any encoding that users may unknowingly save it in, because a misread rule would
- * silently exclude nothing.
+ * Decodes the lines of an ignore file in any encoding that users may unknowingly save it in, because a
+ * misread rule would silently exclude nothing.
  */
 import { isUtf8 } from 'node:buffer'
 
@@ -10,7 +10,10 @@ const ASIAN_ENCODINGS = ['gb18030', 'shift_jis', 'big5', 'euc-kr']
 export interface IgnoreLine {
   /** The line number, starting at 1. */
   number: number
-  /** The line's text: a .gitignore rule, a comment or empty. Has several decodings, which all apply, if the encoding is unknown. */
+  /**
+   * The line's text: a .gitignore rule, a comment or empty. Has several decodings, which all apply, if the
+   * encoding is unknown.
+   */
   texts: string[]
   /** The assumed text of the line, if its encoding had to be guessed. */
   guess?: string
@@ -32,8 +35,8 @@ function splitLines(text: string): string[] {
 }
 
 /**
- * Detects UTF-16, which PowerShell 5 writes with a byte order mark. Without a mark, detection works if the first character is
- * Latin.
+ * Detects UTF-16, which PowerShell 5 writes with a byte order mark. Without a mark, detection works if the
+ * first character is Latin.
  */
 function utf16Of(bytes: Buffer): 'utf-16le' | 'utf-16be' | undefined {
   const [first, second] = bytes
@@ -48,8 +51,9 @@ function utf16Of(bytes: Buffer): 'utf-16le' | 'utf-16be' | undefined {
 function decodeUtf16(bytes: Buffer, encoding: string): string {
   try {
     const text = new TextDecoder(encoding, { fatal: true }).decode(bytes)
-    // `echo name >> .p2pignore` in another shell appends single-byte text, whose byte pairs decode as Chinese characters. Its
-    // line ending reveals it, either at the end of the file or as U+0A0D, which no script uses.
+    // `echo name >> .p2pignore` in another shell appends single-byte text, whose byte pairs decode as Chinese
+    // characters. Its line ending reveals it, either at the end of the file or as U+0A0D, which no script
+    // uses.
     const isMixed = /[^\0]\n$/.test(bytes.toString('latin1')) || text.includes('\u0a0d')
     if (!isMixed && !text.includes('\0')) return text
   } catch {
@@ -60,13 +64,14 @@ function decodeUtf16(bytes: Buffer, encoding: string): string {
 
 function byteLine(bytes: Buffer): Omit<IgnoreLine, 'number'> {
   if (isUtf8(bytes)) return { texts: [bytes.toString('utf8').replace(/^\ufeff/, '')] }
-  // Use only one decoding for a negated (`!`) rule, because excluding too much is safer than excluding too little.
+  // Use only one decoding for a negated (`!`) rule, because excluding too much is safer than excluding too
+  // little.
   if (bytes[0] === 0x21) {
     const text = new TextDecoder('windows-1252').decode(bytes)
     return { texts: [text], guess: text }
   }
-  // Old editors use Windows-1252, and consoles and Eastern Europe use other code pages. All are single-byte, so each non-ASCII
-  // byte becomes a `?` wildcard.
+  // Old editors use Windows-1252, and consoles and Eastern Europe use other code pages. All are single-byte,
+  // so each non-ASCII byte becomes a `?` wildcard.
   const guess = bytes.toString('latin1').replace(/\[[^\]]*[\x80-\xff][^\]]*\]|\\?[\x80-\xff]/g, '?')
   return { texts: [guess, ...ASIAN_ENCODINGS.flatMap(encoding => decoded(bytes, encoding))], guess }
 }

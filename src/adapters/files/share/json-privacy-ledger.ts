@@ -1,6 +1,7 @@
 /**
- * Reads the privacy ledger (the record of privately received files) of versions up to 0.4.0: `private-files.json`,
- * `private-paths.json`, their journals and loss markers, and the marker of missing records. Reading does not modify any file.
+ * Reads the privacy ledger (the record of privately received files) of versions up to 0.4.0:
+ * `private-files.json`, `private-paths.json`, their journals and loss markers, and the marker of missing
+ * records. Reading does not modify any file.
  */
 import { existsSync, readFileSync, rmSync, statSync } from 'node:fs'
 import * as z from 'zod'
@@ -54,7 +55,8 @@ export class JsonPrivacyLedger implements LegacyPrivacyLedger {
 
   read(): ReturnType<LegacyPrivacyLedger['read']> {
     const keyOf = ({ inode, born, cid = '' }: PrivateFile): string => `${inode}:${born}:${cid}`
-    // Reads the list of private paths before the list of private files, because a download writes them in the opposite order.
+    // Reads the list of private paths before the list of private files, because a download writes them in the
+    // opposite order.
     const paths = this.#readList(this.#paths, PRIVATE_PATH, privatePathKey)
     const files = this.#readList<PrivateFile>(this.#files, PRIVATE_FILE, keyOf)
     const marker = readIfPresent(this.#marker)?.toString()
@@ -75,8 +77,8 @@ export class JsonPrivacyLedger implements LegacyPrivacyLedger {
   }
 
   /**
-   * Returns the privacy ledger's files in deletion order. Each JSON list is deleted before its journal, because a list left
-   * without its journal would restore removed records.
+   * Returns the privacy ledger's files in deletion order. Each JSON list is deleted before its journal,
+   * because a list left without its journal would restore removed records.
    */
   #listLedgerFiles(): string[] {
     return [...[this.#files, this.#paths].flatMap(list => [list, `${list}.journal`]), this.#marker]

@@ -1,6 +1,6 @@
 /**
- * Applies the built-in rules that depend on where a name is: in a node's data folder, or at the top of a disk. The disk is read
- * only for the few names that these rules list.
+ * Applies the built-in rules that depend on where a name is: in a node's data folder, or at the top of a
+ * disk. The disk is read only for the few names that these rules list.
  */
 
 import { basename, dirname, join } from 'node:path'
@@ -22,7 +22,10 @@ import { mountPointsAmong } from './mount-points.ts'
 export class LeftBehind {
   readonly #isDataFolder = new Map<string, Promise<boolean>>()
 
-  /** Returns why an entry of a folder stays behind. There is no promise for an ordinary name, because a scan tests every name. */
+  /**
+   * Returns why an entry of a folder stays behind. There is no promise for an ordinary name, because a scan
+   * tests every name.
+   */
   entryReason(folder: string, name: string, isFolder: boolean): Promise<string | undefined> | undefined {
     if (isFolder && isBinAtDiskTop(name))
       return isDiskTop(folder).then(is => (is ? SYSTEM_REASON : undefined))
@@ -33,7 +36,10 @@ export class LeftBehind {
     return isData.then(is => (is ? STATE_REASON : undefined))
   }
 
-  /** Returns why a path, or a folder above it, stays behind. `root` was named by the user, so it may be in a recycle bin. */
+  /**
+   * Returns why a path, or a folder above it, stays behind. `root` was named by the user, so it may be in a
+   * recycle bin.
+   */
   async pathReason(path: string, isFolder: boolean, root = path): Promise<string | undefined> {
     for (let at = path; at !== dirname(at); at = dirname(at)) {
       const reason = await this.entryReason(dirname(at), basename(at), isFolder || at !== path)
@@ -43,7 +49,10 @@ export class LeftBehind {
   }
 }
 
-/** Whether a folder has a node's key. A key that this user may not read counts, since it may be another user's node. */
+/**
+ * Whether a folder has a node's key. A key that this user may not read counts, since it may be another user's
+ * node.
+ */
 async function hasNodeKey(folder: string): Promise<boolean> {
   const path = join(folder, KEY_FILE)
   let isSmallFile = false

@@ -10,7 +10,8 @@ import { readlink } from '../../os/user-fs.ts'
 const MAX_LINKS = 40
 
 /**
- * Returns all equivalent forms of a path: `path` itself, then one for each symlink that is followed, ending with the real path.
+ * Returns all equivalent forms of a path: `path` itself, then one for each symlink that is followed, ending
+ * with the real path.
  *
  * @param folder - the real path that `path` is relative to
  */

@@ -20,7 +20,10 @@ export async function mountPointsAmong(root: string, folders: ReadonlySet<string
   return found
 }
 
-/** Reads the mount table, because device numbers would miss bind mounts and count Btrfs subvolumes. Undefined without `/proc`. */
+/**
+ * Reads the mount table, because device numbers would miss bind mounts and count Btrfs subvolumes. Undefined
+ * without `/proc`.
+ */
 async function listedMounts(): Promise<string[] | undefined> {
   const table = await readFile('/proc/self/mounts', 'utf8').catch(error => {
     if (!isMissing(error)) throw error
@@ -29,7 +32,10 @@ async function listedMounts(): Promise<string[] | undefined> {
   return table?.split('\n').map(line => (line.split(' ')[1] ?? '').replace(/\\([0-7]{3})/g, decoded))
 }
 
-/** Whether a folder is on another device than its parent. False if it cannot be examined, which the scan reports. */
+/**
+ * Whether a folder is on another device than its parent. False if it cannot be examined, which the scan
+ * reports.
+ */
 async function isOnOtherDevice(folder: string): Promise<boolean> {
   const [own, above] = await Promise.allSettled([stat(folder), stat(dirname(folder))])
   return own.status === 'fulfilled' && above.status === 'fulfilled' && own.value.dev !== above.value.dev

@@ -15,10 +15,16 @@ const NETWORK_DISKS: ReadonlyMap<number, string> = new Map([
   [0x00c36400, 'Ceph'],
   [0x786f4256, 'VirtualBox']
 ])
-/** The `statfs` type of FUSE. Most FUSE file systems are remote (SSH, cloud storage), but local NTFS drives use it too. */
+/**
+ * The `statfs` type of FUSE. Most FUSE file systems are remote (SSH, cloud storage), but local NTFS drives
+ * use it too.
+ */
 const FUSE = 0x65735546
 
-/** Network file systems, by the name that `mount` prints on macOS, where the `statfs` type numbers are not fixed. */
+/**
+ * Network file systems, by the name that `mount` prints on macOS, where the `statfs` type numbers are not
+ * fixed.
+ */
 const MAC_DISKS: ReadonlyMap<string, string> = new Map([
   ['smbfs', 'SMB'],
   ['nfs', 'NFS'],
@@ -36,8 +42,8 @@ const MOUNT_TIMEOUT_MS = 3_000
 const UNC_SERVER = /^\\\\(?:\?\\UNC\\)?([^\\?.][^\\]*)\\/i
 
 /**
- * The cached network disk kinds on macOS, by device number, because running `mount` for each share would be too slow. The key
- * includes the file system type, to distinguish a later disk that reuses the number.
+ * The cached network disk kinds on macOS, by device number, because running `mount` for each share would be
+ * too slow. The key includes the file system type, to distinguish a later disk that reuses the number.
  */
 const macDisks = new Map<string, string | undefined>()
 
@@ -61,7 +67,8 @@ export function networkDiskTypeAt(path: string, type: number, device: number): s
     if (!macDisks.has(key)) macDisks.set(key, macDisk(realpathSync.native(path)))
     return macDisks.get(key)
   } catch {
-    // Some RAM disk drivers cannot resolve paths, and a sandbox may forbid `mount`. The disk then counts as local.
+    // Some RAM disk drivers cannot resolve paths, and a sandbox may forbid `mount`. The disk then counts as
+    // local.
     return undefined
   }
 }
@@ -71,7 +78,10 @@ export function isOnNetworkDisk(folder: string): boolean {
   return networkDiskTypeAt(folder, statfsSync(folder).type, statSync(folder).dev) !== undefined
 }
 
-/** Detects a network disk on Windows, where `statfs` gives no type but the real path on a mapped drive is a UNC path. */
+/**
+ * Detects a network disk on Windows, where `statfs` gives no type but the real path on a mapped drive is a
+ * UNC path.
+ */
 function windowsDisk(real: string): string | undefined {
   const server = UNC_SERVER.exec(real)?.[1]
   if (server === undefined) return undefined

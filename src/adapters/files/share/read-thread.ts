@@ -8,8 +8,8 @@ import { workerScript } from '../../os/workers.ts'
 import type { WorkerCallName, WorkerCallRequest, WorkerCallResponse } from './read-worker.ts'
 
 /**
- * The minimum number of calls in one tick that justifies a message to the read thread, and the minimum total number of calls that
- * justifies starting that thread.
+ * The minimum number of calls in one tick that justifies a message to the read thread, and the minimum total
+ * number of calls that justifies starting that thread.
  */
 const MIN_CALLS = { message: 8, start: 500 }
 
@@ -19,12 +19,15 @@ export function newReadThread(): ReadThread {
   return new RequestThread(workerScript('read-worker', import.meta))
 }
 
-/** The one thread for all short calls to local disks in this process. It is shared because each thread takes 20 MB. */
+/**
+ * The one thread for all short calls to local disks in this process. It is shared because each thread takes
+ * 20 MB.
+ */
 export const sharedReadThread = newReadThread()
 
 /**
- * Returns a function whose calls in one event-loop tick are sent to `sharedReadThread` in one message. Use it only for local
- * disks.
+ * Returns a function whose calls in one event-loop tick are sent to `sharedReadThread` in one message. Use it
+ * only for local disks.
  *
  * @param direct - makes the same call without the thread; used while there are few calls
  */

@@ -1,5 +1,6 @@
 /**
- * Detects files that users share by mistake (private keys, password databases and wallets), by name or by content.
+ * Detects files that users share by mistake (private keys, password databases and wallets), by name or by
+ * content.
  */
 import { open } from '../../os/user-fs.ts'
 import { READ_FLAGS } from '../common/read-flags.ts'
@@ -28,28 +29,36 @@ const BY_NAME: ReadonlyArray<[RegExp, string]> = [
 const SUSPECT =
   /\.(?:pem|key|crt|cer|der|p8|pk8|priv|asc|gpg|pgp|ovpn)$|^id_|wallet|^utc--|\.backup$|^[^.]*(?:key|secret|backup|[rd]sa|ed25519|identity)[^.]*(?:\.txt)?$/
 
-/** The number of bytes of a file that are searched for secrets. It is large because a private key may follow its certificates. */
+/**
+ * The number of bytes of a file that are searched for secrets. It is large because a private key may follow
+ * its certificates.
+ */
 const MAX_INSPECTED_BYTES = 64 * 1024
 
 /** The start of a group backup: its first line, then `{"format":` in base64. Other text may precede it. */
 const GROUP_BACKUP = /BEGIN P2PNODE GROUP PRIVATE KEY-----\s*eyJmb3JtYXQi/
 export const BACKUP_PREFIX_BYTES = 4_000
 
-/** Text signatures of secrets. RFC 7468 defines the label for PKCS #8; OpenSSL, OpenSSH, PGP and ssh.com add words to it. */
+/**
+ * Text signatures of secrets. RFC 7468 defines the label for PKCS #8; OpenSSL, OpenSSH, PGP and ssh.com add
+ * words to it.
+ */
 const BY_TEXT: ReadonlyArray<[RegExp, string]> = [
   [/-----? ?BEGIN (?:[A-Z0-9]+ )*PRIVATE KEY|^PuTTY-User-Key-File-/, 'a private key'],
   [/<KeyFile>/, 'a password database']
 ]
 /** Binary signatures of secrets: their first bytes, in hex. */
 const BY_BYTES: ReadonlyArray<[RegExp, string]> = [
-  // PKCS #1, #8 and #12 in DER: a sequence whose first element is a version number. In certificates and public keys, the first
-  // element is another sequence.
+  // PKCS #1, #8 and #12 in DER: a sequence whose first element is a version number. In certificates and
+  // public keys, the first element is another sequence.
   [/^30(?:[0-7].|81..|82.{4})0201(?:00|01|03)(?:02|04|30)/, 'a private key'],
   // OpenPGP: a secret-key packet (tag 5), its length, and a version.
   [/^(?:94..|95.{4}|c5[0-b].|c5[cd].{3})0[3-6]/, 'a private key'],
   [/^03d9a29a/, 'a password database']
 ]
-/** Binary signatures for files with a wallet-like name: Berkeley DB B-trees in either byte order, and SQLite. */
+/**
+ * Binary signatures for files with a wallet-like name: Berkeley DB B-trees in either byte order, and SQLite.
+ */
 const WALLET_BYTES = /^.{24}(?:62310500|00053162)|^53514c69746520666f726d6174203300/
 const WALLET_TEXT = /"(?:ciphertext|seed_version)"/
 
@@ -97,7 +106,10 @@ export function hasSecretText(bytes: Buffer): boolean {
   return BY_TEXT.some(([pattern]) => pattern.test(text))
 }
 
-/** Whether a file is a group backup, under any name, also after an editor has saved it. @throws when it cannot be read */
+/**
+ * Whether a file is a group backup, under any name, also after an editor has saved it.
+ * @throws when it cannot be read
+ */
 export async function isGroupBackup(absolute: string): Promise<boolean> {
   return hasGroupBackupPrefix(await firstBytes(absolute, BACKUP_PREFIX_BYTES))
 }

@@ -1,5 +1,6 @@
 /**
- * One operating system watch on a folder. It runs in this thread, or in a per-disk worker if the folder is on a network disk.
+ * One operating system watch on a folder. It runs in this thread, or in a per-disk worker if the folder is on
+ * a network disk.
  */
 import { type FSWatcher, watch } from 'node:fs'
 import { isAbsolute } from 'node:path'
@@ -7,7 +8,10 @@ import type { DiskGate } from '../../os/disk-gate.ts'
 import { RequestThread } from '../../os/request-thread.ts'
 import { workerScript } from '../../os/workers.ts'
 
-/** Receives the events of a folder. It is an object rather than a closure, because a node may watch a hundred thousand folders. */
+/**
+ * Receives the events of a folder. It is an object rather than a closure, because a node may watch a hundred
+ * thousand folders.
+ */
 export interface FolderListener {
   /** If set, the listener receives events only for this file name. */
   readonly only?: string | undefined
@@ -16,7 +20,9 @@ export interface FolderListener {
 }
 export type WatchEvent = [id: number, ...Parameters<FolderListener['onEvent']>]
 
-/** A request to the watch worker. Without `start`, it closes the watch. The response is an error code, if any. */
+/**
+ * A request to the watch worker. Without `start`, it closes the watch. The response is an error code, if any.
+ */
 export interface WatchCommand {
   id: number
   start?: [folder: string, recursive: boolean]
@@ -52,7 +58,10 @@ function onChange(
   this.listener.onEvent(type as 'change' | 'rename', name == null || isDeleted ? null : String(name))
 }
 
-/** Handles the loss of a watched folder or its drive by emitting an event without a file name, so that the listener rescans. */
+/**
+ * Handles the loss of a watched folder or its drive by emitting an event without a file name, so that the
+ * listener rescans.
+ */
 function onError(this: { listener: FolderListener }): void {
   this.listener.onEvent('rename', null)
 }

@@ -1,6 +1,6 @@
 /**
- * Reads music tags in worker threads, so that the main thread does not load the parser. Each network disk has its own thread, so
- * that it cannot block other disks.
+ * Reads music tags in worker threads, so that the main thread does not load the parser. Each network disk has
+ * its own thread, so that it cannot block other disks.
  */
 import { abortable } from '../../../base/abort.ts'
 import { Counters } from '../../../base/counters.ts'
@@ -31,7 +31,8 @@ export class TagThread implements TagReader {
     for (const [gate, all] of Map.groupBy(files, ({ file }) => diskGateOfRealPath(file.absolute))) {
       const thread = this.#threads.get(gate) ?? new RequestThread(workerScript('tag-worker', import.meta))
       this.#threads.set(gate, thread)
-      // On a network disk, send one file per request, because the `DiskGate` would mistake a long request for a hung disk.
+      // On a network disk, send one file per request, because the `DiskGate` would mistake a long request for
+      // a hung disk.
       for (const batch of gate === undefined ? [all] : all.map(each => [each])) {
         const responses = await abortable(thread.request(batch, [], gate), signal)
         for (const [i, each] of batch.entries())

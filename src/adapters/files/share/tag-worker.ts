@@ -14,7 +14,10 @@ import type { TagResponse } from './tag-thread.ts'
 
 /** The read budget per file. It is large because most formats store the cover picture among the tags. */
 const MAX_READ_BYTES = 16 * 1024 * 1024
-/** Each read counts as at least this many bytes towards `MAX_READ_BYTES`, which bounds the number of reads per file. */
+/**
+ * Each read counts as at least this many bytes towards `MAX_READ_BYTES`, which bounds the number of reads per
+ * file.
+ */
 const MIN_READ_BYTES = 512
 
 serveRequests(async (files: MusicFile[]) => {
@@ -72,8 +75,8 @@ function tagsOf({ common, native, format }: IAudioMetadata, file: RandomAccessFi
     const parts = frames.filter(({ id }) => ids.includes(id)).map(({ value }) => value)
     return parts.length > 0 ? [parts.join('/')] : parsed
   }
-  // Without an ARTIST tag, the parser sets `artist` to the joined names of the ARTISTS tag. A real ARTIST tag may instead name
-  // the band whose members ARTISTS lists.
+  // Without an ARTIST tag, the parser sets `artist` to the joined names of the ARTISTS tag. A real ARTIST tag
+  // may instead name the band whose members ARTISTS lists.
   const { artist: credited = '', artists = [] } = common
   const names = [
     ...namesIn(
@@ -118,8 +121,8 @@ function oneLine(tag: string): string {
 }
 
 /**
- * Repairs mis-decoded text: many programs write UTF-8 where ID3 prescribes Latin-1, and ID3v1 may truncate the last character
- * midway.
+ * Repairs mis-decoded text: many programs write UTF-8 where ID3 prescribes Latin-1, and ID3v1 may truncate
+ * the last character midway.
  */
 function asUtf8(text: string): string {
   // Restores the second UTF-8 byte of a final à, which the tag parser trims because it is a space in Latin-1.

@@ -1,5 +1,6 @@
 /**
- * Finds ignore rules that do not do what the owner intended. Most are typos, or paths relative to the wrong folder.
+ * Finds ignore rules that do not do what the owner intended. Most are typos, or paths relative to the wrong
+ * folder.
  */
 import { MAX_PATH_BYTES } from '../../../wire/limits.ts'
 import { type IgnoreFile, IgnoreRules } from './ignore-rules.ts'
@@ -23,7 +24,10 @@ interface LiteralRule {
 export class UnmatchedRules {
   readonly #guesses: string[] = []
   readonly #rules: LiteralRule[] = []
-  /** Rules by their path inside the share. A rule that matches a name at any depth is keyed by `**` plus that name. */
+  /**
+   * Rules by their path inside the share. A rule that matches a name at any depth is keyed by `**` plus that
+   * name.
+   */
   readonly #byName = new Map<string, LiteralRule[]>()
 
   /** Registers the ignore files of `folder`. @param rules - the rules for that folder's contents */
@@ -76,7 +80,10 @@ export class UnmatchedRules {
   }
 }
 
-/** Whether a rule's target is ignored anyway: by default, like `.DS_Store`, or because its folder is ignored and was not scanned. */
+/**
+ * Whether a rule's target is ignored anyway: by default, like `.DS_Store`, or because its folder is ignored
+ * and was not scanned.
+ */
 function isIgnoredAnyway({ name, isFolder, rules }: LiteralRule): boolean {
   const folder = name.slice(0, Math.max(0, name.lastIndexOf('/')))
   return new IgnoreRules().ignores(name, isFolder) || (folder !== '' && rules.ignores(folder, true))

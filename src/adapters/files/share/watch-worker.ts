@@ -1,5 +1,6 @@
 /**
- * Worker thread: holds the watches on one network disk. Starting a watch is synchronous, and waits for the disk.
+ * Worker thread: holds the watches on one network disk. Starting a watch is synchronous, and waits for the
+ * disk.
  */
 import type { FSWatcher } from 'node:fs'
 import { notifyMainThread, serveRequests } from '../../os/request-thread.ts'

@@ -1,9 +1,10 @@
 /**
  * Detects changes in shares.
  *
- * Uses one watch per folder, or one per tree on macOS and Windows. Measured on Linux with 20 folders of 500 files: `fs.watch`
- * with `recursive` took 10,021 watches and 1.6 s, and missed that a renamed folder had disappeared; chokidar 6 took 21 watches,
- * 300 ms and 60 MB to remember all files, which the shares already know; this module takes 21 watches and 2 ms.
+ * Uses one watch per folder, or one per tree on macOS and Windows. Measured on Linux with 20 folders of 500
+ * files: `fs.watch` with `recursive` took 10,021 watches and 1.6 s, and missed that a renamed folder had
+ * disappeared; chokidar 6 took 21 watches, 300 ms and 60 MB to remember all files, which the shares already
+ * know; this module takes 21 watches and 2 ms.
  */
 
 import { basename, dirname, join, sep } from 'node:path'
@@ -18,14 +19,21 @@ import { IgnoreRules, isIgnoreFile, readIgnoreFiles } from './ignore-rules.ts'
 import { networkDiskTypeAt } from './network-disk.ts'
 import type { FolderListener } from './system-watch.ts'
 
-/** The quiet period after which changes are reported, and the maximum delay if changes keep arriving, in ms. */
+/**
+ * The quiet period after which changes are reported, and the maximum delay if changes keep arriving, in ms.
+ */
 const QUIET_MS = 100
 const MAX_DELAY_MS = 500
-/** The maximum number of changed paths reported individually. Above it, the whole share is reported as changed. */
+/**
+ * The maximum number of changed paths reported individually. Above it, the whole share is reported as
+ * changed.
+ */
 const MAX_PATHS = 1_000
 const CONCURRENT_FOLDERS = 4
 const CONCURRENT_LEVELS = 3
-/** Whether the system can watch a tree natively. On Linux, Node only emulates that, with one watch per file. */
+/**
+ * Whether the system can watch a tree natively. On Linux, Node only emulates that, with one watch per file.
+ */
 const WATCHES_TREES = process.platform === 'darwin' || process.platform === 'win32'
 
 type OnEvent = (prefix: string, type: 'change' | 'rename', name: string | null) => void
@@ -91,7 +99,10 @@ class TreeWatch implements ShareWatch {
   readonly #networkDisk: string | undefined
   /** The watched folders by prefix: the path inside the share, with `/` after each part. */
   readonly #watched = new Map<string, WatchedFolder>()
-  /** The changed paths to report. A path that is also in `#replaced` may now be a different folder from the one being watched. */
+  /**
+   * The changed paths to report. A path that is also in `#replaced` may now be a different folder from the
+   * one being watched.
+   */
   #pending = new Set<string>()
   #replaced = new Set<string>()
   #needsFullRescan = false
@@ -187,7 +198,8 @@ class TreeWatch implements ShareWatch {
         folder.rules = await rulesOf(absolute, prefix, above)
       if (WATCHES_TREES) return
       const below = entries.flatMap(entry => (entry.isDirectory() ? prefix + entry.name : []))
-      // Only the top levels are walked concurrently, so that the number of concurrent calls does not multiply with depth.
+      // Only the top levels are walked concurrently, so that the number of concurrent calls does not multiply
+      // with depth.
       const count =
         gate === undefined && prefix.split('/').length <= CONCURRENT_LEVELS ? CONCURRENT_FOLDERS : 1
       await forEachLimit(below, count, async inside => {
@@ -220,8 +232,8 @@ class TreeWatch implements ShareWatch {
   }
 
   /**
-   * Whether a path is ignored both as a file and as a folder. Rules can distinguish the two, and a deleted path may have been
-   * either.
+   * Whether a path is ignored both as a file and as a folder. Rules can distinguish the two, and a deleted
+   * path may have been either.
    */
   #isIgnored(prefix: string, inside: string): boolean {
     const rules = this.#watched.get(prefix)?.rules
@@ -264,8 +276,8 @@ class TreeWatch implements ShareWatch {
   }
 
   /**
-   * Renews the watches at and below a path that was created, deleted or replaced, because an existing watch follows the old
-   * folder wherever it has moved.
+   * Renews the watches at and below a path that was created, deleted or replaced, because an existing watch
+   * follows the old folder wherever it has moved.
    */
   async #rewatch(prefix: string): Promise<void> {
     if (WATCHES_TREES || !this.#watched.has('')) return
@@ -301,7 +313,10 @@ class TreeWatch implements ShareWatch {
   }
 }
 
-/** Returns the rules for a folder's contents. An unreadable ignore file is skipped here, and reported by the scanner. */
+/**
+ * Returns the rules for a folder's contents. An unreadable ignore file is skipped here, and reported by the
+ * scanner.
+ */
 async function rulesOf(absolute: string, prefix: string, above: IgnoreRules): Promise<IgnoreRules> {
   const path = prefix.slice(0, -1)
   const files = await readIgnoreFiles(absolute, path).catch(() => [])

@@ -33,7 +33,9 @@ export const OPEN_DOCUMENT: Dialect = {
   inline: /^text:(?:span|a|bookmark.*|change.*|soft-page-break|ruby.*|.*-mark.*)$/
 }
 
-/** @param section - the elements whose texts are returned separately; by default, the result is the whole text */
+/**
+ * @param section - the elements whose texts are returned separately; by default, the result is the whole text
+ */
 export function markupTexts(markup: string, dialect: Dialect, section?: RegExp): string[] {
   const sections: string[] = []
   let pieces: string[] = []

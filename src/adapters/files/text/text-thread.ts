@@ -1,5 +1,6 @@
 /**
- * Reads documents one at a time, and extracts their text in a worker thread, which is replaced if it fails or takes too long.
+ * Reads documents one at a time, and extracts their text in a worker thread, which is replaced if it fails or
+ * takes too long.
  */
 import { basename, sep } from 'node:path'
 import { abortable } from '../../../base/abort.ts'

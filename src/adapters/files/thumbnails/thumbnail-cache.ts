@@ -10,7 +10,10 @@ import { writeAtomically } from '../../os/atomic-write.ts'
 import { freeBytes } from '../../os/free-space.ts'
 
 const MAX_BYTES = 256 * 1024 * 1024
-/** The disk block size used to measure the cache: each file is rounded up to whole blocks, and an empty file counts as one. */
+/**
+ * The disk block size used to measure the cache: each file is rounded up to whole blocks, and an empty file
+ * counts as one.
+ */
 const BLOCK_BYTES = 4_096
 
 export class DiskThumbnailCache implements ThumbnailCache {

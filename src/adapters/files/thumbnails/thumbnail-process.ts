@@ -1,6 +1,7 @@
 /**
- * Decodes pictures in a child process, which exits when idle. A thread would leave tens of megabytes in this process's heap. The
- * child opens no file: it requests the picture's blocks from this process, and receives them on its standard input.
+ * Decodes pictures in a child process, which exits when idle. A thread would leave tens of megabytes in this
+ * process's heap. The child opens no file: it requests the picture's blocks from this process, and receives
+ * them on its standard input.
  */
 import { on } from 'node:events'
 import { fileURLToPath } from 'node:url'
@@ -55,7 +56,8 @@ export class ThumbnailProcess implements ThumbnailDecoder {
       this.#idleTimer = setTimeout(() => this.stop(), IDLE_MS).unref()
       return jpeg
     } catch (error) {
-      // Stops the child process, because it may still be decoding or waiting for a block. The next picture starts a new process.
+      // Stops the child process, because it may still be decoding or waiting for a block. The next picture
+      // starts a new process.
       this.stop()
       throw error
     }

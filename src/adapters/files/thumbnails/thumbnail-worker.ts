@@ -11,7 +11,10 @@ import type { DecodeRequest, DecoderMessage } from './thumbnail-process.ts'
 /** The maximum number of blocks read from a picture, and from the parts of a track that hold its tags. */
 const MAX_BLOCKS = { picture: 40, track: 18 }
 const LOADERS = ['Jpeg', 'Png', 'Webp', 'Nsgif']
-/** Pixel limits. A baseline JPEG is downscaled while it is read; any other picture may be held in memory completely. */
+/**
+ * Pixel limits. A baseline JPEG is downscaled while it is read; any other picture may be held in memory
+ * completely.
+ */
 const MAX_PIXELS = { streamed: 210e6, whole: 40e6 }
 /** JPEG qualities, tried in order until the thumbnail is small enough. */
 const QUALITIES = [80, 65, 45, 25, 10]
@@ -98,8 +101,8 @@ function createThumbnail(
     throw new Error(`a picture of ${width} × ${height} pixels is too large`)
   const { pixels: side } = limits
   const box = { height: side, size: 'down', output_profile: 'srgb' }
-  // Shrinks a JPEG while decoding it. `thumbnailBuffer` would decode it at twice the target size or more, which takes twice as
-  // long.
+  // Shrinks a JPEG while decoding it. `thumbnailBuffer` would decode it at twice the target size or more,
+  // which takes twice as long.
   const shrink = [8, 4, 2].find(by => Math.max(width, height) / by >= side && Math.min(width, height) >= by)
   const small = autoDelete(
     isJpeg && shrink !== undefined

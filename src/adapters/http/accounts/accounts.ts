@@ -36,7 +36,10 @@ export class Accounts {
   readonly #passwords: Passwords
   readonly #byAccount = new PeerTokenBuckets(LOGIN_RATE, MAX_TRACKED)
   readonly #byAddress = new PeerTokenBuckets(LOGIN_RATE, MAX_TRACKED)
-  /** Cache of verified passwords, as HMACs under an in-memory key, because a monitoring tool sends its password every few seconds. */
+  /**
+   * Cache of verified passwords, as HMACs under an in-memory key, because a monitoring tool sends its
+   * password every few seconds.
+   */
   readonly #verified = new WeakMap<SavedAccount, Buffer>()
   readonly #key = randomBytes(32)
   #accounts: SavedAccount[]
@@ -151,7 +154,10 @@ function toPublicAccount({ name, role, createdAt }: SavedAccount): Account {
   return { name, role, createdAt }
 }
 
-/** Returns the /64 prefix of an IPv6 address, because one client controls the entire prefix. Other addresses are unchanged. */
+/**
+ * Returns the /64 prefix of an IPv6 address, because one client controls the entire prefix. Other addresses
+ * are unchanged.
+ */
 function networkOf(address: string): string {
   if (!isIPv6(address) || address.startsWith('::ffff:')) return address
   const [head = '', tail] = address.split('::')

@@ -3,8 +3,8 @@ import { buildApi, methodOf } from '../../../node/api/methods.ts'
 import { OPERATIONS } from '../../../node/api/operations.ts'
 
 /**
- * Returns the node API for a non-admin account. A method is replaced by its restricted variant from `asGuest` if there is one,
- * and admin-only methods are omitted.
+ * Returns the node API for a non-admin account. A method is replaced by its restricted variant from `asGuest`
+ * if there is one, and admin-only methods are omitted.
  */
 export function guestApiFor(node: NodeApi, account: string): NodeApi {
   const guest = node.asGuest(account)

@@ -34,7 +34,10 @@ export class Passwords {
     return `${this.#prefix}${encoded(salt)}$${encoded(await this.#derive(password, salt))}`
   }
 
-  /** Verifies a password. Takes equally long without `saved`, so that the timing does not reveal which accounts exist. */
+  /**
+   * Verifies a password. Takes equally long without `saved`, so that the timing does not reveal which
+   * accounts exist.
+   */
   async matches(password: string, saved: string | undefined): Promise<boolean> {
     const [salt = '', hash = ''] = saved?.startsWith(this.#prefix)
       ? saved.slice(this.#prefix.length).split('$')

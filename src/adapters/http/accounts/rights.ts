@@ -1,7 +1,9 @@
 /**
- * The minimum role for each route. A route without one requires `admin`, so a new route is restricted by default.
+ * The minimum role for each route. A route without one requires `admin`, so a new route is restricted by
+ * default.
  *
- * The role `user` may work with files on the network, but never with local paths, which would expose the entire machine.
+ * The role `user` may work with files on the network, but never with local paths, which would expose the
+ * entire machine.
  */
 import { ROLES, type Role } from '../../../node/api/account-shapes.ts'
 import { OPERATIONS, type Operation } from '../../../node/api/operations.ts'

@@ -6,8 +6,8 @@ import { defineHandlers } from '../operations.ts'
 import type { Accounts } from './accounts.ts'
 
 /**
- * Returns the key by which the node identifies an account. It includes the creation time, so that a new account inherits nothing
- * from a removed account of the same name.
+ * Returns the key by which the node identifies an account. It includes the creation time, so that a new
+ * account inherits nothing from a removed account of the same name.
  */
 export function accountKey({ name, createdAt }: { name: string; createdAt: number | undefined }): string {
   return `${name} ${createdAt}`

@@ -1,6 +1,6 @@
 /**
- * Alias routes at the root of the API, with the route names that many P2P coursework projects use. Each calls the real node and
- * responds with JSON. All except `login` accept both GET and POST.
+ * Alias routes at the root of the API, with the route names that many P2P coursework projects use. Each calls
+ * the real node and responds with JSON. All except `login` accept both GET and POST.
  */
 
 import { isUtf8 } from 'node:buffer'
@@ -122,7 +122,8 @@ export function addAliasRoutes(
           const body = await postedFields(request, upload && (file => upload.add(file)))
           await rejectRestrictedAudience({ query: request.query, body })
 
-          // POST-only routes ignore the query string, because a password in a URL would end up in logs and histories.
+          // POST-only routes ignore the query string, because a password in a URL would end up in logs and
+          // histories.
           const { fields, ignored } = resolveFieldAliases(
             { ...(!isPostOnly && (request.query as object)), ...body },
             upload?.hasFiles ? [] : known
@@ -251,7 +252,10 @@ export function addAliasRoutes(
   }))
 }
 
-/** Returns the fields of the request body. A body that is not an object, such as a JSON array, counts as one field named `body`. */
+/**
+ * Returns the fields of the request body. A body that is not an object, such as a JSON array, counts as one
+ * field named `body`.
+ */
 async function postedFields(
   request: FastifyRequest,
   onFile?: (file: FileToAdd) => Promise<void>
@@ -263,8 +267,8 @@ async function postedFields(
 }
 
 /**
- * Adds a neighbour's catalog entries to its record. If the neighbour does not respond, sets `error` instead of failing the
- * request.
+ * Adds a neighbour's catalog entries to its record. If the neighbour does not respond, sets `error` instead
+ * of failing the request.
  */
 async function withEntries(peer: Peer, { caller, signal }: Call): Promise<object> {
   const entries: ListedEntry[] = []
@@ -333,8 +337,8 @@ function checkTextSize({ cid, name, size }: { cid: string; name: string; size: n
 }
 
 /**
- * Resolves `wanted` to a download target. A cid or a link is returned unchanged. A name resolves to the first matching file, and
- * `more` lists the cids of the other matches.
+ * Resolves `wanted` to a download target. A cid or a link is returned unchanged. A name resolves to the first
+ * matching file, and `more` lists the cids of the other matches.
  */
 async function targetOf(
   node: GuestApi,

@@ -1,6 +1,6 @@
 /**
- * The files of one multipart form. They are staged in a drop (a private upload folder), so that a rejected or interrupted form
- * publishes nothing.
+ * The files of one multipart form. They are staged in a drop (a private upload folder), so that a rejected or
+ * interrupted form publishes nothing.
  */
 import { basename } from 'node:path'
 import type { DropsApi, FileToAdd, NodeApi } from '../../../node/api/api.ts'

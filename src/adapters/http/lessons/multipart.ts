@@ -14,7 +14,8 @@ import { withIdleTimeout } from '../page/file-routes.ts'
 const LIMITS = { fieldSize: MAX_BODY_BYTES, fields: 64, parts: 1_000 }
 
 /**
- * @param onFile - consumes each file, one at a time. Without it, files are discarded and returned as fields with their names
+ * @param onFile - consumes each file, one at a time. Without it, files are discarded and returned as fields
+ * with their names
  * @returns the text fields
  */
 export async function readMultipart(

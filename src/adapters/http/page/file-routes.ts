@@ -1,5 +1,6 @@
 /**
- * File routes that only the web interface needs: uploading files, and browsing the folders on the node's machine.
+ * File routes that only the web interface needs: uploading files, and browsing the folders on the node's
+ * machine.
  */
 
 import { IncomingMessage } from 'node:http'
@@ -39,7 +40,10 @@ const resumeSchema = z.object({
 
 type Body = Omit<FileToAdd, 'path'>
 
-/** @param owner - the unrestricted node API. It requests replicas of an upload, even for a caller that may not run `put` on local paths */
+/**
+ * @param owner - the unrestricted node API. It requests replicas of an upload, even for a caller that may not
+ * run `put` on local paths
+ */
 export function fileHandlers(
   owner: NodeApi,
   responses: StreamedResponses,
@@ -51,7 +55,10 @@ export function fileHandlers(
   const timer = setInterval(prune, IDLE_TIMEOUT_MS).unref()
   responses.closing.addEventListener('abort', () => clearInterval(timer))
 
-  /** Saves the request body. With an `Upload-Id` header the upload is resumable, and saving outlives the request. */
+  /**
+   * Saves the request body. With an `Upload-Id` header the upload is resumable, and saving outlives the
+   * request.
+   */
   async function upload<Saved extends object>(
     request: FastifyRequest,
     reply: FastifyReply,
@@ -127,7 +134,10 @@ function bodyOf({ headers, body }: FastifyRequest): Body {
   return { bytes, size: length === undefined ? undefined : Number(length) }
 }
 
-/** Requests replicas of a file, and returns the first progress report. The node continues to replicate in the background. */
+/**
+ * Requests replicas of a file, and returns the first progress report. The node continues to replicate in the
+ * background.
+ */
 async function requestReplicas(
   node: NodeApi,
   request: PutRequest,
@@ -156,16 +166,17 @@ export async function* withIdleTimeout(body: Readable, chunks = body): AsyncGene
 }
 
 /**
- * Like `withIdleTimeout`, but frees each chunk when the next one is requested. Left to V8, about 64 MB of chunks accumulate
- * between garbage collections.
+ * Like `withIdleTimeout`, but frees each chunk when the next one is requested. Left to V8, about 64 MB of
+ * chunks accumulate between garbage collections.
  */
 export async function* eagerlyFreedChunks(body: Readable): AsyncGenerator<Uint8Array> {
-  // Reads through an object-mode stream, because iterating over `body` would concatenate its chunks and leave the originals to
-  // the garbage collector. Errors of `body` are thrown by `chunks`.
+  // Reads through an object-mode stream, because iterating over `body` would concatenate its chunks and leave
+  // the originals to the garbage collector. Errors of `body` are thrown by `chunks`.
   const chunks = pipeline(body, new PassThrough({ objectMode: true, highWaterMark: 2 }), () => undefined)
   for await (const chunk of withIdleTimeout(body, chunks)) {
     yield chunk
-    // Only chunks from the HTTP parser have their own memory. Another kind of stream may still be using a chunk's buffer.
+    // Only chunks from the HTTP parser have their own memory. Another kind of stream may still be using a
+    // chunk's buffer.
     const isOwn = body instanceof IncomingMessage && chunk.byteLength === chunk.buffer.byteLength
     if (isOwn) freeBuffer(chunk.buffer as ArrayBuffer)
   }

@@ -39,7 +39,9 @@ const POLICY = [
   "frame-ancestors 'none'"
 ].join('; ')
 
-/** @param folder - the folder that contains the built web interface; defaults to this package's `dist/page` */
+/**
+ * @param folder - the folder that contains the built web interface; defaults to this package's `dist/page`
+ */
 export function addWebUiRoutes(app: Api, folder = builtFolder()): void {
   for (const [path, file, type] of FILES) {
     app.get(path, { schema: { hide: true } as object }, async (request, reply) => {

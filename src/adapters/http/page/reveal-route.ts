@@ -39,7 +39,9 @@ export function revealHandlers(node: NodeApi, responses: StreamedResponses, { ac
   })
 }
 
-/** Returns the real path of `inner`. @throws HttpError if it is missing, or leaves `root` even through a link */
+/**
+ * Returns the real path of `inner`. @throws HttpError if it is missing, or leaves `root` even through a link
+ */
 async function resolveInside(root: string, inner: string): Promise<string> {
   const outside = new HttpError('forbidden', `${inner} is not inside ${root}`)
   if (isAbsolute(inner) || !isInside(root, join(root, inner))) throw outside

@@ -1,5 +1,6 @@
 /**
- * Routes for browser login and logout, and tickets for media players, which cannot send an authorization header.
+ * Routes for browser login and logout, and tickets for media players, which cannot send an authorization
+ * header.
  */
 import type { FastifyRequest } from 'fastify'
 import type { z } from 'zod'
@@ -13,8 +14,8 @@ export interface RequestAuth {
   sessions: Sessions
   roleOf(request: FastifyRequest): Role
   /**
-   * Returns the node API restricted to the caller's permissions. Handlers receive it as an argument; alias routes call this
-   * method.
+   * Returns the node API restricted to the caller's permissions. Handlers receive it as an argument; alias
+   * routes call this method.
    */
   nodeFor(request: FastifyRequest): GuestApi
   /** The `accountKey` of the caller; undefined without an account. */

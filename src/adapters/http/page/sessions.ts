@@ -1,8 +1,9 @@
 /**
- * Browser sessions for the API. The owner's CLI obtains a one-time login code, which the web interface exchanges for a session
- * token.
+ * Browser sessions for the API. The owner's CLI obtains a one-time login code, which the web interface
+ * exchanges for a session token.
  *
- * Cookies are not used, because a browser sends them to every port of the host. Only the hash of a token is stored.
+ * Cookies are not used, because a browser sends them to every port of the host. Only the hash of a token is
+ * stored.
  */
 
 import { createHash, randomBytes } from 'node:crypto'
@@ -33,8 +34,8 @@ export interface SavedSession {
   user?: string | undefined
   role?: Role | undefined
   /**
-   * The account's `stamp` at login, a value that changes with its password or role. Absent in sessions created by earlier
-   * releases.
+   * The account's `stamp` at login, a value that changes with its password or role. Absent in sessions
+   * created by earlier releases.
    */
   stamp?: string | undefined
 }
@@ -48,7 +49,10 @@ export interface NewSession {
 export class Sessions {
   readonly #store: StoredList<SavedSession>
   readonly #now: () => number
-  /** The expiry time of each login code, keyed by its hash so that secrets are never compared character by character. */
+  /**
+   * The expiry time of each login code, keyed by its hash so that secrets are never compared character by
+   * character.
+   */
   readonly #codes = new Map<string, number>()
   #sessions: SavedSession[]
   #onChange: (() => void) | undefined
@@ -118,7 +122,10 @@ export class Sessions {
     return session
   }
 
-  /** Sets the listener that is called after every change of the session list, which may have ended sessions. Expiry is not reported. */
+  /**
+   * Sets the listener that is called after every change of the session list, which may have ended sessions.
+   * Expiry is not reported.
+   */
   onChange(listener: () => void): void {
     this.#onChange = listener
   }

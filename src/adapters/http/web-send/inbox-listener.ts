@@ -1,6 +1,6 @@
 /**
- * The routes of `receive`: the upload page, `PUT uploads/ID?name=NAME`, `GET uploads/ID` for the state of an upload, and
- * `GET paused`. See docs/reference/sending.md.
+ * The routes of `receive`: the upload page, `PUT uploads/ID?name=NAME`, `GET uploads/ID` for the state of an
+ * upload, and `GET paused`. See docs/reference/sending.md.
  */
 
 import type { IncomingMessage } from 'node:http'
@@ -21,8 +21,8 @@ const MAX_CONNECTIONS = 128
 /** The HTTP status for an incomplete upload, which resumes at the offset in the response. */
 const PAUSED = 409
 /**
- * The maximum length of an upload's name or folder path, in characters. Any valid file name fits; a saved name is shortened to
- * 255 bytes.
+ * The maximum length of an upload's name or folder path, in characters. Any valid file name fits; a saved
+ * name is shortened to 255 bytes.
  */
 const MAX_NAME_LENGTH = 1_024
 const MAX_DEPTH = 32
@@ -80,7 +80,8 @@ function addRoutes(app: FastifyInstance, inbox: WebInbox): void {
     reply.header('content-security-policy', policy).type('text/html; charset=utf-8')
     return html
   })
-  // After a reload, the upload page resumes a paused upload of the same path and size if the checksum matches its file.
+  // After a reload, the upload page resumes a paused upload of the same path and size if the checksum matches
+  // its file.
   app.get('/:path/paused', ({ query }) => {
     const { data } = querySchema.safeParse(query)
     const found = data && uploads.pausedUploads().find(({ chunk }) => chunk.file === fileKey(data))

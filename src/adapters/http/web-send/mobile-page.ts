@@ -1,5 +1,6 @@
 /**
- * Code shared by the pages of `send --web` and `receive`: language selection, HTML template and content security policy.
+ * Code shared by the pages of `send --web` and `receive`: language selection, HTML template and content
+ * security policy.
  */
 import { createHash } from 'node:crypto'
 
@@ -22,7 +23,10 @@ export function languageOf(accepted: string): PageLanguage {
   return /(?:^|,)\s*(en|es)\b/i.exec(accepted)?.[1]?.toLowerCase() === 'es' ? 'es' : 'en'
 }
 
-/** Returns a content security policy that allows only this inline style and script. The script may connect to its own origin. */
+/**
+ * Returns a content security policy that allows only this inline style and script. The script may connect to
+ * its own origin.
+ */
 export function contentSecurityPolicy(style: string, script?: string): string {
   const hash = (text: string): string => `'sha256-${createHash('sha256').update(text).digest('base64')}'`
   return [

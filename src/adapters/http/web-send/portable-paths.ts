@@ -1,5 +1,6 @@
 /**
- * Gives archive entries the same portable names as a folder download would, so that no platform loses a file on extraction.
+ * Gives archive entries the same portable names as a folder download would, so that no platform loses a file
+ * on extraction.
  */
 import { numberedName, safeName } from '../../../content/safe-name.ts'
 import type { WebSendItem } from '../../../node/features/send/send-ports.ts'
@@ -15,7 +16,10 @@ interface Branch {
   folders?: Map<string, Branch>
 }
 
-/** Returns the items with portable paths, in the same order. Yields between steps, so that the caller can run it in time slices. */
+/**
+ * Returns the items with portable paths, in the same order. Yields between steps, so that the caller can run
+ * it in time slices.
+ */
 export function* withPortablePaths(items: readonly WebSendItem[]): Generator<void, WebSendItem[]> {
   const root: Branch = { name: '', path: '', children: [] }
   const itemBranches: Array<[WebSendItem, Branch]> = []
@@ -28,8 +32,8 @@ export function* withPortablePaths(items: readonly WebSendItem[]): Generator<voi
   }
   const pending = [root]
   for (const { path, children } of pending) {
-    // Sorts by name, as a folder download does, because the sort order determines which of two colliding names gets a numeric
-    // suffix.
+    // Sorts by name, as a folder download does, because the sort order determines which of two colliding
+    // names gets a numeric suffix.
     children.sort((a, b) => (a.name < b.name ? -1 : Number(a.name > b.name)))
     for (const { name, link } of withLocalNames(children, { safeName, numberedName })) {
       link.path = path === '' ? name : `${path}/${name}`

@@ -1,8 +1,8 @@
 /**
  * A separate HTTP server for phones without p2pnode, used by `send --web` and `receive`.
  *
- * It uses plain HTTP, because browsers would not trust this node's certificate, so any host on the LAN can intercept the traffic.
- * It is therefore separate from the API, and responds only under a secret path.
+ * It uses plain HTTP, because browsers would not trust this node's certificate, so any host on the LAN can
+ * intercept the traffic. It is therefore separate from the API, and responds only under a secret path.
  */
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
@@ -58,7 +58,10 @@ export async function listenOnSecretPath(
   }
 }
 
-/** Passes the connections of a further address to `app`. A wildcard address would include adapters that are not permitted. */
+/**
+ * Passes the connections of a further address to `app`. A wildcard address would include adapters that are
+ * not permitted.
+ */
 async function listenAlso(app: FastifyInstance, host: string, { onError }: PhoneNetwork): Promise<Server> {
   const server = createServer({ allowHalfOpen: true, noDelay: true }, socket =>
     app.server.emit('connection', socket)

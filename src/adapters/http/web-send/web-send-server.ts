@@ -11,11 +11,14 @@ import { SentRanges } from './sent-ranges.ts'
 import { zipOf } from './zip.ts'
 
 /**
- * The maximum number of browsers whose progress is tracked. There may be many, because any host that intercepts the traffic
- * learns the secret URL.
+ * The maximum number of browsers whose progress is tracked. There may be many, because any host that
+ * intercepts the traffic learns the secret URL.
  */
 const MAX_BROWSERS = 64
-/** A response that the browser stops reading is aborted after this many ms, because it would keep the `send` command from finishing. */
+/**
+ * A response that the browser stops reading is aborted after this many ms, because it would keep the `send`
+ * command from finishing.
+ */
 const STALLED_MS = 120_000
 
 export function webSendServer(network: PhoneNetwork, meter: BrowserUploadMeter): WebSendServer {
@@ -59,7 +62,10 @@ function addRoutes(app: FastifyInstance, send: WebSend, path: string, meter: Bro
     }
   })
 
-  /** Returns the single file or the ZIP archive to serve. It is built once, so that all range requests read the same bytes. */
+  /**
+   * Returns the single file or the ZIP archive to serve. It is built once, so that all range requests read
+   * the same bytes.
+   */
   function content(): Promise<WebSendContent> {
     contentPromise ??= send.items().then(items => {
       const [only, another] = items

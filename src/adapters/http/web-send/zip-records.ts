@@ -1,5 +1,6 @@
 /**
- * The records of an uncompressed ZIP archive, with ZIP64 where a size, offset or count needs it (PKWARE APPNOTE, 4.3).
+ * The records of an uncompressed ZIP archive, with ZIP64 where a size, offset or count needs it (PKWARE
+ * APPNOTE, 4.3).
  */
 
 const MAX_16 = 0xffff
@@ -83,7 +84,10 @@ function extraFields({ modified }: ZipEntry, large: number[]): Buffer {
   return Buffer.concat([...zip64, u16(0x5455, 5), Buffer.of(1), u32(Math.floor(modified.getTime() / 1_000))])
 }
 
-/** Encodes 16-bit fields. A value that does not fit is written as 0xffff, which refers the reader to the ZIP64 field. */
+/**
+ * Encodes 16-bit fields. A value that does not fit is written as 0xffff, which refers the reader to the ZIP64
+ * field.
+ */
 function u16(...values: number[]): Buffer {
   const bytes = Buffer.allocUnsafe(2 * values.length)
   for (const [i, value] of values.entries()) bytes.writeUInt16LE(Math.min(value, MAX_16), 2 * i)

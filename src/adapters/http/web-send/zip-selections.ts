@@ -1,6 +1,6 @@
 /**
- * ZIP archives of the files selected in a listing. A selection is too long for a URL, so it is stored under a short target
- * string.
+ * ZIP archives of the files selected in a listing. A selection is too long for a URL, so it is stored under a
+ * short target string.
  */
 import { randomBytes } from 'node:crypto'
 import { setMostRecent } from '../../../base/set-most-recent.ts'
@@ -42,7 +42,8 @@ export class ZipSelections {
       (names.length === 1 ? names[0]?.split('/').at(-1) : path.split('/').at(-1)) || download?.name || 'files'
     const isLocal =
       selection.place === 'shares' || download !== undefined || selection.place.startsWith('group-folder:')
-    // A peer's file gets its checksum before its data only if it fits in one block, which must be fetched completely anyway.
+    // A peer's file gets its checksum before its data only if it fits in one block, which must be fetched
+    // completely anyway.
     const archive = await zipOf(items, name, Date.now(), isLocal ? undefined : BLOCK_BYTES)
     return { ...archive, mime: 'application/zip', close: () => undefined }
   }

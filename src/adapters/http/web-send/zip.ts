@@ -1,6 +1,6 @@
 /**
- * Several files as one ZIP archive, since a browser saves one file at a time. Nothing is compressed, so the position of
- * every byte is known in advance and any range can be served.
+ * Several files as one ZIP archive, since a browser saves one file at a time. Nothing is compressed, so the
+ * position of every byte is known in advance and any range can be served.
  */
 import { createHash } from 'node:crypto'
 import { constants } from 'node:fs'
@@ -12,8 +12,8 @@ import { withPortablePaths } from './portable-paths.ts'
 import { centralHeader, dataDescriptor, endRecords, localHeader, type ZipEntry } from './zip-records.ts'
 
 /**
- * Files up to this size are read twice, to put the checksum before the data: streaming extractors such as Java's
- * ZipInputStream need it there. For larger files the first pass would stall the response.
+ * Files up to this size are read twice, to put the checksum before the data: streaming extractors such as
+ * Java's ZipInputStream need it there. For larger files the first pass would stall the response.
  */
 const MAX_PREREAD_BYTES = 64 * 1024 * 1024
 
@@ -112,7 +112,10 @@ function recordSegment(encode: (crc: number) => Buffer, data?: EntryData): Segme
   }
 }
 
-/** The bytes of one entry. Keeps the checksum of what has been read, so a resumed download does not read it again. */
+/**
+ * The bytes of one entry. Keeps the checksum of what has been read, so a resumed download does not read it
+ * again.
+ */
 class EntryData implements Segment {
   readonly size: number
   readonly #content: WebSendContent | undefined

@@ -28,8 +28,8 @@ export interface AccessEnforcerOptions {
 
 export class AccessEnforcer extends HostService<AccessEnforcerOptions> {
   /**
-   * The other addresses that each connection's peer claims on the same LAN. Without them, a peer could use IPv6 to bypass a block
-   * on its IPv4 address.
+   * The other addresses that each connection's peer claims on the same LAN. Without them, a peer could use
+   * IPv6 to bypass a block on its IPv4 address.
    */
   readonly #aliases = new WeakMap<Connection, string[]>()
 
@@ -48,8 +48,8 @@ export class AccessEnforcer extends HostService<AccessEnforcerOptions> {
   }
 
   /**
-   * Returns a gater that denies nothing, but delays a LAN connection until the local network is identified, so that the peer's
-   * first request is not refused.
+   * Returns a gater that denies nothing, but delays a LAN connection until the local network is identified,
+   * so that the peer's first request is not refused.
    */
   gater(): ConnectionGater {
     const { access, networks } = this.options
@@ -61,7 +61,10 @@ export class AccessEnforcer extends HostService<AccessEnforcerOptions> {
     return { denyInboundEncryptedConnection: delay, denyOutboundEncryptedConnection: delay }
   }
 
-  /** A removed member stays connected until it has been notified. `Protocols` guards our own protocols meanwhile. */
+  /**
+   * A removed member stays connected until it has been notified. `Protocols` guards our own protocols
+   * meanwhile.
+   */
   readonly guardOtherProtocols: StreamMiddleware = (stream, connection, next) => {
     if (!isOwnProtocol(stream.protocol) && !this.admits(connection)) throw new Error('the peer is blocked')
     next(stream, connection)

@@ -1,5 +1,6 @@
 /**
- * Identifies the networks that this machine is attached to, and the network that each connection originates from.
+ * Identifies the networks that this machine is attached to, and the network that each connection originates
+ * from.
  */
 import type { Connection } from '@libp2p/interface'
 import { backoffMs } from '../../../base/backoff.ts'
@@ -21,15 +22,18 @@ import type { Machine } from '../host/machine.ts'
 import { localAddressOf } from '../host/own-address-monitor.ts'
 
 /**
- * The maximum expected gap between two checks of the network interfaces, in ms. After a longer gap, the machine may have slept
- * and moved to another network.
+ * The maximum expected gap between two checks of the network interfaces, in ms. After a longer gap, the
+ * machine may have slept and moved to another network.
  */
 const MAX_GAP_MS = 30_000
-/** A connection is classified only by a reading of the routing and ARP tables that began at most this many ms before it opened. */
+/**
+ * A connection is classified only by a reading of the routing and ARP tables that began at most this many ms
+ * before it opened.
+ */
 const MAX_READING_AGE_MS = 5_000
 /**
- * Backoff bounds for re-reading the routing and ARP tables after a network change, in ms. A route or a hardware address may
- * appear late.
+ * Backoff bounds for re-reading the routing and ARP tables after a network change, in ms. A route or a
+ * hardware address may appear late.
  */
 const FIRST_INTERVAL_MS = 5_000
 const MAX_INTERVAL_MS = 600_000
@@ -88,8 +92,8 @@ export class LocalNetworks {
   }
 
   /**
-   * Whether the last reading of the routing and ARP tables is recent enough to classify a connection that was opened at this
-   * time.
+   * Whether the last reading of the routing and ARP tables is recent enough to classify a connection that was
+   * opened at this time.
    */
   isFreshForConnection(openedAt: number): boolean {
     const maxAge = this.#isReadingCheap ? MAX_GAP_MS : MAX_READING_AGE_MS
@@ -101,7 +105,8 @@ export class LocalNetworks {
     this.detectChanges()
     if (!isInNetworkOf(ip, this.#lanInterfaces())) return false
     const isUnread = this.#attachments.values().some(({ network }) => network === undefined)
-    // The routing and ARP tables must still be fresh when the connection's handshake ends, so the check uses a later time.
+    // The routing and ARP tables must still be fresh when the connection's handshake ends, so the check uses
+    // a later time.
     return isUnread || !this.isFreshForConnection(Date.now() + MAX_READING_AGE_MS / 2)
   }
 
@@ -133,7 +138,10 @@ export class LocalNetworks {
     this.#readAt = startedAt
   }
 
-  /** Reads the default gateway and the ARP table. `gateway` is empty if there is none, and undefined if the routes cannot be read. */
+  /**
+   * Reads the default gateway and the ARP table. `gateway` is empty if there is none, and undefined if the
+   * routes cannot be read.
+   */
   async #readTables(own: InterfaceAddress[]): Promise<{ gateway: string | undefined; table: ArpTable }> {
     const { mayProbe, onError } = this.#options
     const { hardware } = this.#options.machine
@@ -220,8 +228,9 @@ function keyOf({ name, mac, cidr }: InterfaceAddress): string {
 }
 
 /**
- * Returns the interfaces that identify the network of `own`. Global IPv6 prefixes change, and link-local prefixes are the same on
- * every network, so such addresses are identified by their interface's IPv4 subnet, if it has one.
+ * Returns the interfaces that identify the network of `own`. Global IPv6 prefixes change, and link-local
+ * prefixes are the same on every network, so such addresses are identified by their interface's IPv4 subnet,
+ * if it has one.
  */
 function identifyingInterfaces(own: InterfaceAddress, all: readonly InterfaceAddress[]): InterfaceAddress[] {
   const rank = ({ address, family }: InterfaceAddress): number =>

@@ -1,5 +1,6 @@
 /**
- * The announcement topic on gossipsub. The topic validator processes each message, then decides whether it is forwarded.
+ * The announcement topic on gossipsub. The topic validator processes each message, then decides whether it is
+ * forwarded.
  */
 
 import { hash } from 'node:crypto'
@@ -23,21 +24,22 @@ export const ANNOUNCE_TOPIC = PROTOCOL_IDS.announce
 /** The length of a message id, in bytes. */
 const MESSAGE_ID_BYTES = 20
 /**
- * With at most this many subscribers, which is the neighbour limit, this node flood-publishes its announcements. With more, it
- * sends them only to mesh peers.
+ * With at most this many subscribers, which is the neighbour limit, this node flood-publishes its
+ * announcements. With more, it sends them only to mesh peers.
  */
 const MAX_FLOOD_PUBLISH_PEERS = 44
 
 /**
- * The penalty for delivering invalid announcements (gossipsub 1.1, P4). One invalid message removes the sender from the mesh, and
- * three graylist it, until the penalty decays after some minutes. An honest node forwards none, because it validates them first.
- * Delivery rate and speed say nothing about a peer on this topic, so all other weights are zero.
+ * The penalty for delivering invalid announcements (gossipsub 1.1, P4). One invalid message removes the
+ * sender from the mesh, and three graylist it, until the penalty decays after some minutes. An honest node
+ * forwards none, because it validates them first. Delivery rate and speed say nothing about a peer on this
+ * topic, so all other weights are zero.
  */
 const ANNOUNCE_SCORE = createTopicScoreParams({
   topicWeight: 1,
   invalidMessageDeliveriesWeight: -20,
-  // Applied every second. Gossipsub rounds counters below 0.1 to 0, so the penalty for one invalid message expires after 8
-  // minutes, and for ten after 15 minutes.
+  // Applied every second. Gossipsub rounds counters below 0.1 to 0, so the penalty for one invalid message
+  // expires after 8 minutes, and for ten after 15 minutes.
   invalidMessageDeliveriesDecay: 0.995,
   timeInMeshWeight: 0,
   firstMessageDeliveriesWeight: 0,
@@ -46,22 +48,24 @@ const ANNOUNCE_SCORE = createTopicScoreParams({
 })
 
 /**
- * The gossipsub options that all hosts must share, and the peer scoring. An announcement contains its author's signature, so
- * gossipsub signing is disabled: gossipsub would verify its signature on every duplicate before checking the seen cache.
+ * The gossipsub options that all hosts must share, and the peer scoring. An announcement contains its
+ * author's signature, so gossipsub signing is disabled: gossipsub would verify its signature on every
+ * duplicate before checking the seen cache.
  */
 export const ANNOUNCE_GOSSIP: Partial<GossipsubOpts> = {
-  // Scoring uses a topic as the key of a plain object, so `__proto__` would alter Object.prototype. This option filters messages
-  // and subscriptions; GRAFT, PRUNE and IHAVE are ignored unless we have joined their topic.
+  // Scoring uses a topic as the key of a plain object, so `__proto__` would alter Object.prototype. This
+  // option filters messages and subscriptions; GRAFT, PRUNE and IHAVE are ignored unless we have joined their
+  // topic.
   allowedTopics: [ANNOUNCE_TOPIC],
   globalSignaturePolicy: StrictNoSign,
   msgIdFn: ({ data }) => messageId(data),
   msgIdToStrFn: idText,
-  // Disables IDONTWANT, because if the validator skips a message (verdict `unread`), other peers must still be able to deliver
-  // the same message.
+  // Disables IDONTWANT, because if the validator skips a message (verdict `unread`), other peers must still
+  // be able to deliver the same message.
   idontwantMinDataSize: MAX_ANNOUNCEMENT_BYTES + 1,
   scoreParams: {
-    // Gossipsub permanently penalises more than 10 peers on one IP address, which is normal behind a NAT, in a classroom or in a
-    // test.
+    // Gossipsub permanently penalises more than 10 peers on one IP address, which is normal behind a NAT, in
+    // a classroom or in a test.
     IPColocationFactorWeight: 0,
     topics: { [ANNOUNCE_TOPIC]: ANNOUNCE_SCORE }
   }
@@ -97,8 +101,8 @@ export class GossipAnnounceTopic implements AnnounceTopic {
   }
 
   /**
-   * @throws RangeError if the announcement exceeds MAX_ANNOUNCEMENT_BYTES, because gossipsub would send it and the receivers
-   *   would drop this node
+   * @throws RangeError if the announcement exceeds MAX_ANNOUNCEMENT_BYTES, because gossipsub would send it
+   *   and the receivers would drop this node
    */
   async publish(announcement: Uint8Array): Promise<PeerKey[]> {
     if (announcement.length > MAX_ANNOUNCEMENT_BYTES) {
@@ -127,7 +131,8 @@ export class GossipAnnounceTopic implements AnnounceTopic {
 
     this.#pubsub.topicValidators.set(ANNOUNCE_TOPIC, async (from: PeerId, { data }: Message) => {
       const verdict = await handler(data, from.toString())
-      // Removes a skipped message from gossipsub's seen cache, which would discard other peers' deliveries of it for two minutes.
+      // Removes a skipped message from gossipsub's seen cache, which would discard other peers' deliveries of
+      // it for two minutes.
       if (verdict === 'unread') this.#pubsub.seenCache.entries.delete(idText(messageId(data)))
       return RESULTS[verdict]
     })

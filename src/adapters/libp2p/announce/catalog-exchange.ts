@@ -22,15 +22,15 @@ import { type FrameStream, isMalformed, StreamError } from '../streams.ts'
 export const CATALOG_PROTOCOL = PROTOCOL_IDS.catalog
 
 /**
- * The maximum number of catalog streams per connection and direction. It is twice the number needed to run four catalog pulls,
- * browse and push catalog heads concurrently.
+ * The maximum number of catalog streams per connection and direction. It is twice the number needed to run
+ * four catalog pulls, browse and push catalog heads concurrently.
  */
 const MAX_STREAMS = 32
 /** The timeout for the first frame of an inbound stream, in ms. */
 const REQUEST_TIMEOUT_MS = 10_000
 /**
- * The idle timeout between response frames, in ms. It is long because the responder may throttle: four pulls of large catalog
- * pages share 64 KiB/s.
+ * The idle timeout between response frames, in ms. It is long because the responder may throttle: four pulls
+ * of large catalog pages share 64 KiB/s.
  */
 const RESPONSE_TIMEOUT_MS = 60_000
 

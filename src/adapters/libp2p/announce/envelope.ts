@@ -1,5 +1,6 @@
 /**
- * Signs and verifies catalog heads and other records as libp2p signed envelopes (RFC 0002), with project-specific domains.
+ * Signs and verifies catalog heads and other records as libp2p signed envelopes (RFC 0002), with
+ * project-specific domains.
  */
 import { hash } from 'node:crypto'
 import type { PrivateKey } from '@libp2p/interface'
@@ -13,7 +14,10 @@ import { MAX_ENVELOPE_BYTES, MAX_VERSION_ENVELOPE_BYTES } from '../../../wire/li
 export const HEAD_DOMAIN = 'p2pnode-head'
 export const HEAD_PAYLOAD_TYPE: Uint8Array = new TextEncoder().encode('/p2pnode/head/1')
 
-/** The domain and payload type of an envelope. Both are signed, so one kind of record cannot be passed off as another. */
+/**
+ * The domain and payload type of an envelope. Both are signed, so one kind of record cannot be passed off as
+ * another.
+ */
 export interface EnvelopeKind {
   domain: string
   payloadType: Uint8Array
@@ -66,11 +70,14 @@ export class EnvelopeSigner implements HeadSigner {
   }
 }
 
-/** Verifies each catalog head once for all test nodes of the process. The result depends only on the envelope. */
+/**
+ * Verifies each catalog head once for all test nodes of the process. The result depends only on the envelope.
+ */
 export class SharedHeadSigner extends EnvelopeSigner {
   override open(envelope: Uint8Array): ReturnType<HeadSigner['open']> {
     const id = hash('sha256', envelope)
-    // The payload is a view of the envelope, so without a copy the cache would retain the whole network buffer.
+    // The payload is a view of the envelope, so without a copy the cache would retain the whole network
+    // buffer.
     const opened = sharedHeads.get(id) ?? openEnvelope(new Uint8Array(envelope), HEAD)
     setMostRecent(sharedHeads, id, opened, MAX_SHARED_HEADS)
     return opened
@@ -85,7 +92,8 @@ export async function openEnvelope(
   try {
     const { publicKey, payloadType, payload, ...opened } = await certify(envelope, purpose.domain)
     if (Buffer.compare(payloadType, purpose.payloadType) !== 0) return undefined
-    // Requires the canonical encoding. Otherwise any peer could create variants of another node's catalog head.
+    // Requires the canonical encoding. Otherwise any peer could create variants of another node's catalog
+    // head.
     if (Buffer.compare(opened.bytes, envelope) !== 0) return undefined
     return { signer: peerIdFromPublicKey(publicKey).toString(), payload }
   } catch {

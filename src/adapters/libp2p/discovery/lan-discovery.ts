@@ -1,8 +1,9 @@
 /**
  * Discovers nodes on the LAN by multicast DNS (RFC 6762), separately on each interface, over IPv4 and IPv6.
  *
- * Message format: libp2p specs, `discovery/mdns.md`, with a project-specific service name. libp2p's mDNS module sends only on the
- * interface with the default route, so it fails behind a VPN and on a LAN without a default route.
+ * Message format: libp2p specs, `discovery/mdns.md`, with a project-specific service name. libp2p's mDNS
+ * module sends only on the interface with the default route, so it fails behind a VPN and on a LAN without a
+ * default route.
  */
 import { createHash, randomBytes } from 'node:crypto'
 import type { RemoteInfo } from 'node:dgram'
@@ -30,7 +31,10 @@ import { MdnsSchedule } from './mdns-schedule.ts'
 
 export const MDNS_SERVICE_NAME = '_p2pnode._udp.local'
 
-/** Returns the mDNS service name. A group has its own, so that its members and other nodes do not dial each other. */
+/**
+ * Returns the mDNS service name. A group has its own, so that its members and other nodes do not dial each
+ * other.
+ */
 export function mdnsServiceName(group: string | undefined): string {
   if (group === undefined) return MDNS_SERVICE_NAME
   return `_p2p-${createHash('sha256').update(`p2pnode-group-mdns ${group}`).digest('hex').slice(0, 11)}._udp.local`
@@ -39,10 +43,13 @@ export function mdnsServiceName(group: string | undefined): string {
 const MDNS_PORT = 5353
 /** The mDNS multicast addresses (RFC 6762, section 3). */
 const MULTICAST_ADDRESS = { IPv4: '224.0.0.251', IPv6: 'ff02::fb' }
-/** The record TTL, in seconds: 75 minutes, as recommended for records that contain no host name (section 10). */
+/**
+ * The record TTL, in seconds: 75 minutes, as recommended for records that contain no host name (section 10).
+ */
 const TTL_S = 75 * 60
 /**
- * The rate limit for accepting new nodes, across all network interfaces. The burst allows a classroom to start at the same time.
+ * The rate limit for accepting new nodes, across all network interfaces. The burst allows a classroom to
+ * start at the same time.
  */
 const NEW_NODE_RATE = { burst: 100, perSecond: 1 }
 /** The interval between checks for added or removed interface addresses, in ms. */
@@ -50,7 +57,10 @@ const INTERFACE_INTERVAL_MS = 1_000
 
 export interface LanDiscoveryOptions {
   self: PeerKey
-  /** The mDNS service name. It differs per network, so that nodes of different networks do not discover each other. */
+  /**
+   * The mDNS service name. It differs per network, so that nodes of different networks do not discover each
+   * other.
+   */
   service: string
   random: Random
   /** Returns this node's listen addresses. Link-local IPv6 addresses include their zone. */
@@ -82,7 +92,10 @@ export class LanDiscovery {
   /** A random instance name, because the specification requires one that does not reveal the PeerId. */
   readonly #name: string
   readonly #links = new Map<string, Link>()
-  /** The failure message for each interface whose socket has failed, until a new socket is ready. Keyed like `#links`. */
+  /**
+   * The failure message for each interface whose socket has failed, until a new socket is ready. Keyed like
+   * `#links`.
+   */
   readonly #socketFailures = new Map<string, string>()
   readonly #newNodeBudget = new TokenBucket(NEW_NODE_RATE, performance.now())
   #ownIps = ''
@@ -111,7 +124,10 @@ export class LanDiscovery {
     )
   }
 
-  /** Queries frequently again if there is no LAN neighbour. Called when the last one leaves, and when the user looks for peers. */
+  /**
+   * Queries frequently again if there is no LAN neighbour. Called when the last one leaves, and when the user
+   * looks for peers.
+   */
   rediscover(): void {
     for (const link of this.#links.values()) {
       if (!this.#isSeeking(link)) continue
@@ -121,8 +137,9 @@ export class LanDiscovery {
   }
 
   /**
-   * Returns a warning for each LAN address that currently cannot send. Tunnels rarely carry multicast, and systems have IPv6-only
-   * interfaces for their own use, so IPv6 is reported only if nothing works and there is no IPv4 failure to report.
+   * Returns a warning for each LAN address that currently cannot send. Tunnels rarely carry multicast, and
+   * systems have IPv6-only interfaces for their own use, so IPv6 is reported only if nothing works and there
+   * is no IPv4 failure to report.
    */
   warnings(): string[] {
     const lan = [...this.#links.values()].filter(({ own }) => isLanInterface(own))
@@ -190,7 +207,8 @@ export class LanDiscovery {
       port: MDNS_PORT
     })
 
-    // If the address has just disappeared, the library would send on the default route, which may be another adapter.
+    // If the address has just disappeared, the library would send on the default route, which may be another
+    // adapter.
     socket.once('listening', () => {
       try {
         socket.setMulticastInterface(from)
@@ -201,7 +219,10 @@ export class LanDiscovery {
     return mdns
   }
 
-  /** A socket stays bound to its adapter, so it is dead if the adapter was recreated, even with the same name and address. */
+  /**
+   * A socket stays bound to its adapter, so it is dead if the adapter was recreated, even with the same name
+   * and address.
+   */
   #replaceSocket(link: Link): void {
     link.socket.destroy()
     link.own = this.#system.interfaces().find(own => keyOf(own) === keyOf(link.own)) ?? link.own
@@ -274,8 +295,8 @@ export class LanDiscovery {
     const texts = this.#options
       .addresses()
       .filter(address => isReachableOnLink(address, own))
-      // Lists this interface's addresses first, because a machine with many networks, e.g. for containers, has more than fit in a
-      // response.
+      // Lists this interface's addresses first, because a machine with many networks, e.g. for containers,
+      // has more than fit in a response.
       .sort((a, b) => Number(isOfLink(b)) - Number(isOfLink(a)))
       .map(address => `dnsaddr=${withoutZone(withoutPeerId(address))}/p2p/${this.#options.self}`)
 
@@ -339,8 +360,9 @@ function keyOf({ name, address }: InterfaceAddress): string {
 }
 
 /**
- * Returns the addresses to send from: every IPv4 address, and each interface's link-local IPv6 address, which always exists.
- * Falls back to loopback if there is no other, so that two nodes on one machine find each other offline.
+ * Returns the addresses to send from: every IPv4 address, and each interface's link-local IPv6 address, which
+ * always exists. Falls back to loopback if there is no other, so that two nodes on one machine find each
+ * other offline.
  */
 function multicastInterfaces(known: InterfaceAddress[]): InterfaceAddress[] {
   const all = known.filter(own => own.family === 'IPv4' || (isLinkLocal(own.address) && isLanInterface(own)))
@@ -361,8 +383,8 @@ function withoutZone(address: Multiaddr): string {
 }
 
 /**
- * Whether a packet belongs to the network segment of the interface `own`: it must be sent from port 5353 (section 6) by a machine
- * on that segment (section 11). Each socket receives the packets of all interfaces.
+ * Whether a packet belongs to the network segment of the interface `own`: it must be sent from port 5353
+ * (section 6) by a machine on that segment (section 11). Each socket receives the packets of all interfaces.
  */
 export function isOnLink(
   { address, port }: Pick<RemoteInfo, 'address' | 'port'>,
@@ -373,8 +395,8 @@ export function isOnLink(
 }
 
 /**
- * Parses an address announced on the interface `own`. Drops a non-public address outside that interface's subnets, so that the
- * sender cannot direct this node to other private networks.
+ * Parses an address announced on the interface `own`. Drops a non-public address outside that interface's
+ * subnets, so that the sender cannot direct this node to other private networks.
  */
 function parseDnsaddr(
   text: string,

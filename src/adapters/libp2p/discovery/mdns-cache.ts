@@ -1,12 +1,15 @@
 /**
- * Caches the nodes discovered on one network interface, for known-answer suppression and to detect new or changed records. Pure.
+ * Caches the nodes discovered on one network interface, for known-answer suppression and to detect new or
+ * changed records. Pure.
  */
 import { setMostRecent } from '../../../base/set-most-recent.ts'
 import type { TokenBucket } from '../../../base/token-bucket.ts'
 
 /** The cache size; the least recently seen node is evicted. A query lists the cached nodes. */
 const MAX_NODES = 512
-/** An unchanged record is reported again after this many ms, because the node may have become reachable again. */
+/**
+ * An unchanged record is reported again after this many ms, because the node may have become reachable again.
+ */
 const REPEAT_MS = 60_000
 /** How long a record remains valid after its goodbye packet, in ms (RFC 6762, section 10.1). */
 const GOODBYE_MS = 1_000
@@ -33,7 +36,8 @@ export class MdnsCache {
   readonly #newNodeBudget: TokenBucket
 
   /**
-   * @param newNodeBudget - the rate limit for new records, shared by all network interfaces, because any host can invent names
+   * @param newNodeBudget - the rate limit for new records, shared by all network interfaces, because any host
+   * can invent names
    */
   constructor(newNodeBudget: TokenBucket) {
     this.#newNodeBudget = newNodeBudget
@@ -61,7 +65,10 @@ export class MdnsCache {
     )
   }
 
-  /** Returns the nodes whose record has at least half of its TTL left (RFC 6762, section 7.1), with the remaining TTL in seconds. */
+  /**
+   * Returns the nodes whose record has at least half of its TTL left (RFC 6762, section 7.1), with the
+   * remaining TTL in seconds.
+   */
   knownAnswers(now: number): Array<{ name: string; ttl: number }> {
     const known: Array<{ name: string; ttl: number }> = []
     for (const [name, { at, lifeMs }] of this.#nodes) {

@@ -1,4 +1,7 @@
-/** Builds mDNS packets that fit one Ethernet frame, because many networks drop fragments (RFC 6762, section 17). Pure. */
+/**
+ * Builds mDNS packets that fit one Ethernet frame, because many networks drop fragments (RFC 6762, section
+ * 17). Pure.
+ */
 import type { QueryOutgoingPacket, ResponseOutgoingPacket } from 'multicast-dns'
 
 /** The DNS TC flag: more known answers follow in the next packet (section 18.5). */
@@ -20,7 +23,10 @@ interface Instance {
   ttl: number
 }
 
-/** Returns a query that lists the known nodes, to suppress their responses. A long list spans several packets (section 7.2). */
+/**
+ * Returns a query that lists the known nodes, to suppress their responses. A long list spans several packets
+ * (section 7.2).
+ */
 export function queryPackets(service: string, known: readonly Instance[]): QueryOutgoingPacket[] {
   let part: Instance[] = []
   const parts = [part]
@@ -44,7 +50,10 @@ export function queryPackets(service: string, known: readonly Instance[]): Query
   }))
 }
 
-/** Returns a response with the first `texts` that fit, in one TXT record, since older nodes read no more. Undefined if none fits. */
+/**
+ * Returns a response with the first `texts` that fit, in one TXT record, since older nodes read no more.
+ * Undefined if none fits.
+ */
 export function responsePacket(
   service: string,
   own: Instance,

@@ -1,4 +1,7 @@
-/** Schedules the mDNS queries and responses of one network interface, according to RFC 6762 except while it is seeking. Pure. */
+/**
+ * Schedules the mDNS queries and responses of one network interface, according to RFC 6762 except while it is
+ * seeking. Pure.
+ */
 
 import { backoffMs } from '../../../base/backoff.ts'
 import type { Random } from '../../../base/ports.ts'
@@ -10,11 +13,14 @@ const MAX_INTERVAL_MS = 60 * 60_000
 const EAGER_INTERVAL_MS = 15_000
 const SEEKING_INTERVAL_MS = 60_000
 const EAGER_PERIOD_MS = 10 * 60_000
-/** The range of the random delay for packets that many nodes may send simultaneously, in ms (RFC 6762, sections 5.2 and 6). */
+/**
+ * The range of the random delay for packets that many nodes may send simultaneously, in ms (RFC 6762,
+ * sections 5.2 and 6).
+ */
 const DELAY_MS: Range = [20, 120]
 /**
- * The range of the response delay when the querier's known-answer list continues in another packet, in ms (RFC 6762, section
- * 7.2).
+ * The range of the response delay when the querier's known-answer list continues in another packet, in ms
+ * (RFC 6762, section 7.2).
  */
 const TRUNCATED_DELAY_MS: Range = [400, 500]
 /** The minimum interval between two mDNS responses, in ms (RFC 6762, section 6). */
@@ -41,7 +47,10 @@ export class MdnsSchedule {
   #queryCount = 0
   #respondAt = Number.POSITIVE_INFINITY
   #respondedAt = Number.NEGATIVE_INFINITY
-  /** The number of queries awaiting the next response, by sender address. Nodes on one machine share an address. */
+  /**
+   * The number of queries awaiting the next response, by sender address. Nodes on one machine share an
+   * address.
+   */
   readonly #pendingQueries = new Map<string, number>()
 
   constructor(random: Random, now: number) {
@@ -74,7 +83,8 @@ export class MdnsSchedule {
   /**
    * Returns whether a query and a response are due, and marks them as sent.
    *
-   * @param isSeeking - whether nodes may be on the LAN that earlier queries have missed, e.g. because of a firewall
+   * @param isSeeking - whether nodes may be on the LAN that earlier queries have missed, e.g. because of a
+   * firewall
    */
   takeDuePackets(now: number, isSeeking = false): { asks: boolean; answers: boolean } {
     const asks = now >= this.#queryAt

@@ -1,4 +1,7 @@
-/** Group admission: both peers present their membership tickets after the encryption handshake and before the muxer starts. */
+/**
+ * Group admission: both peers present their membership tickets after the encryption handshake and before the
+ * muxer starts.
+ */
 
 import {
   type ConnectionEncrypter,
@@ -20,7 +23,10 @@ import {
 } from '../../../wire/group-message.ts'
 import { encodeFrame } from '../streams.ts'
 
-/** The prefix of each encrypter's protocol id, so that a membership ticket is never sent to a peer that does not expect one. */
+/**
+ * The prefix of each encrypter's protocol id, so that a membership ticket is never sent to a peer that does
+ * not expect one.
+ */
 export const ADMISSION_PREFIX = '/p2pnode/admission/1.0.0'
 const OTHER_NETWORK = '/p2pnode/other-network/1.0.0'
 const ADMISSION_TIMEOUT_MS = 15_000
@@ -31,8 +37,8 @@ const MAX_LENGTH_BYTES = 3
 export type EncrypterFactory<Components> = (components: Components) => ConnectionEncrypter
 
 /**
- * Returns the encrypter that is negotiated last, when a group member and a node of the open network connect. Its only purpose is
- * to give the dialer a precise error.
+ * Returns the encrypter that is negotiated last, when a group member and a node of the open network connect.
+ * Its only purpose is to give the dialer a precise error.
  */
 export function networkMismatchEncrypter(isInGroup: boolean): () => ConnectionEncrypter {
   const refuse = async (): Promise<never> => {
@@ -68,7 +74,9 @@ export class GroupAdmission {
     }
   }
 
-  /** Exchanges membership tickets. Returns `secured` unchanged, so that no wrapper remains in the data path. */
+  /**
+   * Exchanges membership tickets. Returns `secured` unchanged, so that no wrapper remains in the data path.
+   */
   async #admit<Secured extends SecuredConnection>(
     secured: Secured,
     role: 'dialer' | 'listener',
@@ -124,7 +132,10 @@ export class GroupAdmission {
     return digest === this.#membership.removalsDigest ? [] : this.#membership.removalLists
   }
 
-  /** Refuses a non-member. A removed member receives the signed removal list as the reason; an unknown peer learns nothing. */
+  /**
+   * Refuses a non-member. A removed member receives the signed removal list as the reason; an unknown peer
+   * learns nothing.
+   */
   async #enforce(frames: AdmissionFrames, verdict: MembershipVerdict): Promise<void> {
     if (verdict === 'member') return
     await frames.write({
@@ -172,7 +183,9 @@ class AdmissionFrames {
     throw new Error('it sent no proof of membership')
   }
 
-  /** Waits for the peer to disconnect, because an abort could discard the refusal before the peer has read it. */
+  /**
+   * Waits for the peer to disconnect, because an abort could discard the refusal before the peer has read it.
+   */
   async untilClosed(): Promise<void> {
     using limit = timeLimit(systemClock, REFUSAL_GRACE_MS, this.#signal)
     if (this.#connection.status !== 'open' || limit.signal.aborted) return

@@ -1,9 +1,9 @@
 /**
  * Detects a duplicate identity: another running process with this node's key.
  *
- * A peer that has several connections from one PeerId sends a notice on each of them. A node then sends a fresh nonce, which the
- * peer forwards on the other connections. A node signs any nonce but its own, so a signature can come only from another node with
- * the same identity that is running now.
+ * A peer that has several connections from one PeerId sends a notice on each of them. A node then sends a
+ * fresh nonce, which the peer forwards on the other connections. A node signs any nonce but its own, so a
+ * signature can come only from another node with the same identity that is running now.
  */
 
 import { randomBytes } from 'node:crypto'
@@ -131,7 +131,10 @@ export class DuplicateIdentityDetector extends HostService<DuplicateIdentityDete
     this.#rechecks.wake()
   }
 
-  /** Sends a duplicate identity message, and returns the unverified signature in the response, if any. Never rejects. */
+  /**
+   * Sends a duplicate identity message, and returns the unverified signature in the response, if any. Never
+   * rejects.
+   */
   async #request(
     connection: Connection,
     message: DuplicateIdentityMessage,

@@ -26,7 +26,10 @@ const GROUP: RequestProtocol<GroupMessage> = {
   encode: encodeGroupMessage,
   decode: decodeGroupMessage
 }
-/** The time that a removed member has to receive the removal list, in ms. It is served nothing in the meantime. */
+/**
+ * The time that a removed member has to receive the removal list, in ms. It is served nothing in the
+ * meantime.
+ */
 const NOTICE_MS = 1_000
 const RETRY_MS = 2_000
 
@@ -53,7 +56,8 @@ export class MemberRemovalExchange extends HostService<MemberRemovalExchangeOpti
       if (digest !== undefined) this.#digests.set(peer, digest)
       await membership.mergeRemovalLists(removals)
       if (digest !== undefined) membership.recordRemovalsDigest(peer, digest)
-      // Saves the received member removals before responding, because the sender treats the response as their confirmation.
+      // Saves the received member removals before responding, because the sender treats the response as their
+      // confirmation.
       await membership.waitForSaves()
       return { digest: membership.removalsDigest, removals: [] }
     })

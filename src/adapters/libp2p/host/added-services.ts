@@ -4,7 +4,10 @@
 import type { ServiceFactoryMap } from 'libp2p'
 import { badInputError } from '../../../node/api/errors.ts'
 
-/** libp2p keeps services and its own components under one set of names, so a service could replace the connection gater. */
+/**
+ * libp2p keeps services and its own components under one set of names, so a service could replace the
+ * connection gater.
+ */
 const RESERVED_NAMES = new Set(
   `dht identify identifyPush p2pnodeMachine ping publicIdentify publicIdentifyPush pubsub relay tolerantUnhandle upgrading
   addressManager connectionGater connectionManager connectionMonitor connectionProtector contentRouting datastore dns events logger

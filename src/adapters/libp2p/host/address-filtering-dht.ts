@@ -1,8 +1,8 @@
 /**
  * Wraps kad-dht to apply the node's address policy to DHT responses.
  *
- * By default, kad-dht adds every address in a response to the peer store, and dials it. It exposes the responding peer only
- * through its tracing hook.
+ * By default, kad-dht adds every address in a response to the peer store, and dials it. It exposes the
+ * responding peer only through its tracing hook.
  */
 
 import { AsyncLocalStorage } from 'node:async_hooks'
@@ -31,7 +31,10 @@ interface DhtMessage {
 }
 
 export interface AddressLookup {
-  /** Asks one connected peer for the addresses of another. `findPeer` would stop at the first response, from any peer. */
+  /**
+   * Asks one connected peer for the addresses of another. `findPeer` would stop at the first response, from
+   * any peer.
+   */
   requestAddresses(from: PeerKey, peer: PeerKey, signal: AbortSignal): Promise<string[]>
 }
 
@@ -48,7 +51,10 @@ interface DhtInternals {
 const SHA256_BYTES = 32
 /** The trace name of the kad-dht function that sends a request to one peer. */
 const SEND_REQUEST = 'libp2p.kadDHT.sendRequest'
-/** The trace name of the function that sends a message without awaiting a response, used for our provider records. */
+/**
+ * The trace name of the function that sends a message without awaiting a response, used for our provider
+ * records.
+ */
 const SEND_MESSAGE = 'libp2p.kadDHT.sendMessage'
 
 export function addressFilteringDht(
@@ -114,7 +120,8 @@ export function addressFilteringDht(
     }
     const metrics = Object.create(components.metrics ?? null, { traceFunction: { value: traceFunction } })
 
-    // The addresses in an incoming provider record are filtered as addresses that the provider itself reported.
+    // The addresses in an incoming provider record are filtered as addresses that the provider itself
+    // reported.
     const peerStore = withOverrides(components.peerStore, {
       merge(id, { multiaddrs, ...data }, options) {
         const info = { id, multiaddrs: multiaddrs ?? [] }
@@ -164,8 +171,8 @@ export function addressFilteringDht(
 }
 
 /**
- * Rejects unsupported requests and filters the addresses in responses. kad-dht resets the stream of a request whose handler
- * throws.
+ * Rejects unsupported requests and filters the addresses in responses. kad-dht resets the stream of a request
+ * whose handler throws.
  */
 function limitResponses(
   dht: Dht,
@@ -181,8 +188,8 @@ function limitResponses(
 }
 
 /**
- * Whether this is a kind of request that p2pnode sends. kad-dht would otherwise store any number of values, and provider keys of
- * up to 4 MiB.
+ * Whether this is a kind of request that p2pnode sends. kad-dht would otherwise store any number of values,
+ * and provider keys of up to 4 MiB.
  */
 function isServed({ type, key, providers }: DhtMessage): boolean {
   if (type === MessageType.FIND_NODE || type === MessageType.GET_PROVIDERS) return true

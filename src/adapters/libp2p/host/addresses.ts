@@ -11,16 +11,17 @@ import { brieflyCached } from '../../../node/timing/briefly-cached.ts'
 import { systemClock } from '../../../node/timing/system-clock.ts'
 import type { InterfaceAddress } from '../../os/hardware.ts'
 
-// Project-specific multiaddr suffixes, from the private range of the multicodec table. They mark the remote end of an open
-// connection, and are sent only to that peer, as its observed address.
+// Project-specific multiaddr suffixes, from the private range of the multicodec table. They mark the remote
+// end of an open connection, and are sent only to that peer, as its observed address.
 registry.addProtocol({ code: 0x304801, name: 'punched' })
 registry.addProtocol({ code: 0x304802, name: 'hyperdht' })
 const PATH_SUFFIXES = ['webrtc', 'punched', 'hyperdht']
 
 // Linux connects 0.0.0.0 and :: to this machine, too.
 const LOOPBACK = blockList(['127.0.0.0/8', '::1/128', '0.0.0.0/8', '::/128'])
-// The ranges that the IANA special-purpose address registries (RFC 6890) list as not globally reachable, plus multicast. The
-// exceptions within 192.0.0.0/24 and 2001::/23 are reserved for other protocols, so no node uses them.
+// The ranges that the IANA special-purpose address registries (RFC 6890) list as not globally reachable, plus
+// multicast. The exceptions within 192.0.0.0/24 and 2001::/23 are reserved for other protocols, so no node
+// uses them.
 const PRIVATE = blockList([
   '10.0.0.0/8',
   '100.64.0.0/10',
@@ -47,11 +48,17 @@ const PRIVATE = blockList([
   'ff00::/8'
 ])
 const LINK_LOCAL = blockList(['169.254.0.0/16', 'fe80::/10'])
-/** Carrier-grade NAT (RFC 6598). A peer in this range is another customer of the same ISP, not a machine on the LAN. */
+/**
+ * Carrier-grade NAT (RFC 6598). A peer in this range is another customer of the same ISP, not a machine on
+ * the LAN.
+ */
 const CARRIER = blockList(['100.64.0.0/10'])
 /** The MAC address reported for an interface without hardware, such as a VPN tunnel. */
 const NO_HARDWARE = '00:00:00:00:00:00'
-/** The number of leading address parts that the owner of an address cannot choose freely: a /24 for IPv4, a /48 for IPv6. */
+/**
+ * The number of leading address parts that the owner of an address cannot choose freely: a /24 for IPv4, a
+ * /48 for IPv6.
+ */
 const IPV4_GROUP_PARTS = 3
 const IPV6_GROUP_PARTS = 3
 /** How long the interface list is cached, in ms. Reading it is too slow to do for every response. */
@@ -111,8 +118,8 @@ export function isSecureWebSocket(address: Multiaddr): boolean {
 }
 
 /**
- * Whether a connection's IP address is no evidence of its peer's location. Behind a reverse proxy, for example, every peer is
- * 127.0.0.1.
+ * Whether a connection's IP address is no evidence of its peer's location. Behind a reverse proxy, for
+ * example, every peer is 127.0.0.1.
  */
 export function hidesPeerLocation(address: Multiaddr): boolean {
   return isFromRendezvous(address) || isWebSocket(address)
@@ -140,7 +147,10 @@ export function scopeOfIp(ip: string): Exclude<AddressScope, 'memory'> {
   return PRIVATE.check(ip, family) ? 'private' : 'public'
 }
 
-/** Returns the /24 prefix of an IPv4 address (`203.0.113`) or the /48 prefix of an IPv6 address (`2001:db8:1`). */
+/**
+ * Returns the /24 prefix of an IPv4 address (`203.0.113`) or the /48 prefix of an IPv6 address
+ * (`2001:db8:1`).
+ */
 export function subnetPrefixOf(ip: string): string {
   if (!ip.includes(':')) return ip.split('.').slice(0, IPV4_GROUP_PARTS).join('.')
   const [head = '', tail] = ip.toLowerCase().split('::')
@@ -155,12 +165,18 @@ export function subnetPrefixOf(ip: string): string {
 
 export type { InterfaceAddress }
 
-/** Whether an interface leads to a local network. Peers behind a tunnel are remote, whatever their address range. */
+/**
+ * Whether an interface leads to a local network. Peers behind a tunnel are remote, whatever their address
+ * range.
+ */
 export function isLanInterface({ address, internal, mac }: InterfaceAddress): boolean {
   return internal || (mac !== NO_HARDWARE && !CARRIER.check(address))
 }
 
-/** Returns the zone id that follows `%` in an IPv6 link-local address: the scope id on Windows, and the interface name elsewhere. */
+/**
+ * Returns the zone id that follows `%` in an IPv6 link-local address: the scope id on Windows, and the
+ * interface name elsewhere.
+ */
 export function zoneOf(own: InterfaceAddress): string {
   return process.platform === 'win32' ? `${own.scopeid}` : own.name
 }
@@ -174,7 +190,10 @@ export const interfaceAddresses = brieflyCached(systemClock, INTERFACES_CACHE_MS
   Object.entries(networkInterfaces()).flatMap(([name, list = []]) => list.map(i => ({ ...i, name })))
 )
 
-/** Cache of the subnets of this machine's interfaces. Building a BlockList costs more than checking a hundred addresses. */
+/**
+ * Cache of the subnets of this machine's interfaces. Building a BlockList costs more than checking a hundred
+ * addresses.
+ */
 const SUBNETS = new Map<string, BlockList>()
 const MAX_SUBNETS = 256
 
@@ -190,8 +209,8 @@ function interfacesTo(ip: string, own: readonly InterfaceAddress[]): InterfaceAd
 }
 
 /**
- * Whether `ip` belongs to this machine or to an attached LAN. A private address is not enough, because 10.x may be behind a VPN
- * or a router.
+ * Whether `ip` belongs to this machine or to an attached LAN. A private address is not enough, because 10.x
+ * may be behind a VPN or a router.
  */
 export function isOnOurLan(ip: string, own: readonly InterfaceAddress[] = interfaceAddresses()): boolean {
   return interfacesTo(ip, own).some(it => it.address === ip || isLanInterface(it))

@@ -32,8 +32,8 @@ export async function readArpTable(): Promise<ArpTable> {
 export function parseArpTable(text: string): ArpTable {
   const table: ArpTable = new Map()
   for (const [row, ip = '', mac = ''] of text.matchAll(ROW)) {
-    // Skips placeholder addresses, and entries with flags 0x0, in which Linux keeps a stale hardware address after ARP has
-    // failed.
+    // Skips placeholder addresses, and entries with flags 0x0, in which Linux keeps a stale hardware address
+    // after ARP has failed.
     if (/\s0x0\s/.test(row) || PLACEHOLDER.test(mac)) continue
     table.set(
       ip,

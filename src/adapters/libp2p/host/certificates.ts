@@ -1,15 +1,16 @@
 /**
  * Certificate checks for outgoing TLS connections.
  */
-// Node 20 lacks `getCACertificates`: a named import would fail before the program can report that Node is too old.
+// Node 20 lacks `getCACertificates`: a named import would fail before the program can report that Node is too
+// old.
 import tls, { type SecureContext } from 'node:tls'
 import { ActionableDialError } from './dial-failure.ts'
 
 let secureContext: SecureContext | undefined
 
 /**
- * Returns the TLS context. It trusts the system's store too, because a network that inspects TLS installs its certificate
- * authority there.
+ * Returns the TLS context. It trusts the system's store too, because a network that inspects TLS installs its
+ * certificate authority there.
  */
 export function clientTlsContext(): SecureContext {
   secureContext ??= tls.createSecureContext({

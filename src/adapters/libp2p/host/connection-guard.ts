@@ -1,6 +1,6 @@
 /**
- * Keeps connection capacity free for new peers. libp2p refuses all inbound connections at its limit, so an attacker could
- * otherwise lock out all other peers with idle connections.
+ * Keeps connection capacity free for new peers. libp2p refuses all inbound connections at its limit, so an
+ * attacker could otherwise lock out all other peers with idle connections.
  */
 
 import type { Connection, Libp2p } from '@libp2p/interface'
@@ -11,11 +11,13 @@ import { HostService } from '../host-service.ts'
 import { networkOfAddress } from './networks.ts'
 
 /**
- * The number of connections above which idle ones are evicted. The margin to libp2p's limit is the number of connections that one
- * IP address can open in a second.
+ * The number of connections above which idle ones are evicted. The margin to libp2p's limit is the number of
+ * connections that one IP address can open in a second.
  */
 export const CONNECTION_EVICTION_THRESHOLD = 300
-/** The maximum number of connections per peer. A simultaneous dial creates two, and a third may be relayed. */
+/**
+ * The maximum number of connections per peer. A simultaneous dial creates two, and a third may be relayed.
+ */
 export const MAX_CONNECTIONS_PER_PEER = 4
 /** The grace period in which a new connection may be idle, in ms. */
 const GRACE_PERIOD_MS = 10_000
@@ -47,8 +49,8 @@ export class ConnectionGuard extends HostService<ConnectionGuardOptions> {
     const all = host.getConnections().filter(isOpen)
     if (all.length <= maxConnections) return
     const idle = this.#evictionCandidate(all)
-    // A new connection is idle at first. It must not be evicted in favour of a remote network that keeps all its connections
-    // busy.
+    // A new connection is idle at first. It must not be evicted in favour of a remote network that keeps all
+    // its connections busy.
     const inbound = all
       .filter(({ direction }) => direction === 'inbound')
       .sort((a, b) => a.timeline.open - b.timeline.open)
@@ -60,8 +62,8 @@ export class ConnectionGuard extends HostService<ConnectionGuardOptions> {
   }
 
   /**
-   * Returns the oldest idle inbound connection of the remote network that has the most idle ones. The oldest has had the most
-   * time to be used.
+   * Returns the oldest idle inbound connection of the remote network that has the most idle ones. The oldest
+   * has had the most time to be used.
    */
   #evictionCandidate(connections: readonly Connection[]): Connection | undefined {
     const idle = connections.filter(each => each.direction === 'inbound' && !this.isInUse(each))

@@ -1,6 +1,7 @@
 /**
- * Closes dead connections, and replaces those on which a transfer has stalled. TCP doubles its retransmission timeout during an
- * outage, so after the network recovers, an old connection can stay silent for as long as the outage lasted.
+ * Closes dead connections, and replaces those on which a transfer has stalled. TCP doubles its retransmission
+ * timeout during an outage, so after the network recovers, an old connection can stay silent for as long as
+ * the outage lasted.
  */
 
 import type { Connection, Libp2p } from '@libp2p/interface'
@@ -14,7 +15,10 @@ import { socketOf } from './own-address-monitor.ts'
 import { closeIfUnresponsive } from './stale-connection-pruner.ts'
 
 const CHECK_INTERVAL_MS = 1_000
-/** The timeout of one redial, in ms. It is short because the kernel also doubles the interval between SYN retransmissions. */
+/**
+ * The timeout of one redial, in ms. It is short because the kernel also doubles the interval between SYN
+ * retransmissions.
+ */
 const REDIAL_TIMEOUT_MS = 4_000
 
 /** Opens another connection to the peer of a stalled one. */
@@ -73,7 +77,10 @@ export class ConnectionMonitor extends HostService<ConnectionMonitorOptions> {
     }
   }
 
-  /** Returns the default redial function, if any. Only the side that dialled can redial, because it knows a working address. */
+  /**
+   * Returns the default redial function, if any. Only the side that dialled can redial, because it knows a
+   * working address.
+   */
   #redialOf(stalled: Connection): Redial | undefined {
     const { direction, remoteAddr } = stalled
     const hasSocket = socketOf(stalled) !== undefined || (isWebSocket(remoteAddr) && !isCircuit(remoteAddr))
@@ -82,8 +89,8 @@ export class ConnectionMonitor extends HostService<ConnectionMonitorOptions> {
   }
 
   /**
-   * Whether a direct connection to the same peer was opened after the unanswered ping on `stalled`, which shows that the network
-   * path works.
+   * Whether a direct connection to the same peer was opened after the unanswered ping on `stalled`, which
+   * shows that the network path works.
    */
   #hasNewerConnection(stalled: Connection, { probedAt = 0 }: PacedConnection): boolean {
     return this.options.host
@@ -97,8 +104,8 @@ export class ConnectionMonitor extends HostService<ConnectionMonitorOptions> {
   }
 
   /**
-   * Also probes the peer's other connections from before the outage. An idle one never counts as stalled, yet new streams would
-   * wait on it. Nodes that discover each other often have two connections.
+   * Also probes the peer's other connections from before the outage. An idle one never counts as stalled, yet
+   * new streams would wait on it. Nodes that discover each other often have two connections.
    */
   #closeReplaced(stalled: Connection, { probedAt = 0 }: PacedConnection): void {
     this.#close(stalled, 'replaced after a stall')

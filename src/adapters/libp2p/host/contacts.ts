@@ -39,7 +39,10 @@ import {
 import { acceptReport, scopesVisibleTo, storeReportedAddresses } from './reported-addresses.ts'
 import { resolveName } from './resolve-name.ts'
 
-/** The maximum number of recently connected peers, including those of earlier runs, that `storedPeers` returns. */
+/**
+ * The maximum number of recently connected peers, including those of earlier runs, that `storedPeers`
+ * returns.
+ */
 const MAX_REMEMBERED = 100
 /** The interval at which the last-seen time of connected peers is saved, in ms. */
 const LAST_SEEN_INTERVAL_MS = 6 * 60 * 60_000
@@ -68,7 +71,10 @@ export class HostContacts extends HostService<HostContactsOptions> implements Co
   /** Cache of parsed PeerIds, because downloads look up the same few peers many times a second. */
   readonly #parsed = new Map<PeerKey, PeerId>()
   readonly #p2pnodePeers = new Set<PeerKey>()
-  /** Cache of each connection's address and path, because a node with hundreds of connections lists them all whenever one opens. */
+  /**
+   * Cache of each connection's address and path, because a node with hundreds of connections lists them all
+   * whenever one opens.
+   */
   readonly #endpoints = new WeakMap<Connection, Pick<ContactView, 'address' | 'path'>>()
   /** The public addresses of connected relays. */
   readonly #relays = new Map<PeerKey, string>()
@@ -140,7 +146,10 @@ export class HostContacts extends HostService<HostContactsOptions> implements Co
     }
   }
 
-  /** @param isConcurrent - whether other addresses of the same name are dialled too, which libp2p would try one at a time */
+  /**
+   * @param isConcurrent - whether other addresses of the same name are dialled too, which libp2p would try
+   * one at a time
+   */
   async #dialAddress(address: Multiaddr, isConcurrent: boolean, signal: AbortSignal): Promise<Connection> {
     const { host, policy } = this.options
     if (policy.isBlocked(address)) throw new Error('it is blocked; see: p2pnode blocks')
@@ -159,8 +168,8 @@ export class HostContacts extends HostService<HostContactsOptions> implements Co
     }
 
     return await host.dial(address, { signal, onProgress, force }).catch(error => {
-      // libp2p merges concurrent dials of one peer, and may fail them all without trying this address, so a merged dial is
-      // retried alone.
+      // libp2p merges concurrent dials of one peer, and may fail them all without trying this address, so a
+      // merged dial is retried alone.
       if (!hasJoined || signal.aborted) throw error
       return host.dial(address, { signal, force: true })
     })
@@ -213,8 +222,9 @@ export class HostContacts extends HostService<HostContactsOptions> implements Co
   }
 
   /**
-   * Returns up to `count` addresses of other peers, including their PeerIds, for `requester` to try. Public relays are listed
-   * first, in rotation, to spread new nodes across them. LAN addresses are sent only to a peer on the LAN.
+   * Returns up to `count` addresses of other peers, including their PeerIds, for `requester` to try. Public
+   * relays are listed first, in rotation, to spread new nodes across them. LAN addresses are sent only to a
+   * peer on the LAN.
    */
   referrals(count: number, requester: PeerKey): string[] {
     const scopes = scopesVisibleTo(this.options.host, requester)
@@ -231,8 +241,8 @@ export class HostContacts extends HostService<HostContactsOptions> implements Co
   }
 
   /**
-   * Returns the known addresses of `peer` that may be disclosed to `requester`. LAN and loopback addresses are disclosed only to
-   * a requester in the same scope.
+   * Returns the known addresses of `peer` that may be disclosed to `requester`. LAN and loopback addresses
+   * are disclosed only to a requester in the same scope.
    */
   async addressesFor(requester: PeerKey, peer: PeerKey): Promise<string[]> {
     const { host, policy } = this.options
@@ -277,8 +287,8 @@ export class HostContacts extends HostService<HostContactsOptions> implements Co
   }
 
   /**
-   * Records the connection in the peer store. A failed write is ignored, because the record is not needed while the peer is
-   * connected.
+   * Records the connection in the peer store. A failed write is ignored, because the record is not needed
+   * while the peer is connected.
    */
   #recordSeen(id: PeerId, addresses?: Multiaddr[]): void {
     const { host, policy } = this.options
@@ -303,7 +313,8 @@ export class HostContacts extends HostService<HostContactsOptions> implements Co
     // An identify result may be processed after the peer has disconnected.
     if (this.options.host.getConnections(peerId).length === 0) return
     const peer = peerId.toString()
-    // The peer's self-reported addresses are filtered too. An address that this node has dialled successfully is trusted.
+    // The peer's self-reported addresses are filtered too. An address that this node has dialled successfully
+    // is trusted.
     const reported = (detail.signedPeerRecord?.addresses ?? detail.listenAddrs).map(String)
     const isDialledAddress = connection.direction === 'outbound' && !isHolePunched(connection.remoteAddr)
     const reached = isDialledAddress ? [connection.remoteAddr] : []
@@ -313,8 +324,8 @@ export class HostContacts extends HostService<HostContactsOptions> implements Co
       ...acceptReport(this.options.host, this.options.policy, { peer, addresses: reported }, peer)
     ]
     this.#recordSeen(peerId, addresses)
-    // Accepts a relay address only at the IP that the peer connects from. Otherwise a peer could direct every new node to a third
-    // machine.
+    // Accepts a relay address only at the IP that the peer connects from. Otherwise a peer could direct every
+    // new node to a third machine.
     const relay = addresses.find(
       each => isPublicDirectAddress(each) && ipOf(each) === ipOf(connection.remoteAddr)
     )
@@ -328,8 +339,9 @@ export class HostContacts extends HostService<HostContactsOptions> implements Co
 }
 
 /**
- * Prefers a direct connection, then an outbound one, then the oldest. Two nodes that have dialled each other simultaneously would
- * otherwise both see an inbound connection, and each would wait for the other to open the search link.
+ * Prefers a direct connection, then an outbound one, then the oldest. Two nodes that have dialled each other
+ * simultaneously would otherwise both see an inbound connection, and each would wait for the other to open
+ * the search link.
  */
 function isPreferred(a: Connection, b: Connection): boolean {
   const [isRelayed, isOtherRelayed] = [isCircuit(a.remoteAddr), isCircuit(b.remoteAddr)]
@@ -338,7 +350,10 @@ function isPreferred(a: Connection, b: Connection): boolean {
   return a.direction === b.direction ? a.timeline.open < b.timeline.open : a.direction === 'outbound'
 }
 
-/** Whether an address may be sent to a peer that can reach `scopes`. An IPv6 zone is meaningful only on this machine. */
+/**
+ * Whether an address may be sent to a peer that can reach `scopes`. An IPv6 zone is meaningful only on this
+ * machine.
+ */
 function mayDisclose(address: Multiaddr, scopes: readonly AddressScope[]): boolean {
   return !hasIpv6Zone(address) && !isHolePunched(address) && scopes.includes(scopeOf(address))
 }

@@ -1,5 +1,6 @@
 /**
- * Finds the default gateway, and sorts this node's addresses so that those on the gateway's network come first.
+ * Finds the default gateway, and sorts this node's addresses so that those on the gateway's network come
+ * first.
  */
 
 import { readFile } from 'node:fs/promises'
@@ -11,7 +12,10 @@ import { type InterfaceAddress, ipOf, isInNetworkOf, scopeOf } from './addresses
 const NETSTAT_TIMEOUT_MS = 3_000
 /** Gateway and metric of a default route in /proc/net/route. */
 const LINUX_ROUTE = /^\S+\t00000000\t(?!00000000)([0-9A-F]{8})\t\w+\t\d+\t\d+\t(\d+)\t00000000/gm
-/** Gateway and metric of a default route in the output of netstat. macOS prints no metric, and lists the preferred route first. */
+/**
+ * Gateway and metric of a default route in the output of netstat. macOS prints no metric, and lists the
+ * preferred route first.
+ */
 const NETSTAT_ROUTE = /^\s*(?:default|0\.0\.0\.0\s+0\.0\.0\.0)\s+(\d+\.\d+\.\d+\.\d+)\s+(?:[\d.]+ +(\d+))?/gm
 
 /**
@@ -36,8 +40,8 @@ export function parseDefaultGateway(table: string): string | undefined {
 }
 
 /**
- * Sorts addresses for display: the network of the default gateway, then public and relayed addresses, then other private
- * ones such as bridges for virtual machines, then loopback.
+ * Sorts addresses for display: the network of the default gateway, then public and relayed addresses, then
+ * other private ones such as bridges for virtual machines, then loopback.
  */
 export function sortDefaultRouteFirst(
   addresses: readonly Multiaddr[],

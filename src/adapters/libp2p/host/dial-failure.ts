@@ -1,13 +1,16 @@
 /**
  * Translates dial errors into messages for the user who entered the address.
  *
- * Errors are matched by message, because libp2p gives all handshake failures the same error name. An unmatched message is left
- * unchanged.
+ * Errors are matched by message, because libp2p gives all handshake failures the same error name. An
+ * unmatched message is left unchanged.
  */
 import type { Multiaddr } from '@multiformats/multiaddr'
 import { scopeOfIp } from './addresses.ts'
 
-/** The advice for macOS 15 and later, where LAN traffic fails with EHOSTUNREACH if the program lacks the Local Network permission. */
+/**
+ * The advice for macOS 15 and later, where LAN traffic fails with EHOSTUNREACH if the program lacks the Local
+ * Network permission.
+ */
 export const LOCAL_NETWORK_HINT =
   'macOS may be blocking the LAN: allow the app that started p2pnode in System Settings > Privacy & Security > Local Network'
 
@@ -68,8 +71,8 @@ export function isNetworkMismatch(failure: string): boolean {
 }
 
 /**
- * Whether the error reports an unreachable LAN host. Node.js writes `connect EHOSTUNREACH IP:PORT`, with the zone after a
- * link-local IP.
+ * Whether the error reports an unreachable LAN host. Node.js writes `connect EHOSTUNREACH IP:PORT`, with the
+ * zone after a link-local IP.
  */
 function isUnreachableOnLan(text: string): boolean {
   const [, ip] = /EHOSTUNREACH ([\da-f.:]+)(?:%\S+)?:\d+/i.exec(text) ?? []

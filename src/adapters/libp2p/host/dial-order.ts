@@ -1,6 +1,7 @@
 /**
- * Orders a peer's addresses, and shortens the wait for those that may lead nowhere. libp2p tries them sequentially, so where packets
- * are dropped, a dial would otherwise time out before it reached the address that works.
+ * Orders a peer's addresses, and shortens the wait for those that may lead nowhere. libp2p tries them
+ * sequentially, so where packets are dropped, a dial would otherwise time out before it reached the address
+ * that works.
  */
 import type { Address, Transport, Upgrader } from '@libp2p/interface'
 import { circuitRelayAddressesLast, loopbackAddressLast, publicAddressesFirst } from '@libp2p/utils'
@@ -10,7 +11,10 @@ import { setMostRecent } from '../../../base/set-most-recent.ts'
 import { isPublicOrAttached, isWebSocket } from './addresses.ts'
 import { type DialPolicy, trailingPeerId } from './dial-policy.ts'
 
-/** The total connect time for the TCP addresses of a peer that also has a WebSocket address, in ms. It allows for one lost SYN. */
+/**
+ * The total connect time for the TCP addresses of a peer that also has a WebSocket address, in ms. It allows
+ * for one lost SYN.
+ */
 const HEAD_START_MS = 2_000
 /** The connect timeout per TCP address once `HEAD_START_MS` has elapsed, in ms. It is enough on a LAN. */
 const MIN_CONNECT_MS = 200
@@ -32,8 +36,9 @@ export class DialOrder {
   }
 
   /**
-   * Compares addresses in libp2p's default dial order, but with routed private addresses and then WebSockets last. It also records
-   * the start of the dial, because libp2p sorts the addresses just before it tries the first.
+   * Compares addresses in libp2p's default dial order, but with routed private addresses and then WebSockets
+   * last. It also records the start of the dial, because libp2p sorts the addresses just before it tries the
+   * first.
    */
   readonly compare = (a: Address, b: Address): -1 | 0 | 1 => {
     const [first, second] = [a.multiaddr, b.multiaddr]

@@ -44,7 +44,10 @@ export class DialPolicy {
     setMostRecent(this.#explicit, endpointOf(address), true, MAX_EXPLICIT)
   }
 
-  /** Whether the address is public, in one of this machine's subnets, or a routed private address with evidence. */
+  /**
+   * Whether the address is public, in one of this machine's subnets, or a routed private address with
+   * evidence.
+   */
   isDialable(address: Multiaddr): boolean {
     return (
       isPublicOrAttached(address, this.machine.interfaces()) ||
@@ -52,14 +55,16 @@ export class DialPolicy {
     )
   }
 
-  /** Whether the address is private, and a dial to it has succeeded or its owner has connected from its IP. */
+  /**
+   * Whether the address is private, and a dial to it has succeeded or its owner has connected from its IP.
+   */
   isProven(address: Multiaddr): boolean {
     return this.#routed.evidenceFor(endpointOf(address)) === 'proven'
   }
 
   /**
-   * Sorts routed private addresses last, and among them those that are not proven. Peers also advertise the bridges of their
-   * containers and virtual machines, which lead nowhere.
+   * Sorts routed private addresses last, and among them those that are not proven. Peers also advertise the
+   * bridges of their containers and virtual machines, which lead nowhere.
    */
   readonly compareRoutes = (a: Multiaddr, b: Multiaddr): number => this.#rankOf(a) - this.#rankOf(b)
 
@@ -73,7 +78,10 @@ export class DialPolicy {
     if (routableIpOf(address) !== undefined) this.#routed.onProven(endpointOf(address))
   }
 
-  /** Records the evidence in a report of `owner`'s addresses. @param connections - those to the peer that sent the report */
+  /**
+   * Records the evidence in a report of `owner`'s addresses.
+   * @param connections - those to the peer that sent the report
+   */
   onReported(owner: PeerKey, addresses: readonly Multiaddr[], connections: readonly Connection[]): void {
     const from = connections[0]?.remotePeer.toString()
     if (from === undefined) return
@@ -102,16 +110,16 @@ export class DialPolicy {
   }
 
   /**
-   * Whether another peer's address may be reported to `to`. A named peer gets only addresses that this node would dial, because it
-   * would report a stranger's address back, which would make that address dialable.
+   * Whether another peer's address may be reported to `to`. A named peer gets only addresses that this node
+   * would dial, because it would report a stranger's address back, which would make that address dialable.
    */
   mayForward(address: Multiaddr, to: PeerKey): boolean {
     return this.#access?.named.has(to) !== true || this.isDialable(address)
   }
 
   /**
-   * Allows relayed dials to one peer until the result is disposed. A relay has few circuits, and the DHT and neighbour discovery
-   * would otherwise use them all.
+   * Allows relayed dials to one peer until the result is disposed. A relay has few circuits, and the DHT and
+   * neighbour discovery would otherwise use them all.
    */
   allowRelay(peer: PeerKey): Disposable {
     const permit = { peer }
@@ -119,7 +127,10 @@ export class DialPolicy {
     return { [Symbol.dispose]: () => void this.#relayed.delete(permit) }
   }
 
-  /** Returns the `/dnsaddr` resolver. If a `/dnsaddr` is explicitly allowed, so are the addresses that it resolves to. */
+  /**
+   * Returns the `/dnsaddr` resolver. If a `/dnsaddr` is explicitly allowed, so are the addresses that it
+   * resolves to.
+   */
   resolver(): MultiaddrResolver {
     return {
       canResolve: address => dnsaddrResolver.canResolve(address),
@@ -131,7 +142,9 @@ export class DialPolicy {
     }
   }
 
-  /** Returns the gater that libp2p consults before a dial, and again once the remote peer is authenticated. */
+  /**
+   * Returns the gater that libp2p consults before a dial, and again once the remote peer is authenticated.
+   */
   gater(): ConnectionGater {
     const access = this.#access
     const isDenied = (id: PeerId, connection?: { remoteAddr: Multiaddr }): boolean =>
@@ -153,8 +166,8 @@ export class DialPolicy {
       },
       denyDialPeer: isUnwanted,
       denyInboundEncryptedConnection: isUnwanted,
-      // The peer at an address without a PeerId is identified only after the handshake. Only the user supplies such addresses, so
-      // a peer that the user has disconnected is allowed.
+      // The peer at an address without a PeerId is identified only after the handshake. Only the user
+      // supplies such addresses, so a peer that the user has disconnected is allowed.
       denyOutboundEncryptedConnection: isDenied,
       // WebRTC connections skip the encrypters, so they are checked after the upgrade.
       denyInboundUpgradedConnection: isRefused,
@@ -193,7 +206,10 @@ function directIpOf({ status, remoteAddr }: Connection): string | undefined {
   return isDirect ? ipOf(remoteAddr) : undefined
 }
 
-/** Strips the PeerId from an address. A relayed address keeps it, because many peers share the address of a relay. */
+/**
+ * Strips the PeerId from an address. A relayed address keeps it, because many peers share the address of a
+ * relay.
+ */
 export function endpointOf(address: Multiaddr): string {
   if (isCircuit(address)) return address.toString()
   return address.toString().replace(/\/p2p\/[^/]+$/, '')

@@ -1,6 +1,7 @@
 /**
- * Moves gossip to a peer's remaining connection when another one closes, as after the peer's power cut. Gossipsub opens one stream
- * per peer, when a connection is identified, and does not replace a stream that ends. Identifying the peer again makes it do so.
+ * Moves gossip to a peer's remaining connection when another one closes, as after the peer's power cut.
+ * Gossipsub opens one stream per peer, when a connection is identified, and does not replace a stream that
+ * ends. Identifying the peer again makes it do so.
  */
 import type { Connection } from '@libp2p/interface'
 import { directConnection } from '../connected.ts'

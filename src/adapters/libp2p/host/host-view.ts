@@ -160,7 +160,10 @@ export class Libp2pHostView extends HostService<HostViewOptions> implements Host
     ]
   }
 
-  /** @param isOver - checks whether the cause has ended. Without it, the warning reports past damage and is never removed. */
+  /**
+   * @param isOver - checks whether the cause has ended. Without it, the warning reports past damage and is
+   * never removed.
+   */
   warn(message: string, reason?: Reason, isOver?: () => boolean): void {
     this.#warnings.set(message, { message, reason, isOver })
   }
@@ -208,7 +211,10 @@ export class Libp2pHostView extends HostService<HostViewOptions> implements Host
     }))
   }
 
-  /** Whether the address is a direct connection's, in a private network that this machine reaches through a router or VPN. */
+  /**
+   * Whether the address is a direct connection's, in a private network that this machine reaches through a
+   * router or VPN.
+   */
   #isRouted(address: Multiaddr): boolean {
     if (isCircuit(address) || isHolePunched(address) || hidesPeerLocation(address)) return false
     return scopeOf(address) === 'private' && !isLocalAddress(address, this.#machine.interfaces())
@@ -227,8 +233,8 @@ export class Libp2pHostView extends HostService<HostViewOptions> implements Host
   }
 
   /**
-   * Predicts from the bootstrap and recent peer addresses whether public peers will be connected, because there are no
-   * connections yet. Host names are ignored, because they are resolved only when dialled.
+   * Predicts from the bootstrap and recent peer addresses whether public peers will be connected, because
+   * there are no connections yet. Host names are ignored, because they are resolved only when dialled.
    */
   async #expectsPublicPeers(): Promise<boolean> {
     const recent = await recentPeers(this.options.host, MAX_RECENT_PEERS)

@@ -49,34 +49,50 @@ import { webSocketTransport } from './websocket-transport.ts'
 export const DHT_PROTOCOL = PROTOCOL_IDS.kad
 
 /**
- * The yamux window: two blocks and their headers. With a smaller window, the last bytes of the second block would wait for a
- * window update.
+ * The yamux window: two blocks and their headers. With a smaller window, the last bytes of the second block
+ * would wait for a window update.
  */
 const STREAM_WINDOW_BYTES = 2 * 1025 * 1024
-/** The size of each stream's read buffer. libp2p resets a paused stream whose received data does not fit in it. */
+/**
+ * The size of each stream's read buffer. libp2p resets a paused stream whose received data does not fit in
+ * it.
+ */
 const STREAM_READ_BUFFER_BYTES = 4 * 1024 * 1024
-/** The total connection limit. Each connection takes a socket and about 100 KiB; a public node accepts 256 neighbours. */
+/**
+ * The total connection limit. Each connection takes a socket and about 100 KiB; a public node accepts 256
+ * neighbours.
+ */
 const MAX_CONNECTIONS = 360
-/** New connections allowed per second from one IP address. An entire classroom behind one NAT may start at the same time. */
+/**
+ * New connections allowed per second from one IP address. An entire classroom behind one NAT may start at the
+ * same time.
+ */
 const INBOUND_PER_SECOND_AND_IP = 50
 /**
- * The maximum number of concurrent ping streams per connection and direction. libp2p's connection monitor, the DHT and
- * diagnostics may ping the same peer. With the default of one, the second ping fails, and the monitor then closes a healthy
- * connection.
+ * The maximum number of concurrent ping streams per connection and direction. libp2p's connection monitor,
+ * the DHT and diagnostics may ping the same peer. With the default of one, the second ping fails, and the
+ * monitor then closes a healthy connection.
  */
 const PING_STREAMS = 8
 /**
- * The limit on connections that have not completed the handshake. libp2p waits 10 s for each, so one IP address can hold 10 times
- * `INBOUND_PER_SECOND_AND_IP` open without sending anything. A lower limit would let it lock out all other peers.
+ * The limit on connections that have not completed the handshake. libp2p waits 10 s for each, so one IP
+ * address can hold 10 times `INBOUND_PER_SECOND_AND_IP` open without sending anything. A lower limit would
+ * let it lock out all other peers.
  */
 const MAX_PENDING_CONNECTIONS = 12 * INBOUND_PER_SECOND_AND_IP
-/** How long a peer's addresses are retained without contact, in ms, so that a node can rejoin after weeks offline. */
+/**
+ * How long a peer's addresses are retained without contact, in ms, so that a node can rejoin after weeks
+ * offline.
+ */
 const PEER_AGE_MS = 28 * 24 * 60 * 60_000
-/** The size limit of a gossipsub RPC, which may contain several announcements. A longer RPC resets the peer's stream. */
+/**
+ * The size limit of a gossipsub RPC, which may contain several announcements. A longer RPC resets the peer's
+ * stream.
+ */
 const MAX_GOSSIP_RPC_BYTES = 16 * MAX_ANNOUNCEMENT_BYTES
 /**
- * kad-dht republishes provider records a day before they expire. Republishing one record queries about twenty peers, so only one
- * is republished at a time.
+ * kad-dht republishes provider records a day before they expire. Republishing one record queries about twenty
+ * peers, so only one is republished at a time.
  */
 const REPROVIDE = { concurrency: 1 }
 
@@ -129,8 +145,8 @@ export interface HostOptions {
   /** Subnets of the reverse proxies in front of a WebSocket listener. */
   trustedProxies?: readonly string[] | undefined
   /**
-   * Whether to fail if an address in `listen` is unavailable, instead of choosing another port or continuing with the other
-   * addresses.
+   * Whether to fail if an address in `listen` is unavailable, instead of choosing another port or continuing
+   * with the other addresses.
    */
   strictListen: boolean
   /** The addresses that the node listened on before a restart. */
@@ -159,8 +175,9 @@ export interface HostOptions {
 /**
  * Creates a host without starting it.
  *
- * TLS is preferred to noise, because with 1 MiB writes it transfers more bytes per CPU second. `passthroughMapper` keeps private
- * addresses in the DHT, which a LAN depends on; the code that sends addresses decides which peers receive them.
+ * TLS is preferred to noise, because with 1 MiB writes it transfers more bytes per CPU second.
+ * `passthroughMapper` keeps private addresses in the DHT, which a LAN depends on; the code that sends
+ * addresses decides which peers receive them.
  */
 export async function createHost(options: HostOptions): Promise<Host> {
   const isMemoryAddress = (address: string): boolean => address.startsWith('/memory/')
@@ -215,8 +232,8 @@ export async function createHost(options: HostOptions): Promise<Host> {
           ]),
       ...(options.reach === undefined || onlyInMemory ? [] : [options.reach.transport])
     ],
-    // In-process connections cannot be intercepted, and with a hundred nodes in one process TLS would take more than half of the
-    // CPU time.
+    // In-process connections cannot be intercepted, and with a hundred nodes in one process TLS would take
+    // more than half of the CPU time.
     connectionEncrypters: [
       ...(onlyInMemory ? [guarded(plaintext())] : []),
       guarded(options.tls ?? tls()),
@@ -231,8 +248,8 @@ export async function createHost(options: HostOptions): Promise<Host> {
       maxConnections: MAX_CONNECTIONS,
       addressSorter: dialOrder.compare,
       resolvers: { dnsaddr: options.policy.resolver() },
-      // The DHT tags its closest peers as keep-alive, and libp2p would redial them immediately, regardless of which side
-      // disconnected and why. The supervisor decides which peers to redial.
+      // The DHT tags its closest peers as keep-alive, and libp2p would redial them immediately, regardless of
+      // which side disconnected and why. The supervisor decides which peers to redial.
       maxParallelReconnects: 0,
       inboundConnectionThreshold: inMemory ? Number.POSITIVE_INFINITY : INBOUND_PER_SECOND_AND_IP,
       maxIncomingPendingConnections: inMemory ? 10_000 : MAX_PENDING_CONNECTIONS
@@ -323,8 +340,8 @@ function muxer(): ReturnType<typeof withPacing> {
 }
 
 /**
- * Returns the host's TCP listen addresses, one per IP address of a permitted adapter and without the PeerId. Link-local IPv6 addresses include
- * their zone.
+ * Returns the host's TCP listen addresses, one per IP address of a permitted adapter and without the PeerId.
+ * Link-local IPv6 addresses include their zone.
  */
 export function listenAddresses(host: Host): Multiaddr[] {
   const { addressManager, p2pnodeMachine: machine } = host.services

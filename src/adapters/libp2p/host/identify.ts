@@ -1,6 +1,6 @@
 /**
- * The identify protocol sends all of this node's addresses to every peer. WebSocket peers are therefore served by a second pair
- * of identify services, which see only the public addresses.
+ * The identify protocol sends all of this node's addresses to every peer. WebSocket peers are therefore
+ * served by a second pair of identify services, which see only the public addresses.
  */
 import { type IdentifyPushComponents as Components, identify, identifyPush } from '@libp2p/identify'
 import type { StreamHandler } from '@libp2p/interface'
@@ -9,8 +9,8 @@ import { isWebSocket, scopeOf } from './addresses.ts'
 
 export function identifyServices(): Record<string, (components: Components) => unknown> {
   /**
-   * The handlers of the identify services that disclose only public addresses, by protocol. They are dispatched here because
-   * libp2p allows one handler per protocol.
+   * The handlers of the identify services that disclose only public addresses, by protocol. They are
+   * dispatched here because libp2p allows one handler per protocol.
    */
   const publicHandlers = new Map<string, StreamHandler>()
   const full = (components: Components): Components =>

@@ -13,8 +13,8 @@ import { NodeError } from '../../../node/api/errors.ts'
 import { writeAtomically } from '../../os/atomic-write.ts'
 
 /**
- * A marker that precedes the key in a group member's identity file. It keeps the node out of the open network if `group.json` is
- * lost.
+ * A marker that precedes the key in a group member's identity file. It keeps the node out of the open network
+ * if `group.json` is lost.
  */
 const GROUP_MARK = Buffer.from('\x07p2pnode data folder format 4: this node is in a group\n')
 
@@ -22,7 +22,8 @@ const GROUP_MARK = Buffer.from('\x07p2pnode data folder format 4: this node is i
  * Reads the Ed25519 key from `path`, or generates it (mode 0600) if the file does not exist.
  *
  * @param seed - makes a new key predictable, for test networks
- * @throws NodeError `disk` if the file is unreadable or damaged, because a new key would change the node's identity
+ * @throws NodeError `disk` if the file is unreadable or damaged, because a new key would change the node's
+ * identity
  */
 export async function loadIdentity(path: string, seed?: Uint8Array): Promise<PrivateKey> {
   let bytes: Uint8Array
@@ -63,8 +64,8 @@ function withoutMark(bytes: Uint8Array): Uint8Array {
 }
 
 /**
- * Verifies that the public and private keys match. The PeerId is derived from the public key, so peers would reject a mismatched
- * pair.
+ * Verifies that the public and private keys match. The PeerId is derived from the public key, so peers would
+ * reject a mismatched pair.
  */
 async function verifyKeyPair(key: PrivateKey): Promise<PrivateKey> {
   const message = new TextEncoder().encode('p2pnode')
@@ -78,7 +79,9 @@ async function makeIdentity(path: string, seed: Uint8Array | undefined): Promise
   return key
 }
 
-/** Writes the key atomically and durably, so that a power failure leaves either the complete key or no file. */
+/**
+ * Writes the key atomically and durably, so that a power failure leaves either the complete key or no file.
+ */
 async function writeIdentity(path: string, bytes: Uint8Array): Promise<void> {
   try {
     await writeAtomically(path, bytes, { durable: true })

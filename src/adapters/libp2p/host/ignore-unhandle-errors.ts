@@ -5,8 +5,9 @@ import type { ComponentLogger } from '@libp2p/interface'
 import type { Registrar } from '@libp2p/interface-internal'
 
 /**
- * Makes `registrar.unhandle` ignore errors. The registrar removes a handler, and then records that in the peer store. If that
- * write failed, the service that is stopping would skip the rest of its shutdown and leave its timers running.
+ * Makes `registrar.unhandle` ignore errors. The registrar removes a handler, and then records that in the
+ * peer store. If that write failed, the service that is stopping would skip the rest of its shutdown and
+ * leave its timers running.
  */
 export function ignoreUnhandleErrors({
   registrar,

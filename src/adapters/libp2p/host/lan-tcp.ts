@@ -1,6 +1,7 @@
 /**
- * Extends libp2p's TCP transport with two features: link-local addresses, which are the only ones on a network without DHCP, such
- * as a cable between two machines; and a fallback port for when the usual one is in use.
+ * Extends libp2p's TCP transport with two features: link-local addresses, which are the only ones on a
+ * network without DHCP, such as a cable between two machines; and a fallback port for when the usual one is
+ * in use.
  */
 import { isIPv4, Server, type Socket } from 'node:net'
 import type { Listener, Upgrader } from '@libp2p/interface'
@@ -20,7 +21,10 @@ const NO_IPV6 = ['EAFNOSUPPORT', 'EADDRNOTAVAIL']
 export interface LanTcpOptions {
   /** Whether to fall back to any free port if the requested one is in use. */
   anyPort?: boolean
-  /** The listen addresses of the node's previous run, which peers will redial. A request for port 0 tries their port first. */
+  /**
+   * The listen addresses of the node's previous run, which peers will redial. A request for port 0 tries
+   * their port first.
+   */
   earlier?: readonly string[] | undefined
   /** Called for each address that cannot be bound. */
   onListenError?: ((address: Multiaddr, error: Error) => void) | undefined
@@ -31,8 +35,8 @@ export function lanTcp(options: LanTcpOptions = {}): ReturnType<typeof tcp> {
   return components => {
     const transport = make(components)
     const dial = transport.dial.bind(transport)
-    // libp2p drops the IPv6 zone of an address, so the host and zone are supplied as an extra dial option, which overrides
-    // libp2p's own in `net.connect`.
+    // libp2p drops the IPv6 zone of an address, so the host and zone are supplied as an extra dial option,
+    // which overrides libp2p's own in `net.connect`.
     transport.dial = (address, given) => {
       const host = zonedHost(address)
       const zoned = host === undefined ? given : { ...given, host }
@@ -63,8 +67,8 @@ export function lanTcp(options: LanTcpOptions = {}): ReturnType<typeof tcp> {
 }
 
 /**
- * Wraps the upgrader to replace the host name in a dialled address with the resolved IP address, which determines what may be
- * disclosed to the peer.
+ * Wraps the upgrader to replace the host name in a dialled address with the resolved IP address, which
+ * determines what may be disclosed to the peer.
  */
 function withResolvedAddress(upgrader: Upgrader): Upgrader {
   const upgradeOutbound: Upgrader['upgradeOutbound'] = (connection, options) => {
@@ -89,9 +93,9 @@ function zonedHost(address: Multiaddr): string | undefined {
 type Listen = Listener['listen']
 
 /**
- * Returns a function that listens on the requested port, or else on any free port. Checking the port first would race with other
- * nodes that start concurrently. Listeners bind one at a time, and later ones try the first one's port, so that a single firewall
- * rule covers them.
+ * Returns a function that listens on the requested port, or else on any free port. Checking the port first
+ * would race with other nodes that start concurrently. Listeners bind one at a time, and later ones try the
+ * first one's port, so that a single firewall rule covers them.
  */
 function createPortFallback(): (listener: Listener, listen: Listen, address: Multiaddr) => Promise<void> {
   let queue: Promise<unknown> = Promise.resolve()
@@ -140,19 +144,21 @@ function withPort(address: Multiaddr, port: string): Multiaddr {
 }
 
 /**
- * Makes a listener accept connections from link-local addresses, and list this machine's own link-local addresses. The IPv6 ones
- * include their zone, which is for local use only.
+ * Makes a listener accept connections from link-local addresses, and list this machine's own link-local
+ * addresses. The IPv6 ones include their zone, which is for local use only.
  */
 function enableLinkLocal(listener: Listener, server: Server): void {
   // Node.js appends the IPv6 zone to the remote address, and libp2p then rejects the address as invalid.
   server.prependListener('connection', (socket: Socket) => {
     const [ip, zone] = socket.remoteAddress?.split('%') ?? []
-    // Connections through a tunnel stay rejected, because without the zone they would appear to come from the LAN.
+    // Connections through a tunnel stay rejected, because without the zone they would appear to come from the
+    // LAN.
     if (zone !== undefined && interfaceAddresses().some(own => zoneOf(own) === zone && isLanInterface(own)))
       Object.defineProperty(socket, 'remoteAddress', { value: ip })
   })
   const getAddrs = listener.getAddrs.bind(listener)
-  // Caches the result: libp2p queries the system's interfaces on every call, and calls this several times for each peer.
+  // Caches the result: libp2p queries the system's interfaces on every call, and calls this several times for
+  // each peer.
   let last: { interfaces: InterfaceAddress[]; port: number; addresses: Multiaddr[] } | undefined
   listener.getAddrs = () => {
     const address = server.address()

@@ -1,5 +1,6 @@
 /**
- * The network hardware that a node uses: this computer's, or that of a test network, and possibly only some of its adapters.
+ * The network hardware that a node uses: this computer's, or that of a test network, and possibly only some
+ * of its adapters.
  */
 import { createSocket } from 'node:dgram'
 import { Socket } from 'node:net'
@@ -49,7 +50,10 @@ export class Machine {
     )
   }
 
-  /** Whether the address names an IP that no adapter has at present. Loopback and wildcard addresses always exist. */
+  /**
+   * Whether the address names an IP that no adapter has at present. Loopback and wildcard addresses always
+   * exist.
+   */
   lacks(address: Multiaddr): boolean {
     const ip = ipOf(address)
     if (ip === undefined || this.hardware.interfaces().some(own => own.address === ip)) return false
@@ -67,7 +71,10 @@ export class Machine {
     return isInNetworkOf(ip, excluded) && !isInNetworkOf(ip, this.interfaces())
   }
 
-  /** Whether a direct connection uses an excluded adapter. An unknown local address may be such an adapter's new one. */
+  /**
+   * Whether a direct connection uses an excluded adapter. An unknown local address may be such an adapter's
+   * new one.
+   */
   refuses(connection: MultiaddrConnection): boolean {
     if (this.chosen.length === 0) return false
 
@@ -98,7 +105,10 @@ export class Machine {
   }
 }
 
-/** Returns the local address of a connection that has a socket of its own, or that states the address as `localIp`. */
+/**
+ * Returns the local address of a connection that has a socket of its own, or that states the address as
+ * `localIp`.
+ */
 export function localIpOf(connection: MultiaddrConnection): string | undefined {
   const { socket, localIp } = connection as { socket?: unknown; localIp?: string | undefined }
   const address = socket instanceof Socket ? socket.localAddress : localIp

@@ -3,8 +3,8 @@ import type { Multiaddr } from '@multiformats/multiaddr'
 import { ipOf, subnetPrefixOf } from './addresses.ts'
 
 /**
- * Returns the key for per-network limits, which a peer cannot cheaply vary: its IPv4 address or its IPv6 /48. Empty for relayed
- * and in-memory addresses.
+ * Returns the key for per-network limits, which a peer cannot cheaply vary: its IPv4 address or its IPv6 /48.
+ * Empty for relayed and in-memory addresses.
  */
 export function networkOfAddress(address: Multiaddr): string {
   const ip = ipOf(address)

@@ -1,8 +1,10 @@
 /**
- * Tracks this machine's IP addresses, which change with Wi-Fi, cables, DHCP leases and VPNs while a node runs.
+ * Tracks this machine's IP addresses, which change with Wi-Fi, cables, DHCP leases and VPNs while a node
+ * runs.
  *
- * A TCP connection is not notified when its local address is removed, and retransmits for half a minute or more before it fails.
- * This service therefore aborts such connections, and announces the new addresses to peers.
+ * A TCP connection is not notified when its local address is removed, and retransmits for half a minute or
+ * more before it fails. This service therefore aborts such connections, and announces the new addresses to
+ * peers.
  */
 
 import { Socket } from 'node:net'
@@ -81,7 +83,10 @@ export class OwnAddressMonitor extends HostService<OwnAddressMonitorOptions> {
   }
 }
 
-/** Announces this node's addresses by updating its own peer store record, which makes libp2p push them to peers. */
+/**
+ * Announces this node's addresses by updating its own peer store record, which makes libp2p push them to
+ * peers.
+ */
 export async function announceAddresses(host: Host): Promise<void> {
   await host.peerStore.patch(host.peerId, { multiaddrs: host.getMultiaddrs().map(withoutPeerId) })
 }

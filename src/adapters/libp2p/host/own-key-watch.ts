@@ -1,8 +1,8 @@
 /**
  * Detects a duplicate identity without a third node: a dial whose handshake proves this node's own key.
  *
- * A forwarded port or a hostile proxy can lead a dial back to this node. The handshake therefore counts only if this host was
- * answering no handshake meanwhile, and so cannot have been its other end.
+ * A forwarded port or a hostile proxy can lead a dial back to this node. The handshake therefore counts only
+ * if this host was answering no handshake meanwhile, and so cannot have been its other end.
  */
 import type {
   ConnectionEncrypter,

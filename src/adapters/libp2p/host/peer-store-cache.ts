@@ -1,6 +1,6 @@
 /**
- * Caches the most recently read records of the peer store. Every DHT response and source list reads about twenty, and each
- * uncached read takes a lock, an event-loop tick and a parse of the record.
+ * Caches the most recently read records of the peer store. Every DHT response and source list reads about
+ * twenty, and each uncached read takes a lock, an event-loop tick and a parse of the record.
  */
 import type { Peer, PeerId, PeerStore } from '@libp2p/interface'
 import { abortable } from '../../../base/abort.ts'
@@ -15,7 +15,8 @@ export function cacheReads(store: PeerStore): void {
   store.get = async (id, options) => {
     options?.signal?.throwIfAborted()
     const key = id.toString()
-    // Concurrent callers share one read of the peer's record, so that read must not use any one caller's abort signal.
+    // Concurrent callers share one read of the peer's record, so that read must not use any one caller's
+    // abort signal.
     const record = records.get(key) ?? get(id)
     setMostRecent(records, key, record, MAX_RECORDS)
     try {
@@ -28,8 +29,8 @@ export function cacheReads(store: PeerStore): void {
   const invalidating =
     <Rest extends unknown[], Result>(write: (id: PeerId, ...rest: Rest) => Promise<Result>) =>
     (id: PeerId, ...rest: Rest): Promise<Result> => {
-      // Drops the cached peer record before the write, so that new reads wait for the write. Drops it again afterwards, because
-      // `delete` does not block readers, which may cache the old record.
+      // Drops the cached peer record before the write, so that new reads wait for the write. Drops it again
+      // afterwards, because `delete` does not block readers, which may cache the old record.
       const invalidate = (): boolean => records.delete(id.toString())
       invalidate()
       return write.call(store, id, ...rest).finally(invalidate)

@@ -1,7 +1,7 @@
 /**
- * Skips two kinds of merges into the peer store. libp2p would write the time of every failed dial. It also merges the addresses
- * of every peer in a DHT response: known addresses cause no write, but each merge takes a lock and a read, and evicts the record
- * from the read cache (see `cacheReads`).
+ * Skips two kinds of merges into the peer store. libp2p would write the time of every failed dial. It also
+ * merges the addresses of every peer in a DHT response: known addresses cause no write, but each merge takes
+ * a lock and a read, and evicts the record from the read cache (see `cacheReads`).
  */
 import type { Peer, PeerData, PeerStore } from '@libp2p/interface'
 import type { Multiaddr } from '@multiformats/multiaddr'
@@ -13,7 +13,8 @@ const DIAL_FAILURE_KEY = 'last-dial-failure'
 export function skipRedundantWrites(store: PeerStore): void {
   const merge = store.merge.bind(store)
   store.merge = async (id, data, options) => {
-    // A failed dial must not add an unknown peer to the store. For such a peer `get` throws, and libp2p logs the error.
+    // A failed dial must not add an unknown peer to the store. For such a peer `get` throws, and libp2p logs
+    // the error.
     if (hasOnlyKey(data, 'metadata') && hasOnlyKey(data.metadata, DIAL_FAILURE_KEY))
       return await store.get(id, options)
     if (hasOnlyKey(data, 'multiaddrs')) {

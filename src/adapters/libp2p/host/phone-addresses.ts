@@ -1,14 +1,21 @@
 /** Chooses the addresses at which a phone may reach this computer. Pure. */
 import { type InterfaceAddress, ipOf, isLanInterface, parseAddress } from './addresses.ts'
 
-/** The usual names of adapters for VPNs, virtual machines and containers. They have hardware addresses, as physical ones do. */
+/**
+ * The usual names of adapters for VPNs, virtual machines and containers. They have hardware addresses, as
+ * physical ones do.
+ */
 const VIRTUAL_NAME =
   /^(tap|tun|zt|ham\d|feth|docker|br-|virbr|veth|lx[cd]|podman|cni|bridge1\d\d)|vpn|virtual|vmnet|vbox|zerotier|hamachi/i
-/** The hardware address prefixes of the TAP and Cisco adapters on Windows, where they are named like physical ones. */
+/**
+ * The hardware address prefixes of the TAP and Cisco adapters on Windows, where they are named like physical
+ * ones.
+ */
 const VIRTUAL_MAC = /^(00:ff|00:05:9a):/i
 
 /**
- * Returns the IPv4 LAN addresses that the node listens on, with those of physical adapters first, or else the loopback address.
+ * Returns the IPv4 LAN addresses that the node listens on, with those of physical adapters first, or else the
+ * loopback address.
  *
  * @param listening - the node's multiaddrs, in order of preference
  * @param permitted - the addresses of the permitted adapters

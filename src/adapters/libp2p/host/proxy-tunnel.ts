@@ -1,6 +1,6 @@
 /**
- * Opens tunnels through the HTTP proxy in `HTTPS_PROXY` or `ALL_PROXY` (RFC 9110, 9.3.6). Errors never contain the proxy
- * credentials.
+ * Opens tunnels through the HTTP proxy in `HTTPS_PROXY` or `ALL_PROXY` (RFC 9110, 9.3.6). Errors never
+ * contain the proxy credentials.
  */
 import { once } from 'node:events'
 import { request as httpRequest, type IncomingMessage } from 'node:http'
@@ -24,7 +24,10 @@ export function authorityOf({ host, port }: TunnelEndpoint): string {
   return `${host.includes(':') ? `[${host}]` : host}:${port}`
 }
 
-/** Returns the proxy variable that applies, and its value. A SOCKS proxy in `ALL_PROXY` is meant for other programs, and is ignored. */
+/**
+ * Returns the proxy variable that applies, and its value. A SOCKS proxy in `ALL_PROXY` is meant for other
+ * programs, and is ignored.
+ */
 function proxySetting(env: NodeJS.ProcessEnv): { variable: string; named: string | undefined } {
   const https = (env.https_proxy || env.HTTPS_PROXY)?.trim()
   const all = (env.all_proxy || env.ALL_PROXY)?.trim()
@@ -34,7 +37,8 @@ function proxySetting(env: NodeJS.ProcessEnv): { variable: string; named: string
 }
 
 /**
- * Returns the proxy for an endpoint, or undefined for a direct connection. Interprets the environment variables as curl does.
+ * Returns the proxy for an endpoint, or undefined for a direct connection. Interprets the environment
+ * variables as curl does.
  *
  * @throws ActionableDialError
  */

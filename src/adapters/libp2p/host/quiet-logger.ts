@@ -1,6 +1,6 @@
 /**
- * A no-op logger for the host. libp2p's default creates three loggers for every stream and connection, even when they print
- * nothing.
+ * A no-op logger for the host. libp2p's default creates three loggers for every stream and connection, even
+ * when they print nothing.
  */
 import type { ComponentLogger, Logger } from '@libp2p/interface'
 

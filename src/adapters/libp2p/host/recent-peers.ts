@@ -1,8 +1,9 @@
 /**
- * Records when each peer was last connected, which of its private addresses have worked, and whether it was a neighbour.
+ * Records when each peer was last connected, which of its private addresses have worked, and whether it was a
+ * neighbour.
  *
- * libp2p stores when it first learned an address, and expires the address some weeks later even if it is still in use. The peer's
- * record is therefore rewritten on every connection.
+ * libp2p stores when it first learned an address, and expires the address some weeks later even if it is
+ * still in use. The peer's record is therefore rewritten on every connection.
  */
 import type { Libp2p, Peer, PeerId } from '@libp2p/interface'
 import type { Multiaddr } from '@multiformats/multiaddr'
@@ -19,7 +20,10 @@ const LAST_DIAL_KEY = 'last-dial-success'
 const PROVEN_KEY = 'p2pnode-proven'
 /** The peer metadata key for the `NeighbourRole` of a current or lost neighbour. */
 const NEIGHBOUR_KEY = 'p2pnode-neighbour'
-/** The maximum number of stored peers. libp2p reads and decodes all of them regardless of a query's limit, at about 0.15 ms each. */
+/**
+ * The maximum number of stored peers. libp2p reads and decodes all of them regardless of a query's limit, at
+ * about 0.15 ms each.
+ */
 const MAX_STORED = 2_000
 
 /** @param update - the peer's addresses, and the proven ones among them; defaults to what is stored */
@@ -62,8 +66,8 @@ export async function recentPeers(host: Store, count: number): Promise<Peer[]> {
 }
 
 /**
- * Trims the peer store to `limit` peers, and returns them. Peers that never connected are deleted first, then the least recently
- * connected.
+ * Trims the peer store to `limit` peers, and returns them. Peers that never connected are deleted first, then
+ * the least recently connected.
  */
 export async function trimPeerStore(host: Store, limit = MAX_STORED): Promise<Peer[]> {
   const peers = await latestFirst(host)

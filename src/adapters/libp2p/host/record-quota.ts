@@ -1,23 +1,30 @@
 /**
- * Bounds the provider records that the DHT stores for other peers. kad-dht keeps any number of them for two days.
+ * Bounds the provider records that the DHT stores for other peers. kad-dht keeps any number of them for two
+ * days.
  */
 import { type Datastore, Key } from 'interface-datastore'
 import type { PeerKey } from '../../../base/ports.ts'
 import { withOverrides } from '../../../base/with-overrides.ts'
 
-/** The datastore prefix of kad-dht's provider records. The rest of a key is the hash in base32, then the PeerId. */
+/**
+ * The datastore prefix of kad-dht's provider records. The rest of a key is the hash in base32, then the
+ * PeerId.
+ */
 export const PROVIDER_KEY_PREFIX = '/dht/provider'
 /**
- * The record limit, about 7 MB of keys. A node publishes up to 500 records to 20 servers each, so a server stores at most about
- * 10,000 on average.
+ * The record limit, about 7 MB of keys. A node publishes up to 500 records to 20 servers each, so a server
+ * stores at most about 10,000 on average.
  */
 export const MAX_PROVIDER_RECORDS = 50_000
-/** The network key for provider records that were stored before this node started, or are from a peer that has disconnected. */
+/**
+ * The network key for provider records that were stored before this node started, or are from a peer that has
+ * disconnected.
+ */
 export const UNKNOWN_NETWORK = ''
 
 /**
- * A shared quota of provider records. Any remote IP network may use the free capacity; at the limit, the network with the most
- * records loses its oldest. Pure.
+ * A shared quota of provider records. Any remote IP network may use the free capacity; at the limit, the
+ * network with the most records loses its oldest. Pure.
  */
 export class RecordQuota {
   readonly #max: number
@@ -52,7 +59,10 @@ export class RecordQuota {
     if (records?.size === 0) this.#byNetwork.delete(network)
   }
 
-  /** Returns the oldest record of the network with the most records. In a tie, the new record's network is chosen. */
+  /**
+   * Returns the oldest record of the network with the most records. In a tie, the new record's network is
+   * chosen.
+   */
   #oldestOfLargest(newRecordNetwork: string): string | undefined {
     let largest = this.#byNetwork.get(newRecordNetwork)
     for (const records of this.#byNetwork.values()) if (records.size > (largest?.size ?? 0)) largest = records
@@ -67,7 +77,9 @@ export interface RecordQuotaOptions {
   networkOf(provider: PeerKey): string
 }
 
-/** Wraps the datastore for kad-dht, which writes provider records with `put` and expires them with `delete`. */
+/**
+ * Wraps the datastore for kad-dht, which writes provider records with `put` and expires them with `delete`.
+ */
 export function withRecordQuota(store: Datastore, { self, max, networkOf }: RecordQuotaOptions): Datastore {
   const quota = new RecordQuota(max)
   const isCounted = (key: Key): boolean =>
@@ -90,8 +102,8 @@ export function withRecordQuota(store: Datastore, { self, max, networkOf }: Reco
         throw error
       })
       await counted
-      // The provider record is counted after it is written. Otherwise its eviction could precede the write, and leave it stored
-      // but uncounted.
+      // The provider record is counted after it is written. Otherwise its eviction could precede the write,
+      // and leave it stored but uncounted.
       await store.put(key, value, options)
       await count(key, network)
       return key

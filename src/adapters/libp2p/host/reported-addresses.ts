@@ -1,8 +1,8 @@
 /**
  * Decides which of the addresses that one peer reports for another are stored and dialled.
  *
- * Every third-party address must pass `acceptedAddresses` before it is stored or dialled. Addresses that the user enters are
- * trusted, and skip this check.
+ * Every third-party address must pass `acceptedAddresses` before it is stored or dialled. Addresses that the
+ * user enters are trusted, and skip this check.
  */
 
 import type { AbortOptions, Libp2p } from '@libp2p/interface'
@@ -25,7 +25,10 @@ import { type DialPolicy, trailingPeerId } from './dial-policy.ts'
 
 /** The maximum number of reported addresses considered per peer. Equal to the limit of an mDNS response. */
 const MAX_REPORTED = 16
-/** Once a peer has this many stored addresses, no reported ones are added. The peer supplies its own when it connects. */
+/**
+ * Once a peer has this many stored addresses, no reported ones are added. The peer supplies its own when it
+ * connects.
+ */
 const MAX_STORED = 32
 
 /** A peer and its addresses, as reported by another node. */
@@ -37,15 +40,19 @@ export interface ReportedPeer {
 type Connected = Pick<Libp2p, 'getConnections'>
 
 /**
- * Returns the reported addresses whose scope this node would also disclose to `from`. LAN addresses are accepted only from a peer
- * on the LAN, because a remote peer could otherwise direct this node to any local machine.
+ * Returns the reported addresses whose scope this node would also disclose to `from`. LAN addresses are
+ * accepted only from a peer on the LAN, because a remote peer could otherwise direct this node to any local
+ * machine.
  */
 export function acceptedAddresses(host: Connected, reported: ReportedPeer, from: PeerKey): Multiaddr[] {
   // An IPv6 zone names an interface of the reporting peer.
   return addressesInScopes(reported, scopesVisibleTo(host, from)).filter(address => !hasIpv6Zone(address))
 }
 
-/** Like `acceptedAddresses`, for a report that has just arrived from `from`. It may make routed addresses dialable. */
+/**
+ * Like `acceptedAddresses`, for a report that has just arrived from `from`. It may make routed addresses
+ * dialable.
+ */
 export function acceptReport(
   host: Connected,
   policy: DialPolicy,
@@ -85,8 +92,8 @@ export async function storeReportedAddresses(
 }
 
 /**
- * Returns the address scopes visible to `peer`. Private addresses are visible only to peers that connect from a private or
- * loopback address, and loopback addresses only to peers on this machine.
+ * Returns the address scopes visible to `peer`. Private addresses are visible only to peers that connect from
+ * a private or loopback address, and loopback addresses only to peers on this machine.
  */
 export function scopesVisibleTo(host: Connected, peer: PeerKey): readonly AddressScope[] {
   const connection = host.getConnections(toPeerId(peer)).find(({ status }) => status === 'open')
@@ -95,7 +102,10 @@ export function scopesVisibleTo(host: Connected, peer: PeerKey): readonly Addres
   return VISIBLE_SCOPES[isLocationUnknown ? 'public' : scopeOf(connection.remoteAddr)]
 }
 
-/** Returns the well-formed addresses that are in `scopes` and contain no other peer's id, with the PeerId removed. */
+/**
+ * Returns the well-formed addresses that are in `scopes` and contain no other peer's id, with the PeerId
+ * removed.
+ */
 export function addressesInScopes(
   { peer, addresses }: ReportedPeer,
   scopes: readonly AddressScope[]
@@ -107,8 +117,8 @@ export function addressesInScopes(
 }
 
 /**
- * Returns the most sensitive scope that an address may lead to. A DNS name can resolve to anything, so it counts as loopback.
- * Only the WebSocket transport checks the resolved address.
+ * Returns the most sensitive scope that an address may lead to. A DNS name can resolve to anything, so it
+ * counts as loopback. Only the WebSocket transport checks the resolved address.
  */
 function worstCaseScope(address: Multiaddr): AddressScope {
   const scope = scopeOf(address)
@@ -116,7 +126,10 @@ function worstCaseScope(address: Multiaddr): AddressScope {
   return scope !== 'memory' && dialledIp(address) === undefined ? 'loopback' : scope
 }
 
-/** Parses an address of `peer` and removes the PeerId. Returns an empty array if the address is not acceptable. */
+/**
+ * Parses an address of `peer` and removes the PeerId. Returns an empty array if the address is not
+ * acceptable.
+ */
 export function parsePeerAddress(text: string, peer: PeerKey): Multiaddr[] {
   if (text.length > MAX_ADDRESS_BYTES) return []
   try {

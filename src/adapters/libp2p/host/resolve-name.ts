@@ -7,8 +7,9 @@ const MAX_RESOLVED = 16
 const PLAIN_TCP_NAME = /^\/dns([46]?)\/([^/]+)(\/tcp\/\d+(?:\/p2p\/[^/]+)?)$/
 
 /**
- * Replaces the host name of a plain TCP address with each of its IP addresses. A socket would stop at the first that accepts, even
- * if it leads to this node or to the wrong peer. Other addresses stay unchanged: a WebSocket needs its name for TLS and proxies.
+ * Replaces the host name of a plain TCP address with each of its IP addresses. A socket would stop at the
+ * first that accepts, even if it leads to this node or to the wrong peer. Other addresses stay unchanged: a
+ * WebSocket needs its name for TLS and proxies.
  */
 export async function resolveName(address: Multiaddr, signal: AbortSignal): Promise<Multiaddr[]> {
   const [, family, name, rest] = PLAIN_TCP_NAME.exec(address.toString()) ?? []

@@ -1,6 +1,6 @@
 /**
- * Closes connections to a peer's former IP address. The peer cannot close them, because its machine no longer has that address.
- * The only sign of the move is a new connection from a different address.
+ * Closes connections to a peer's former IP address. The peer cannot close them, because its machine no longer
+ * has that address. The only sign of the move is a new connection from a different address.
  */
 
 import type { Connection, Libp2p } from '@libp2p/interface'
@@ -28,8 +28,8 @@ export class StaleConnectionPruner extends HostService<{ host: Connected }> {
 }
 
 /**
- * Probes a connection, and closes it if nothing is received. Any bytes count, because the response may be queued behind file
- * data.
+ * Probes a connection, and closes it if nothing is received. Any bytes count, because the response may be
+ * queued behind file data.
  *
  * @returns whether the connection was closed
  */

@@ -1,6 +1,7 @@
 /**
- * Counts the bytes that the host sends and receives, by protocol. It is a minimal implementation of libp2p's metrics interface,
- * because libp2p's Prometheus implementation shares one registry between all hosts in a process.
+ * Counts the bytes that the host sends and receives, by protocol. It is a minimal implementation of libp2p's
+ * metrics interface, because libp2p's Prometheus implementation shares one registry between all hosts in a
+ * process.
  */
 import type { MessageStream, Metrics, MultiaddrConnection, Stream } from '@libp2p/interface'
 import { Counters } from '../../../base/counters.ts'
@@ -29,7 +30,10 @@ export class TrafficMeter implements Pick<Metrics, 'trackMultiaddrConnection' | 
   /** The sockets that bypass libp2p, with their byte counts at the last update. */
   readonly #sockets = new Map<CountedSocket, { sent: number; received: number }>()
 
-  /** Returns byte counts under the keys `sent PROTOCOL` and `received PROTOCOL`. The protocol `wire` is the total. */
+  /**
+   * Returns byte counts under the keys `sent PROTOCOL` and `received PROTOCOL`. The protocol `wire` is the
+   * total.
+   */
   toJSON(): Record<string, number> {
     for (const socket of this.#sockets.keys()) this.#count(socket)
     return this.#bytes.toJSON()
@@ -95,7 +99,8 @@ export function watchBytes(
     onSent(data.byteLength)
     return send(data)
   }
-  // Adding a `message` listener would make the stream emit its buffered data before the real reader is attached.
+  // Adding a `message` listener would make the stream emit its buffered data before the real reader is
+  // attached.
   const dispatch = stream.dispatchEvent.bind(stream)
   stream.dispatchEvent = (event: Event): boolean => {
     if (event.type === 'message') {

@@ -1,5 +1,6 @@
 /**
- * A WebSocket as a libp2p connection. Unlike that of `@libp2p/websockets`, it can pause reading and can be reset.
+ * A WebSocket as a libp2p connection. Unlike that of `@libp2p/websockets`, it can pause reading and can be
+ * reset.
  */
 import { once } from 'node:events'
 import type { AbortOptions } from '@libp2p/interface'
@@ -11,11 +12,14 @@ import {
 import type { Uint8ArrayList } from 'uint8arraylist'
 import type { WebSocket } from 'ws'
 
-/** The options of every WebSocket. A message longer than `maxPayload` ends the connection as soon as its header has arrived. */
+/**
+ * The options of every WebSocket. A message longer than `maxPayload` ends the connection as soon as its
+ * header has arrived.
+ */
 export const WEBSOCKET_LIMITS = { maxPayload: 256 * 1024, perMessageDeflate: false, autoPong: false } as const
 /**
- * The maximum size of a sent message. A message is delivered only when complete, so a large one would make a slow connection
- * appear idle.
+ * The maximum size of a sent message. A message is delivered only when complete, so a large one would make a
+ * slow connection appear idle.
  */
 const SENT_MESSAGE_BYTES = 32 * 1024
 const MAX_UNSENT_BYTES = 256 * 1024
@@ -41,7 +45,8 @@ export class WebSocketConnection extends AbstractMultiaddrConnection {
         this.bytesRead += data.byteLength
         this.onData(data)
       })
-      // Responds to a ping only when the send buffer is empty, because pongs would pile up for a peer that does not read.
+      // Responds to a ping only when the send buffer is empty, because pongs would pile up for a peer that
+      // does not read.
       .on('ping', data => websocket.bufferedAmount === 0 && websocket.pong(data))
       .on('error', error => this.abort(error))
       .on('close', () => this.onTransportClosed())

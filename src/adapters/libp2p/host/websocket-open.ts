@@ -16,8 +16,8 @@ import { authorityOf, openTunnel, proxyFor, type TunnelEndpoint } from './proxy-
 import { WEBSOCKET_LIMITS } from './websocket-connection.ts'
 
 /**
- * The timeout for opening a WebSocket, in ms. It is below libp2p's per-address timeout, whose error does not identify the stalled
- * step.
+ * The timeout for opening a WebSocket, in ms. It is below libp2p's per-address timeout, whose error does not
+ * identify the stalled step.
  */
 const OPEN_TIMEOUT_MS = 5_500
 const FAMILIES: Readonly<Record<string, number>> = { dns4: 4, dns6: 6 }
@@ -59,7 +59,10 @@ async function waitForConnect(socket: Socket, to: TunnelEndpoint, signal: AbortS
   })
 }
 
-/** A DNS lookup that rejects private addresses, so that a host name received from a peer cannot lead to a local machine. */
+/**
+ * A DNS lookup that rejects private addresses, so that a host name received from a peer cannot lead to a
+ * local machine.
+ */
 const publicLookup: LookupFunction = (name, options, done) =>
   lookup(name, options, (error, found, family) => {
     const ips = Array.isArray(found) ? found.map(({ address }) => address) : [found]

@@ -1,5 +1,6 @@
 /**
- * Extends `@libp2p/websockets` with support for forward and reverse proxies, and with bounded memory per connection.
+ * Extends `@libp2p/websockets` with support for forward and reverse proxies, and with bounded memory per
+ * connection.
  */
 import type { IncomingMessage } from 'node:http'
 import { isIP, type Server, type Socket } from 'node:net'
@@ -13,7 +14,10 @@ import { isSecureWebSocket } from './addresses.ts'
 import { WEBSOCKET_LIMITS, WebSocketConnection } from './websocket-connection.ts'
 import { openWebSocket } from './websocket-open.ts'
 
-/** The timeout for the HTTP upgrade request, in ms. `@libp2p/websockets` would wait for it indefinitely, even while closing. */
+/**
+ * The timeout for the HTTP upgrade request, in ms. `@libp2p/websockets` would wait for it indefinitely, even
+ * while closing.
+ */
 const REQUEST_TIMEOUT_MS = 10_000
 const MAX_SOCKETS = 1_000
 
@@ -107,8 +111,8 @@ function withLimits(
 }
 
 /**
- * Returns the client's address. Each proxy appends the address that it saw, so entries before the last untrusted one may be
- * forged.
+ * Returns the client's address. Each proxy appends the address that it saw, so entries before the last
+ * untrusted one may be forged.
  */
 function clientAddress({ socket, headers }: IncomingMessage, isProxy: (ip: string) => boolean): Multiaddr {
   const forwarded = String(headers['x-forwarded-for']).split(',')

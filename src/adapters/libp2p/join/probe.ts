@@ -1,6 +1,6 @@
 /**
- * Tests a group membership ticket before the data folder is switched to that group, using a host that serves no protocols and
- * does not listen.
+ * Tests a group membership ticket before the data folder is switched to that group, using a host that serves
+ * no protocols and does not listen.
  */
 
 import type { PrivateKey } from '@libp2p/interface'
@@ -31,8 +31,8 @@ export interface ProbeOptions {
 }
 
 /**
- * Returns whether a group member accepted the membership ticket. Member removals that members report are merged into
- * `membership`.
+ * Returns whether a group member accepted the membership ticket. Member removals that members report are
+ * merged into `membership`.
  */
 export async function probeGroup(options: ProbeOptions): Promise<boolean> {
   const { privateKey, membership, addresses, onFailure } = options
@@ -78,7 +78,8 @@ async function probeDht(
   const dials: Promise<void>[] = []
   const dial = async (key: string): Promise<void> => {
     const connection = await rendezvous.dial(key, { maxBackoffMs: 0 })
-    // Closes gracefully, because the member admits this node only after it has received the last admission message.
+    // Closes gracefully, because the member admits this node only after it has received the last admission
+    // message.
     await connection.close({ signal: limit.signal })
     admitted.abort()
   }

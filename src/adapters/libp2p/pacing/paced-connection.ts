@@ -1,5 +1,6 @@
 /**
- * Yamux with a send window for the whole connection. On the wire it is ordinary yamux: frames of any size, and pings.
+ * Yamux with a send window for the whole connection. On the wire it is ordinary yamux: frames of any size,
+ * and pings.
  */
 import type { Connection, Stream, StreamMuxerFactory } from '@libp2p/interface'
 import type { AbstractMessageStream, AbstractStream, SendResult } from '@libp2p/utils'
@@ -8,14 +9,14 @@ import type { ConnectionActivity } from '../../../node/network/pacing/liveness.t
 import { SendWindow } from '../../../node/network/pacing/send-window.ts'
 
 /**
- * The minimum RTT reported to yamux, in ms. Yamux grows a stream's receive window only when frames are less than four round trips
- * apart, which would never happen on a LAN.
+ * The minimum RTT reported to yamux, in ms. Yamux grows a stream's receive window only when frames are less
+ * than four round trips apart, which would never happen on a LAN.
  */
 const MIN_YAMUX_RTT_MS = 25
 
 /**
- * The number of bytes that a stream may receive before it sends a window update. Yamux would otherwise send an extra packet for
- * every request.
+ * The number of bytes that a stream may receive before it sends a window update. Yamux would otherwise send
+ * an extra packet for every request.
  */
 const UNREPORTED_BYTES = 4 * 1024
 
@@ -53,7 +54,10 @@ export function withPacing(yamux: () => StreamMuxerFactory): () => StreamMuxerFa
   }
 }
 
-/** Returns the paced connection of a connection or stream. Undefined if the host's muxer is not wrapped by `withPacing`. */
+/**
+ * Returns the paced connection of a connection or stream. Undefined if the host's muxer is not wrapped by
+ * `withPacing`.
+ */
 export function pacedConnectionOf(source: Connection | Stream): PacedConnection | undefined {
   return pacedConnections.get((source as { muxer?: object }).muxer ?? source)
 }
@@ -107,8 +111,8 @@ export class PacedConnection implements ConnectionActivity {
   }
 
   /**
-   * Sends a ping or window update, and aborts the transport if that throws. These frames are also sent from timers and
-   * microtasks, where nothing would catch an error.
+   * Sends a ping or window update, and aborts the transport if that throws. These frames are also sent from
+   * timers and microtasks, where nothing would catch an error.
    */
   #sendControlFrame(send: () => void): void {
     if (this.#transport.writeStatus !== 'writable') return

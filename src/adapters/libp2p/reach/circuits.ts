@@ -1,5 +1,6 @@
 /**
- * Helpers for relayed connections and their addresses: `<address of the relay>/p2p/<relay>/p2p-circuit/p2p/<peer>`.
+ * Helpers for relayed connections and their addresses:
+ * `<address of the relay>/p2p/<relay>/p2p-circuit/p2p/<peer>`.
  */
 import type { Connection, Libp2p } from '@libp2p/interface'
 import { peerIdFromString } from '@libp2p/peer-id'
@@ -12,7 +13,10 @@ import { tcpEndpointOf } from './direct/tcp-socket.ts'
 /** The protocol that a circuit relay serves. */
 export const HOP_PROTOCOL = '/libp2p/circuit/relay/0.2.0/hop'
 
-/** Whether any peer on the Internet is directly connected. If none is, the fault is probably this node's own connectivity. */
+/**
+ * Whether any peer on the Internet is directly connected. If none is, the fault is probably this node's own
+ * connectivity.
+ */
 export function hasInternetPeer(host: Pick<Libp2p, 'getConnections'>): boolean {
   return host.getConnections().some(({ remoteAddr }) => isPublicDirectAddress(remoteAddr))
 }
@@ -32,8 +36,8 @@ export interface RelayEndpoint extends IpEndpoint {
 }
 
 /**
- * Returns the public IPv4 endpoint of a relayed connection's relay: the address that this node dialled, or else one that the
- * relay advertises.
+ * Returns the public IPv4 endpoint of a relayed connection's relay: the address that this node dialled, or
+ * else one that the relay advertises.
  */
 export async function relayEndpointOf(
   host: Pick<Libp2p, 'getConnections' | 'peerStore'>,
@@ -50,8 +54,8 @@ export async function relayEndpointOf(
 }
 
 /**
- * Returns a peer's network (its IPv4 address or its IPv6 /48), which the peer cannot cheaply change. Empty if there is no direct
- * connection.
+ * Returns a peer's network (its IPv4 address or its IPv6 /48), which the peer cannot cheaply change. Empty if
+ * there is no direct connection.
  */
 export function networkOf(host: Pick<Libp2p, 'getConnections'>, peer: PeerKey): string {
   const address = directConnectionTo(host, peer)?.remoteAddr

@@ -1,6 +1,6 @@
 /**
- * `/p2pnode/call/1.0.0`: a peer that cannot dial this node requests a dial-back. Requests are never forwarded, so the dial always
- * goes to the PeerId that the connection has authenticated.
+ * `/p2pnode/call/1.0.0`: a peer that cannot dial this node requests a dial-back. Requests are never
+ * forwarded, so the dial always goes to the PeerId that the connection has authenticated.
  */
 
 import { isIPv4 } from 'node:net'
@@ -96,8 +96,8 @@ export class DialBacks extends HostService<DialBacksOptions> {
       using limit = timeLimit(systemClock, DIAL_TIMEOUT_MS)
       const targets = addresses.map(address => address.encapsulate(`/p2p/${peer}`))
       const connection = await host.dial(targets, { signal: limit.signal, force: true })
-      // Closes the dial-back connection if the requester already had a direct one, because it was then only testing its
-      // reachability.
+      // Closes the dial-back connection if the requester already had a direct one, because it was then only
+      // testing its reachability.
       if (hadDirect) await connection.close({ signal: limit.signal })
       return 'called'
     } catch (error) {
@@ -107,7 +107,10 @@ export class DialBacks extends HostService<DialBacksOptions> {
   }
 }
 
-/** Returns this node's public TCP addresses in up to two groups: one for an IPv4 address and one for an IPv6 address. */
+/**
+ * Returns this node's public TCP addresses in up to two groups: one for an IPv4 address and one for an IPv6
+ * address.
+ */
 export function dialableAddressGroups(own: readonly Multiaddr[]): Multiaddr[][] {
   const ips = own.map(publicIpOf).filter(ip => ip !== undefined)
   return [ips.find(isIPv4), ips.find(ip => !isIPv4(ip))]

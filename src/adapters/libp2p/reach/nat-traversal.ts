@@ -1,5 +1,6 @@
 /**
- * Makes this node reachable, either at a public address or through relays. A node with a public address also acts as a relay.
+ * Makes this node reachable, either at a public address or through relays. A node with a public address also
+ * acts as a relay.
  */
 
 import type { IdentifyResult } from '@libp2p/interface'
@@ -184,15 +185,18 @@ export class NatTraversal extends HostService<NatTraversalOptions> {
     return this.#quota === undefined ? [] : quotaWarnings(this.#quota.usage(this.options.clock.now()))
   }
 
-  /** Whether peers can dial this node, as far as it knows. Announced DNS names and WebSocket addresses are assumed to be reachable. */
+  /**
+   * Whether peers can dial this node, as far as it knows. Announced DNS names and WebSocket addresses are
+   * assumed to be reachable.
+   */
   isPublic(): boolean {
     const addresses = this.#publicAddresses()
     return addresses.some(isWebSocket) || (addresses.length > 0 && this.#testResult()?.succeeded !== false)
   }
 
   /**
-   * Returns this node's public addresses, or only the WebSocket ones if this node seems firewalled: on a campus, for example, a
-   * machine may have a public address and still reach relays only by WebSocket.
+   * Returns this node's public addresses, or only the WebSocket ones if this node seems firewalled: on a
+   * campus, for example, a machine may have a public address and still reach relays only by WebSocket.
    */
   #publicAddresses(): Multiaddr[] {
     const addresses = this.#host?.getMultiaddrs().filter(isPublicDirectAddress) ?? []
@@ -202,7 +206,10 @@ export class NatTraversal extends HostService<NatTraversalOptions> {
     return isFirewalled ? addresses.filter(isWebSocket) : addresses
   }
 
-  /** Returns the reachability test result: a success if any address is reachable, or a failure if all are known to be unreachable. */
+  /**
+   * Returns the reachability test result: a success if any address is reachable, or a failure if all are
+   * known to be unreachable.
+   */
   #testResult(): DialBackObservation | undefined {
     const all = this.#ownAddresses().map(({ reachability }) => reachability)
     const proven = all.find(({ verdict }) => verdict === 'reachable')
@@ -211,8 +218,8 @@ export class NatTraversal extends HostService<NatTraversalOptions> {
   }
 
   /**
-   * Whether this node needs relay reservations. Many peers have no IPv6, so only a public IPv4 address or DNS name makes them
-   * unnecessary.
+   * Whether this node needs relay reservations. Many peers have no IPv6, so only a public IPv4 address or DNS
+   * name makes them unnecessary.
    */
   #needsRelay(): boolean {
     if (this.#publicAddresses().length === 0) return true
@@ -247,7 +254,8 @@ export class NatTraversal extends HostService<NatTraversalOptions> {
     if (this.#host?.status !== 'started') return
     this.#dialer?.retryDirectUpgrades()
     if (this.options.mapPorts) this.#mapping.update(this.#host, this.options.clock.now())
-    // Not awaited, because a reachability test takes seconds and relay clients must be served in the meantime.
+    // Not awaited, because a reachability test takes seconds and relay clients must be served in the
+    // meantime.
     this.#testing ??= this.#tests
       ?.run(this.stopped)
       .catch(this.options.onError)
@@ -264,7 +272,8 @@ export class NatTraversal extends HostService<NatTraversalOptions> {
   async #updateStunServer(isWanted: boolean): Promise<void> {
     const [, tcp] = listenAddresses(this.#host as Host)[0]?.getComponents() ?? []
     if (!isWanted || tcp?.name !== 'tcp') this.#stun.stop()
-    // If another program holds the UDP port, the relay's clients get no STUN responses and continue to use the relay.
+    // If another program holds the UDP port, the relay's clients get no STUN responses and continue to use
+    // the relay.
     else await this.#stun.start(Number(tcp.value)).catch(error => this.options.onDebug(error, 'STUN server'))
   }
 }

@@ -1,6 +1,7 @@
 /**
- * Connects to a peer by the best available route. It tries a direct dial first. Failing that, it connects through a relay and
- * tries a dial-back, TCP hole punching and WebRTC, in that order. The relayed connection is the last resort.
+ * Connects to a peer by the best available route. It tries a direct dial first. Failing that, it connects
+ * through a relay and tries a dial-back, TCP hole punching and WebRTC, in that order. The relayed connection
+ * is the last resort.
  */
 
 import type { Connection, Libp2p, PeerId, Stream } from '@libp2p/interface'
@@ -31,19 +32,26 @@ import type { TcpHolePuncher } from './direct/tcp-hole-puncher.ts'
 import type { WebRtcHolePuncher } from './direct/webrtc-hole-puncher.ts'
 import { NoRouteError } from './no-route.ts'
 
-/** The minimum remaining circuit limit for a file transfer, in bytes. A relay grants less than one block to peers without quota. */
+/**
+ * The minimum remaining circuit limit for a file transfer, in bytes. A relay grants less than one block to
+ * peers without quota.
+ */
 const MIN_TRANSFER_BYTES = 1024 * 1024
 const CONNECT_TIMEOUT_MS = 15_000
 /**
- * How long to wait for a direct path, in ms. If the routers allow one, it opens within a second. After this time the relay is
- * used while the attempt continues.
+ * How long to wait for a direct path, in ms. If the routers allow one, it opens within a second. After this
+ * time the relay is used while the attempt continues.
  */
 const DIRECT_WAIT_MS = 1_500
-/** The total timeout for all methods of upgrading to a direct connection, in ms. Each method has its own shorter timeout. */
+/**
+ * The total timeout for all methods of upgrading to a direct connection, in ms. Each method has its own
+ * shorter timeout.
+ */
 const UPGRADE_TIMEOUT_MS = 45_000
 /**
- * How long a relayed connection with a file stream stays open after a direct connection has replaced it, in ms. The stream needs
- * this time to receive its first response, because a download is slow to retry a source that never responded.
+ * How long a relayed connection with a file stream stays open after a direct connection has replaced it, in
+ * ms. The stream needs this time to receive its first response, because a download is slow to retry a source
+ * that never responded.
  */
 const HANDOVER_MS = 1_500
 /** The delay before dialling a peer again after a relay has refused the connection, in ms. */
@@ -51,11 +59,14 @@ const RETRY_MS = 1_000
 /** The time that a peer needs to renew a lost relay reservation, in ms. */
 const RESERVE_MS = 3_000
 /**
- * The maximum number of concurrent relayed dials. A popular file has dozens of providers, and a classroom of nodes that dialled
- * them all concurrently would exhaust the relay's circuits.
+ * The maximum number of concurrent relayed dials. A popular file has dozens of providers, and a classroom of
+ * nodes that dialled them all concurrently would exhaust the relay's circuits.
  */
 const MAX_RELAYED_DIALS = 2
-/** How many trusted peers are asked for the addresses of an unreachable peer, and how long they may take, in ms. */
+/**
+ * How many trusted peers are asked for the addresses of an unreachable peer, and how long they may take, in
+ * ms.
+ */
 const MAX_REPORTERS = 3
 const REPORT_TIMEOUT_MS = 2_000
 const MAX_DISALLOWED = 1_000
@@ -93,7 +104,10 @@ export class PeerDialer {
     this.#options = options
   }
 
-  /** Whether the last dial failed because the peer has only private addresses that may not be dialled. It may well be online. */
+  /**
+   * Whether the last dial failed because the peer has only private addresses that may not be dialled. It may
+   * well be online.
+   */
   isDisallowed(peer: PeerKey): boolean {
     return this.#disallowed.has(peer)
   }
@@ -119,15 +133,16 @@ export class PeerDialer {
         ? isLost || directConnectionTo(this.#options.host, peer) !== undefined
         : isLost && isHolePunched(connection.remoteAddr)
       if (!isReplaced) throw error
-      // Retries on another connection, because this one has died or, if it was relayed, has been replaced by a direct one.
+      // Retries on another connection, because this one has died or, if it was relayed, has been replaced by
+      // a direct one.
       const next = await this.#connect(peer, signal)
       return await next.newStream(protocols, { ...options, runOnLimitedConnection: true })
     }
   }
 
   /**
-   * Opens a stream for one short request, without upgrading a relayed connection. Peers allow few upgrades per minute, and file
-   * transfers need them.
+   * Opens a stream for one short request, without upgrading a relayed connection. Peers allow few upgrades
+   * per minute, and file transfers need them.
    */
   readonly dialWithoutUpgrade: Libp2p['dialProtocol'] = async (
     id,
@@ -145,7 +160,10 @@ export class PeerDialer {
     return directConnection(this.#options.host, peer) ?? (await this.#dial(peer, signal))
   }
 
-  /** Replaces the hole-punched paths that have died, e.g. because this node's public address changed. Never rejects. */
+  /**
+   * Replaces the hole-punched paths that have died, e.g. because this node's public address changed. Never
+   * rejects.
+   */
   async redialDeadHolePunches(): Promise<void> {
     const paths = this.#options.host.getConnections().filter(({ remoteAddr }) => isHolePunched(remoteAddr))
     using limit = timeLimit(systemClock, CONNECT_TIMEOUT_MS)
@@ -157,7 +175,10 @@ export class PeerDialer {
     )
   }
 
-  /** Retries the upgrade to a direct path for peers that this node downloads from through a relay. Call it every few seconds. */
+  /**
+   * Retries the upgrade to a direct path for peers that this node downloads from through a relay. Call it
+   * every few seconds.
+   */
   retryDirectUpgrades(): void {
     const { host, bulk } = this.#options
     for (const connection of host.getConnections())
@@ -169,8 +190,8 @@ export class PeerDialer {
   }
 
   /**
-   * Registers a redial for a hole-punched TCP connection: if it stalls, a relayed connection replaces it, and the first use of
-   * the relayed connection starts a new attempt to connect directly.
+   * Registers a redial for a hole-punched TCP connection: if it stalls, a relayed connection replaces it, and
+   * the first use of the relayed connection starts a new attempt to connect directly.
    */
   onConnection(connection: Connection): void {
     this.#disallowed.delete(connection.remotePeer.toString())
@@ -181,8 +202,8 @@ export class PeerDialer {
   async #connect(peer: PeerKey, signal: AbortSignal): Promise<Connection> {
     const { host } = this.#options
     const open = directConnection(host, peer)
-    // Probes an idle hole-punched connection, because it is not closed when the peer's address changes or, over UDP, when the
-    // peer is killed.
+    // Probes an idle hole-punched connection, because it is not closed when the peer's address changes or,
+    // over UDP, when the peer is killed.
     if (open !== undefined && this.#isIdle(open)) await abortable(closeIfUnresponsive(open), signal)
     const found = directConnection(host, peer) ?? (await this.#dialWithRetries(peer, signal))
     if (!isCircuit(found.remoteAddr)) return found
@@ -199,7 +220,10 @@ export class PeerDialer {
     return directConnectionTo(host, peer) ?? found
   }
 
-  /** Whether the connection is a hole-punched path with no file transfer, so that a probe would get an immediate response. */
+  /**
+   * Whether the connection is a hole-punched path with no file transfer, so that a probe would get an
+   * immediate response.
+   */
   #isIdle(connection: Connection): boolean {
     if (!isPunched(connection)) return isIdleDataChannel(connection)
     return !connection.streams.some(({ protocol }) => protocol === this.#options.bulk)
@@ -210,8 +234,8 @@ export class PeerDialer {
   }
 
   /**
-   * Upgrades a relayed connection to a direct one, or joins the upgrade in progress. If that upgrade's circuit has closed, e.g.
-   * because a quota ran out, a new upgrade is queued after it. Never rejects.
+   * Upgrades a relayed connection to a direct one, or joins the upgrade in progress. If that upgrade's
+   * circuit has closed, e.g. because a quota ran out, a new upgrade is queued after it. Never rejects.
    */
   #upgradeOnce(relayed: Connection): Promise<Connection | undefined> {
     const { host, clock } = this.#options
@@ -238,8 +262,8 @@ export class PeerDialer {
       () => punches.open(relayed, limit.signal),
       () => paths.open(relayed, limit.signal)
     ]
-    // Checks the connections before each method, because the peer may also be trying to connect directly, and closes the relayed
-    // connection if it succeeds first.
+    // Checks the connections before each method, because the peer may also be trying to connect directly, and
+    // closes the relayed connection if it succeeds first.
     for (const method of methods)
       if (relayed.status === 'open' && directConnectionTo(host, peer) === undefined)
         await method().catch(error => onDebug(error, `direct path to ${peer}`))
@@ -251,8 +275,9 @@ export class PeerDialer {
   }
 
   /**
-   * Closes a relayed connection that a direct one has replaced, so that its streams restart on the direct one. If it carries a
-   * `SEND_PROTOCOL` stream, which cannot restart, it stays open and only its file streams are aborted.
+   * Closes a relayed connection that a direct one has replaced, so that its streams restart on the direct
+   * one. If it carries a `SEND_PROTOCOL` stream, which cannot restart, it stays open and only its file
+   * streams are aborted.
    */
   async #closeReplacedCircuit(relayed: Connection): Promise<void> {
     const { bulk, onDebug } = this.#options
@@ -308,7 +333,10 @@ export class PeerDialer {
     }
   }
 
-  /** Dials without the caller's abort signal, so that the next attempt joins the dial instead of repeating its handshake. */
+  /**
+   * Dials without the caller's abort signal, so that the next attempt joins the dial instead of repeating its
+   * handshake.
+   */
   async #dialDetached(target: PeerId | Multiaddr[]): Promise<Connection> {
     using limit = timeLimit(systemClock, CONNECT_TIMEOUT_MS)
     return await this.#options.host.dial(target, { signal: limit.signal })
@@ -327,8 +355,8 @@ export class PeerDialer {
   }
 
   /**
-   * Dials the stored addresses. If they fail, asks trusted peers, because LAN discovery does not cross a router: the peer may have a
-   * new address, or only strangers have reported it so far.
+   * Dials the stored addresses. If they fail, asks trusted peers, because LAN discovery does not cross a
+   * router: the peer may have a new address, or only strangers have reported it so far.
    */
   async #dialAddresses(peer: PeerKey, signal: AbortSignal): Promise<Connection> {
     const tried = new Set((await this.#directAddresses(peer)).allowed.map(String))
@@ -393,16 +421,16 @@ export class PeerDialer {
     const relayed = isDirectFirst ? undefined : await this.#dialRelayed(peer, circuitAddresses, signal)
     if (relayed !== undefined) return relayed
     try {
-      // Outbound TCP may be blocked, so WebSocket relays are included in the same dial, where the direct addresses get only a
-      // head start.
+      // Outbound TCP may be blocked, so WebSocket relays are included in the same dial, where the direct
+      // addresses get only a head start.
       const target =
         isDirectFirst && circuitAddresses.some(isWebSocket) ? [...direct, ...circuitAddresses] : id
       return await abortable(this.#dialDetached(target), signal)
     } catch (cause) {
       signal.throwIfAborted()
       if ((cause as Error).name === 'DialDeniedError' || isBusy(cause)) throw cause
-      // Falls back to the relays. Most homes use the same private range, so a peer whose address seems to be on this LAN may be
-      // in another home.
+      // Falls back to the relays. Most homes use the same private range, so a peer whose address seems to be
+      // on this LAN may be in another home.
       const fallback = isDirectFirst ? await this.#dialRelayed(peer, circuitAddresses, signal) : undefined
       if (fallback !== undefined) return fallback
       if ((await directAddresses()).length > 0 || !hasInternetPeer(host)) throw cause
@@ -437,8 +465,8 @@ function isPunched(connection: Connection): boolean {
 }
 
 /**
- * Whether a relay knows the peer but could not connect to it right now. libp2p exposes the relay's status only in the error
- * message.
+ * Whether a relay knows the peer but could not connect to it right now. libp2p exposes the relay's status
+ * only in the error message.
  */
 function isBusy(error: unknown): boolean {
   if (error instanceof AggregateError) return error.errors.some(isBusy)

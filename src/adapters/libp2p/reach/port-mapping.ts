@@ -1,5 +1,6 @@
 /**
- * Maps the port of this node at the home router, by NAT-PMP or UPnP, and advertises the resulting public address.
+ * Maps the port of this node at the home router, by NAT-PMP or UPnP, and advertises the resulting public
+ * address.
  */
 
 import { isIPv4 } from 'node:net'
@@ -20,8 +21,8 @@ import { type Gateway, isPrivateGateway } from './router/gateway.ts'
 import { PortMappingRenewer } from './router/port-mapping-renewer.ts'
 
 /**
- * The TTL of the port-mapped public address in libp2p's address manager, in ms. It is very long, because libp2p withdraws an
- * address whose confirmation has expired.
+ * The TTL of the port-mapped public address in libp2p's address manager, in ms. It is very long, because
+ * libp2p withdraws an address whose confirmation has expired.
  */
 const FOREVER_MS = 365 * 24 * 60 * 60_000
 
@@ -46,8 +47,8 @@ export class PortMapping {
   }
 
   /**
-   * Requests a port mapping if a refresh is due, the listen addresses have changed or the clock was set back. Call it every few
-   * seconds.
+   * Requests a port mapping if a refresh is due, the listen addresses have changed or the clock was set back.
+   * Call it every few seconds.
    */
   update(host: Host, now: number): void {
     const own = listenAddresses(host)

@@ -1,6 +1,6 @@
 /**
- * Tests the reachability of this node's public IPv4 and IPv6 addresses, each through peers that are connected over the same
- * family.
+ * Tests the reachability of this node's public IPv4 and IPv6 addresses, each through peers that are connected
+ * over the same family.
  */
 
 import { isIPv4 } from 'node:net'
@@ -58,8 +58,8 @@ export class ReachabilityProber {
   /**
    * Records an inbound connection from the Internet as proof that this node's address is reachable.
    *
-   * @param dialled - the address that the peer dialled. Checking it keeps a mistyped announced address from counting as reachable
-   *   behind NAT
+   * @param dialled - the address that the peer dialled. Checking it keeps a mistyped announced address from
+   *   counting as reachable behind NAT
    */
   #onDialled({ direction, remoteAddr, remotePeer }: Connection, dialled: Multiaddr): void {
     if (
@@ -99,7 +99,8 @@ export class ReachabilityProber {
     for (const connection of host.getConnections()) {
       const { remoteAddr, remotePeer } = connection
       if (!isPublicDirectAddress(remoteAddr) || hasIPv4(remoteAddr) !== own.isIPv4) continue
-      // Skips peers on the same LAN: they have public IPv6 addresses too, but no firewall separates them from this node.
+      // Skips peers on the same LAN: they have public IPv6 addresses too, but no firewall separates them from
+      // this node.
       if (!own.isIPv4 && isLocalAddress(remoteAddr)) continue
       if (!this.#supportsDialBack.has(connection)) continue
       testers.push({

@@ -1,8 +1,10 @@
 /**
- * Makes a node that cannot be dialled reachable through relays, by holding reservations on up to three of them.
+ * Makes a node that cannot be dialled reachable through relays, by holding reservations on up to three of
+ * them.
  *
- * Reservations are requested and renewed here, not by libp2p (see reserve-relay-slot.ts). libp2p would also advertise any address that a
- * relay reports. This node advertises only the address at which it reached the relay, and one for the relay's other transport.
+ * Reservations are requested and renewed here, not by libp2p (see reserve-relay-slot.ts). libp2p would also
+ * advertise any address that a relay reports. This node advertises only the address at which it reached the
+ * relay, and one for the relay's other transport.
  */
 
 import { circuitRelayTransport } from '@libp2p/circuit-relay-v2'
@@ -28,25 +30,33 @@ import { HostService } from '../host-service.ts'
 import { directConnectionTo, HOP_PROTOCOL } from './circuits.ts'
 import { reserveRelaySlot } from './reserve-relay-slot.ts'
 
-/** Renewal interval. Relays grant one or two hours; their expiry time is ignored, because their clock may differ from ours. */
+/**
+ * Renewal interval. Relays grant one or two hours; their expiry time is ignored, because their clock may
+ * differ from ours.
+ */
 const RENEW_MS = 10 * 60_000
 const RESERVE_TIMEOUT_MS = 5_000
 /**
- * The peer store tag for relays on which this node has a reservation. At its connection limit, libp2p closes connections to
- * untagged peers first.
+ * The peer store tag for relays on which this node has a reservation. At its connection limit, libp2p closes
+ * connections to untagged peers first.
  */
 const RELAY_TAG = { 'relay-reservation': { value: 1, ttl: 2 * RENEW_MS } }
 /** The delay before retrying a relay that refused, in ms. */
 const RETRY_MS = 10_000
 /**
- * The retry delay after a relay first refuses a reservation, in ms. It is short because the relay has usually just not identified
- * this node yet.
+ * The retry delay after a relay first refuses a reservation, in ms. It is short because the relay has usually
+ * just not identified this node yet.
  */
 const FIRST_RETRY_MS = 500
-/** The TCP keep-alive delay, in ms. When a router's public address changes, only an outgoing packet reveals the broken connection. */
+/**
+ * The TCP keep-alive delay, in ms. When a router's public address changes, only an outgoing packet reveals
+ * the broken connection.
+ */
 const KEEP_ALIVE_MS = 4_000
 
-/** A filter that reports every peer as seen. It disables libp2p's own relay discovery, which would interfere. */
+/**
+ * A filter that reports every peer as seen. It disables libp2p's own relay discovery, which would interfere.
+ */
 const NO_DISCOVERY: TopologyFilter = { has: () => true, add: () => {}, remove: () => {} }
 
 type RelayTransport = ReturnType<typeof circuitRelayTransport>
@@ -71,13 +81,17 @@ export class RelayReservations extends HostService<RelayReservationsOptions> {
   /** The connected relays, each with the earliest time at which a reservation may be requested. */
   readonly #candidates = new Map<PeerKey, number>()
   readonly #reservations = new Map<PeerKey, Reservation>()
-  /** For each connection to a relay, a circuit address over the relay's other transport (TCP or WebSocket). */
+  /**
+   * For each connection to a relay, a circuit address over the relay's other transport (TCP or WebSocket).
+   */
   readonly #alternatives = new WeakMap<Connection, Multiaddr>()
   #host: Host | undefined
   #isNeeded = false
   #isReserving = false
 
-  /** @param options.isKnownPeer - whether a peer is exempt from the rate limit on inbound relayed connections */
+  /**
+   * @param options.isKnownPeer - whether a peer is exempt from the rate limit on inbound relayed connections
+   */
   constructor(options: RelayReservationsOptions) {
     super(options)
     this.#unknownPeerBudget = new TokenBucket(UNKNOWN_RELAYED_PEER_RATE, options.clock.now())
@@ -89,8 +103,8 @@ export class RelayReservations extends HostService<RelayReservationsOptions> {
     }
     // The transport calls `hasReservation` for each inbound circuit.
     transport.reservationStore.hasReservation = relay => this.#reservations.has(relay.toString())
-    // Disables listening. Otherwise any peer that relays a connection to this node without a reservation would become this node's
-    // relay.
+    // Disables listening. Otherwise any peer that relays a connection to this node without a reservation
+    // would become this node's relay.
     transport.listenFilter = () => []
     return transport
   }
@@ -179,8 +193,8 @@ export class RelayReservations extends HostService<RelayReservationsOptions> {
       const [address] = connection === undefined ? [] : circuitAddressOf(connection)
       if (address === undefined || this.#reservations.has(peer) || at > this.options.clock.steadyNow())
         continue
-      // A public node still reserves on a relay that has a WebSocket address, because the relay's WebSocket clients may be unable
-      // to dial the node directly.
+      // A public node still reserves on a relay that has a WebSocket address, because the relay's WebSocket
+      // clients may be unable to dial the node directly.
       const hasWebSocket = isWebSocket(address) || this.#alternatives.has(connection as Connection)
       if (!this.#isNeeded && !hasWebSocket) continue
       if (await this.#request(peer, address, connection as Connection)) this.options.onReservation()
@@ -232,8 +246,8 @@ export class RelayReservations extends HostService<RelayReservationsOptions> {
 }
 
 /**
- * Returns the circuit address through the remote peer of a connection. Empty if other peers may be unable to reach that peer at
- * the same address.
+ * Returns the circuit address through the remote peer of a connection. Empty if other peers may be unable to
+ * reach that peer at the same address.
  */
 function circuitAddressOf({ direction, remoteAddr, remotePeer }: Connection): Multiaddr[] {
   if (direction !== 'outbound' || scopeOf(remoteAddr) !== 'public' || isHolePunched(remoteAddr)) return []

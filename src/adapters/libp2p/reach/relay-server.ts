@@ -1,5 +1,6 @@
 /**
- * Relays connections between peers that cannot dial each other: circuit relay v2, with the quotas of `RelayQuota`.
+ * Relays connections between peers that cannot dial each other: circuit relay v2, with the quotas of
+ * `RelayQuota`.
  *
  * libp2p limits each circuit, but counts neither the circuits per peer nor the daily traffic per network.
  */
@@ -107,7 +108,8 @@ export class RelayServer {
     const evicted = fairEvictions(others, MAX_RESERVATIONS, network, network(source))
     for (const peer of evicted ?? []) {
       this.removeReservation(peer)
-      // Disconnects the evicted client, because the relay protocol has no other way to notify it that its reservation has ended.
+      // Disconnects the evicted client, because the relay protocol has no other way to notify it that its
+      // reservation has ended.
       for (const connection of connectionManager.getConnections(peer))
         connection.abort(new Error('its reservation was reassigned to a network with fewer reservations'))
     }
@@ -115,8 +117,8 @@ export class RelayServer {
   }
 
   /**
-   * Decides whether to relay a connection, and sets its limits. libp2p calls this right after looking up the reservation, and
-   * then reads the circuit's limits from that reservation.
+   * Decides whether to relay a connection, and sets its limits. libp2p calls this right after looking up the
+   * reservation, and then reads the circuit's limits from that reservation.
    */
   #mayRelay(source: PeerId, destination: PeerId): boolean {
     const { quota, clock, mayRelay } = this.#options
@@ -136,8 +138,8 @@ export class RelayServer {
   #enforceQuotas(service: RunningRelay): void {
     const { reservationStore } = service
     const get = reservationStore.get.bind(reservationStore)
-    // Clones the reservation for each circuit. Otherwise two circuits that start concurrently would both get the limits of the
-    // second.
+    // Clones the reservation for each circuit. Otherwise two circuits that start concurrently would both get
+    // the limits of the second.
     reservationStore.get = peer => {
       const found = get(peer)
       this.#reservation = found && { ...found }
@@ -146,7 +148,8 @@ export class RelayServer {
     const stopHop = service.stopHop.bind(service)
     service.stopHop = async (options, ...rest) => {
       const ends = [peerFromBytes(options.request.peer.id), options.connection.remotePeer.toString()] as const
-      // The circuit limits are enforced here, because several requests may have passed the gater concurrently.
+      // The circuit limits are enforced here, because several requests may have passed the gater
+      // concurrently.
       const [network = ''] = this.#getNetworks(ends)
       const idle = circuitsToEvict({ ends, network }, this.#circuits, this.#options.clock.now())
       if (idle === undefined) return undefined
@@ -170,7 +173,8 @@ export class RelayServer {
     circuit.stream = stream
     circuit.usedAt = clock.now()
     const networks = this.#getNetworks(circuit.ends)
-    // A circuit that was opened after the quota ran out is not aborted here; libp2p ends it at its byte or time limit.
+    // A circuit that was opened after the quota ran out is not aborted here; libp2p ends it at its byte or
+    // time limit.
     const hadQuota = quota?.grant(networks, clock.now()).ms === undefined
     const onBytes = (bytes: number): void => {
       circuit.usedAt = clock.now()

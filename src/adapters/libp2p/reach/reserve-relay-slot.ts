@@ -1,8 +1,9 @@
 /**
  * The RESERVE request of Circuit Relay v2. https://github.com/libp2p/specs/blob/master/relay/circuit-v2.md
  *
- * The library's client compares the relay's expiry time with the local clock: it renews too late when the relay's clock is
- * ahead, and rejects the reservation when it is behind. It also never retries a relay after certain errors.
+ * The library's client compares the relay's expiry time with the local clock: it renews too late when the
+ * relay's clock is ahead, and rejects the reservation when it is behind. It also never retries a relay after
+ * certain errors.
  */
 import type { Connection } from '@libp2p/interface'
 import { lpStream } from '@libp2p/utils'

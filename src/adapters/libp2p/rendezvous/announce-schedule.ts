@@ -1,12 +1,13 @@
 /**
- * Decides when a HyperDHT topic is announced again. A node that starts or changes address dials its peers itself, so an idle node
- * need not poll for them and only renews its DHT record. Pure.
+ * Decides when a HyperDHT topic is announced again. A node that starts or changes address dials its peers
+ * itself, so an idle node need not poll for them and only renews its DHT record. Pure.
  */
 import { backoffMs } from '../../../base/backoff.ts'
 
 export const MIN_ANNOUNCE_INTERVAL_MS = 1_000
 /**
- * The number of initial announcement rounds at short intervals, in which two nodes that start at the same time find each other.
+ * The number of initial announcement rounds at short intervals, in which two nodes that start at the same
+ * time find each other.
  */
 const QUICK_ROUNDS = 4
 

@@ -1,6 +1,7 @@
 /**
- * The libp2p host through which the receiver of a `p2pnode send` transfer reaches the sender over the Internet. It has an
- * identity of its own, does not listen and serves no protocol, so the sender learns nothing about the receiver's node.
+ * The libp2p host through which the receiver of a `p2pnode send` transfer reaches the sender over the
+ * Internet. It has an identity of its own, does not listen and serves no protocol, so the sender learns
+ * nothing about the receiver's node.
  */
 import type { Connection, Libp2p, Stream } from '@libp2p/interface'
 import { abortable } from '../../../base/abort.ts'
@@ -67,7 +68,10 @@ export class CodeReceiverHost implements AsyncDisposable {
     return this.#rendezvous.dht.checkReachable(signal)
   }
 
-  /** Dials the DHT keys announced under the topic, and yields each connected peer. Dials continue after `signal` aborts. */
+  /**
+   * Dials the DHT keys announced under the topic, and yields each connected peer. Dials continue after
+   * `signal` aborts.
+   */
   async *findPeers(signal: AbortSignal): AsyncGenerator<PeerKey> {
     const connected = (): PeerKey[] => this.#host.getPeers().map(String)
     const known = connected()
@@ -112,7 +116,10 @@ export class CodeReceiverHost implements AsyncDisposable {
     await this.#rendezvous[Symbol.asyncDispose]()
   }
 
-  /** Looks up the topic. During a DHT outage it yields nothing instead of throwing, so that the receiver keeps trying. */
+  /**
+   * Looks up the topic. During a DHT outage it yields nothing instead of throwing, so that the receiver keeps
+   * trying.
+   */
   async *#lookup(signal: AbortSignal): AsyncGenerator<DhtKey> {
     try {
       yield* this.#rendezvous.dht.lookup(this.#topic, signal)
@@ -126,7 +133,8 @@ export class CodeReceiverHost implements AsyncDisposable {
   async #reconnect(peer: PeerKey, signal: AbortSignal): Promise<Connection> {
     const [known] = [...this.#keys].find(([, each]) => each === peer) ?? []
     if (known !== undefined) return await abortable(this.#dial(known), signal)
-    // After this process has restarted, only the sender's PeerId is known, so its DHT key must be looked up again.
+    // After this process has restarted, only the sender's PeerId is known, so its DHT key must be looked up
+    // again.
     for (;;) {
       const seen = this.changes.count
       await Array.fromAsync(this.findPeers(signal))
@@ -147,8 +155,8 @@ export class CodeReceiverHost implements AsyncDisposable {
       this.changes.notify()
       return connection
     } catch (error) {
-      // Notifies only for a new error. Getting the previous dial's error object again means that this dial was skipped because of
-      // backoff.
+      // Notifies only for a new error. Getting the previous dial's error object again means that this dial
+      // was skipped because of backoff.
       if (error !== before) this.changes.notify()
       throw error
     }

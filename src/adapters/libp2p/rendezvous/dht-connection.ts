@@ -8,7 +8,10 @@ import type { Uint8ArrayList } from 'uint8arraylist'
 import { abortable } from '../../../base/abort.ts'
 import type { DhtStream } from './hyperdht.ts'
 
-/** Messages are small because the stream delivers only complete ones, and a slow link must not appear idle in the meantime. */
+/**
+ * Messages are small because the stream delivers only complete ones, and a slow link must not appear idle in
+ * the meantime.
+ */
 const MAX_MESSAGE_BYTES = 32 * 1024
 
 export class DhtConnection extends AbstractMultiaddrConnection {

@@ -5,11 +5,13 @@ import type { Problem } from '../../../base/reasons.ts'
 import { RANDOM_PORTS_MESSAGE } from '../../../node/api/errors.ts'
 import type { DhtServer, DhtStream, HyperDht } from './hyperdht.ts'
 
-/** Time after a handshake within which a dialling peer with a compatible router starts hole punching, in ms. */
+/**
+ * Time after a handshake within which a dialling peer with a compatible router starts hole punching, in ms.
+ */
 const PUNCH_START_MS = 8_000
 /**
- * Interval between renewals of this node's DHT announcement: just under five minutes, after which HyperDHT would spend another
- * query on its routing table.
+ * Interval between renewals of this node's DHT announcement: just under five minutes, after which HyperDHT
+ * would spend another query on its routing table.
  */
 const RENEW_MS = 280_000
 
@@ -33,7 +35,9 @@ export class DhtListener {
   #renewal: NodeJS.Timeout | undefined
   #isStopped = false
 
-  /** @param pingIntervalMs - interval between pings of the DHT relays; the pings keep the NAT mappings open */
+  /**
+   * @param pingIntervalMs - interval between pings of the DHT relays; the pings keep the NAT mappings open
+   */
   constructor(dht: HyperDht, pingIntervalMs: number, { onStream, onProblem }: ListenerEvents) {
     const firewall = (): boolean => {
       if (dht.randomized)
@@ -55,7 +59,10 @@ export class DhtListener {
       .then(() => (this.#isStopped ? this.stop() : this.#lengthenIntervals(pingIntervalMs)))
   }
 
-  /** Whether renewing the announcement has failed and left this node without DHT relays. HyperDHT does not retry the renewal. */
+  /**
+   * Whether renewing the announcement has failed and left this node without DHT relays. HyperDHT does not
+   * retry the renewal.
+   */
   get hasLostRelays(): boolean {
     return this.#renewal !== undefined && this.#server._announcer?.relays.length === 0
   }
@@ -65,7 +72,10 @@ export class DhtListener {
     return this.#server.close()
   }
 
-  /** Stops listening without withdrawing this node's key, because a withdrawal could erase the record of the next DHT session. */
+  /**
+   * Stops listening without withdrawing this node's key, because a withdrawal could erase the record of the
+   * next DHT session.
+   */
   stop(): void {
     this.#isStopped = true
     clearTimeout(this.#punchTimer)
@@ -76,7 +86,10 @@ export class DhtListener {
     announcer._sleeper.resume()
   }
 
-  /** Lengthens the ping and renewal intervals. HyperDHT pings every 3 s and renews after 100 pings, and has no option for either. */
+  /**
+   * Lengthens the ping and renewal intervals. HyperDHT pings every 3 s and renews after 100 pings, and has no
+   * option for either.
+   */
   #lengthenIntervals(pingIntervalMs: number): void {
     const sleeper = this.#server._announcer?._sleeper
     if (sleeper !== undefined) sleeper.pause = sleeper.pause.bind(sleeper, pingIntervalMs)

@@ -1,6 +1,6 @@
 /**
- * This node's HyperDHT client: it announces and looks up topics, and opens streams to public keys across NATs. It joins the DHT
- * when it is first used, and again with the same key after each change of network.
+ * This node's HyperDHT client: it announces and looks up topics, and opens streams to public keys across
+ * NATs. It joins the DHT when it is first used, and again with the same key after each change of network.
  */
 import { abortable } from '../../../base/abort.ts'
 import { describeDht } from '../../../base/rendezvous-nodes.ts'
@@ -18,15 +18,21 @@ import {
   loadHyperDht
 } from './hyperdht.ts'
 
-/** The maximum number of keys that one query yields. A DHT node returns at most 20 keys, but any number of nodes may respond. */
+/**
+ * The maximum number of keys that one query yields. A DHT node returns at most 20 keys, but any number of
+ * nodes may respond.
+ */
 const MAX_KEYS = 64
 /** The number of DHT nodes from the previous session that are tried in addition to the bootstrap nodes. */
 const REMEMBERED_NODES = 3
-/** Keep-alive interval, in ms. It is longer than that of the host's own pings, which already keep a connection open. */
+/**
+ * Keep-alive interval, in ms. It is longer than that of the host's own pings, which already keep a connection
+ * open.
+ */
 const KEEP_ALIVE_MS = 20_000
 /**
- * Interval between hole punches through symmetric NAT, in ms. HyperDHT's default of 20 s would delay the connection to each
- * further group member.
+ * Interval between hole punches through symmetric NAT, in ms. HyperDHT's default of 20 s would delay the
+ * connection to each further group member.
  */
 const RANDOM_PUNCH_MS = 5_000
 const LOOPBACK = /^(127\.[\d.]+|localhost):/
@@ -44,7 +50,10 @@ export interface DhtNodeOptions {
 
 export class DhtNode implements AsyncDisposable {
   readonly key: DhtKey
-  /** Called after a change of network. Peers cannot find this node until `listen` and `announce` are called again. */
+  /**
+   * Called after a change of network. Peers cannot find this node until `listen` and `announce` are called
+   * again.
+   */
   onMoved: () => void = () => {}
   readonly #options: DhtNodeOptions
   readonly #keyPair: KeyPair
@@ -90,8 +99,8 @@ export class DhtNode implements AsyncDisposable {
   }
 
   /**
-   * Announces `key` under a topic and yields the other keys, like `lookup`. Once the generator has finished, the announcement
-   * lasts at least 13 minutes.
+   * Announces `key` under a topic and yields the other keys, like `lookup`. Once the generator has finished,
+   * the announcement lasts at least 13 minutes.
    */
   announce(topic: Uint8Array, signal: AbortSignal): AsyncGenerator<DhtKey> {
     this.#topic = topic

@@ -1,6 +1,6 @@
 /**
- * One instance of HyperDHT, for as long as the node stays at one address. The library never revises what it has learned about
- * its router, so each change of network needs a new instance.
+ * One instance of HyperDHT, for as long as the node stays at one address. The library never revises what it
+ * has learned about its router, so each change of network needs a new instance.
  */
 import { setMaxListeners } from 'node:events'
 import { abortable } from '../../../base/abort.ts'
@@ -30,8 +30,8 @@ export class DhtSession {
   readonly #ended = new AbortController()
   readonly #streams = new Set<DhtStream>()
   /**
-   * Resolves once the initial public address is known. Bootstrapping must finish first, because it decides which of its two
-   * sockets HyperDHT uses.
+   * Resolves once the initial public address is known. Bootstrapping must finish first, because it decides
+   * which of its two sockets HyperDHT uses.
    */
   readonly #ready: Promise<void>
   readonly #pingTimer: NodeJS.Timeout
@@ -81,8 +81,8 @@ export class DhtSession {
 
   /** @throws NodeError `unreachable` when both peers are behind symmetric NAT; otherwise HyperDHT's error */
   async connect(key: string, signal: AbortSignal): Promise<DhtStream> {
-    // Waits for bootstrapping: if the node finds itself reachable during a hole punch, the peer aborts the punch, and the stream
-    // opens but carries no data.
+    // Waits for bootstrapping: if the node finds itself reachable during a hole punch, the peer aborts the
+    // punch, and the stream opens but carries no data.
     await abortable(this.#ready, signal)
     this.endSignal.throwIfAborted()
     let isCompatible = false
@@ -101,7 +101,8 @@ export class DhtSession {
       return this.#trackStream(stream)
     } catch (cause) {
       stream.destroy()
-      // If both peers are behind symmetric NAT, HyperDHT reports an aborted hole punch instead of its specific error code.
+      // If both peers are behind symmetric NAT, HyperDHT reports an aborted hole punch instead of its
+      // specific error code.
       const isAborted = String((cause as { code?: unknown }).code).startsWith('HOLEPUNCH_')
       if (!isAborted || isCompatible || !this.dht.randomized) throw cause
       throw new NodeError(
@@ -145,7 +146,8 @@ export class DhtSession {
     )
     if (verdict !== 'unchanged') throw new Error(`the connection to the DHT was interrupted (${verdict})`)
     if (this.#listener?.hasLostRelays) throw new Error('no DHT node is acting as a relay for this node')
-    // Also checks the local address, because a public machine that is moved behind a router may keep its public address and port.
+    // Also checks the local address, because a public machine that is moved behind a router may keep its
+    // public address and port.
     const localHost = dht.localAddress()?.host
     this.#localHost ??= localHost
     if (!dht.firewalled && localHost !== this.#localHost) throw new Error('the local address has changed')

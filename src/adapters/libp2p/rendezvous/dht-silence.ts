@@ -34,7 +34,10 @@ export async function dhtUnreachableError(nodes: readonly DhtEndpoint[], dht: st
   return unreachableError(message, 'rendezvous-unreachable')
 }
 
-/** Sends one datagram and returns the code of the resulting error; ABORT_ERR if neither an error nor a reply arrives. */
+/**
+ * Sends one datagram and returns the code of the resulting error; ABORT_ERR if neither an error nor a reply
+ * arrives.
+ */
 async function probeUdp({ host, port }: DhtEndpoint, signal: AbortSignal): Promise<string | undefined> {
   const socket = createSocket('udp4')
   try {

@@ -14,7 +14,10 @@ import { isCircuit, isFromRendezvous, isHolePunched, isLocalAddress } from '../h
 import type { DhtKey } from './dht-node.ts'
 import { Rendezvous, type RendezvousOptions } from './rendezvous.ts'
 
-/** Maximum dial backoff for a member that is presumed offline, and for a member that is needed and online, in ms. */
+/**
+ * Maximum dial backoff for a member that is presumed offline, and for a member that is needed and online, in
+ * ms.
+ */
 const OFFLINE_BACKOFF_MS = 5 * 60_000
 const ONLINE_BACKOFF_MS = 5_000
 const MAX_DIALS = 16
@@ -76,8 +79,8 @@ export class GroupRendezvous implements AsyncDisposable {
   }
 
   /**
-   * Returns the unconnected members whose last dial failed because both sides are behind symmetric NAT. An element is undefined
-   * if the dialled DHT key belongs to no known member.
+   * Returns the unconnected members whose last dial failed because both sides are behind symmetric NAT. An
+   * element is undefined if the dialled DHT key belongs to no known member.
    */
   unreachableMembers(): Array<PeerKey | undefined> {
     const { host, roster } = this.#options
@@ -87,14 +90,17 @@ export class GroupRendezvous implements AsyncDisposable {
       .filter(peer => peer === undefined || host.getConnections(peerIdFromString(peer)).length === 0)
   }
 
-  /** Forgets dial failures and announces again. Called when this node has a new address, which makes earlier failures irrelevant. */
+  /**
+   * Forgets dial failures and announces again. Called when this node has a new address, which makes earlier
+   * failures irrelevant.
+   */
   retry(): void {
     this.#rendezvous.retry()
   }
 
   /**
-   * Dials a member discovered on the LAN that is connected only through the DHT, because only a TCP connection makes it a local
-   * peer. Never rejects.
+   * Dials a member discovered on the LAN that is connected only through the DHT, because only a TCP
+   * connection makes it a local peer. Never rejects.
    */
   async onLanPeer(peer: PeerKey, addresses: Multiaddr[]): Promise<void> {
     const { host, onDebug } = this.#options
@@ -120,7 +126,8 @@ export class GroupRendezvous implements AsyncDisposable {
     const peer = roster.peerWithDhtKey(key)
     const direct = host.getConnections().filter(({ remoteAddr }) => !isCircuit(remoteAddr))
     if (!mayDial(peer) || direct.some(({ remotePeer }) => String(remotePeer) === peer)) return false
-    // Neighbours on the LAN do not count towards `MIN_NEIGHBOURS`, because two large LANs must still connect to each other.
+    // Neighbours on the LAN do not count towards `MIN_NEIGHBOURS`, because two large LANs must still connect
+    // to each other.
     if (direct.filter(({ remoteAddr }) => !isLocalAddress(remoteAddr)).length >= MIN_NEIGHBOURS) return false
     if (busy.has(key) || busy.size >= MAX_DIALS) return true
     // `dial` logs its failure.

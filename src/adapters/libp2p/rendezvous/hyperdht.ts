@@ -40,7 +40,10 @@ export interface DhtQuery extends AsyncIterable<{ peers: KeyPair[] }> {
 }
 
 export interface DhtServer {
-  /** Private API of HyperDHT. Keeps the server's key registered at three relays, the DHT nodes that forward handshakes to it. */
+  /**
+   * Private API of HyperDHT. Keeps the server's key registered at three relays, the DHT nodes that forward
+   * handshakes to it.
+   */
   readonly _announcer: {
     readonly relays: unknown[]
     readonly _sleeper: { pause(ms: number): Promise<void>; resume(): void }
@@ -68,12 +71,17 @@ export interface HyperDht {
   lookup(topic: Uint8Array): DhtQuery
   announce(topic: Uint8Array, keyPair: KeyPair): DhtQuery
   unannounce(topic: Uint8Array, keyPair: KeyPair): Promise<void>
-  /** @param hooks - `firewall` can refuse each handshake; `holepunch` is called when the dialling peer starts hole punching */
+  /**
+   * @param hooks - `firewall` can refuse each handshake; `holepunch` is called when the dialling peer starts
+   * hole punching
+   */
   createServer(
     hooks: { firewall(): boolean; holepunch(): boolean },
     onStream: (stream: DhtStream) => void
   ): DhtServer
-  /** @param options.holepunch - called once HyperDHT has found that the two peers' NATs allow hole punching */
+  /**
+   * @param options.holepunch - called once HyperDHT has found that the two peers' NATs allow hole punching
+   */
   connect(publicKey: Buffer, options: { holepunch(): boolean }): DhtStream
   destroy(options: { force: boolean }): Promise<void>
 }

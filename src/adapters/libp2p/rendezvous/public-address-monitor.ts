@@ -1,14 +1,21 @@
 /**
- * Decides from the replies to regular pings whether a node still has the public address with which it joined the DHT. Pure.
+ * Decides from the replies to regular pings whether a node still has the public address with which it joined
+ * the DHT. Pure.
  */
 import type { DhtEndpoint, Pong } from './hyperdht.ts'
 
 /** The number of DHT nodes to ping. With three, one faulty node cannot fake or hide an address change. */
 const WITNESSES = 3
-/** Bounds of the interval between pings of one node, in ms. Most routers keep an idle UDP mapping for 30 s or more. */
+/**
+ * Bounds of the interval between pings of one node, in ms. Most routers keep an idle UDP mapping for 30 s or
+ * more.
+ */
 const MAX_PING_INTERVAL_MS = 15_000
 const MIN_PING_INTERVAL_MS = 3_000
-/** A longer gap between two rounds of pings means that the machine was suspended, and its DHT records may have expired. In ms. */
+/**
+ * A longer gap between two rounds of pings means that the machine was suspended, and its DHT records may have
+ * expired. In ms.
+ */
 const SUSPENDED_MS = 60_000
 
 export type PublicAddressStatus = 'unchanged' | 'moved' | 'silent' | 'suspended'
@@ -44,7 +51,8 @@ export class PublicAddressMonitor {
 
   /** @param now - wall-clock time, which also advances during a suspend */
   classify(pongs: readonly Pong[], now: number): PublicAddressStatus {
-    // A symmetric NAT shows each DHT node a different port, so each reply is compared only with the same node's previous reply.
+    // A symmetric NAT shows each DHT node a different port, so each reply is compared only with the same
+    // node's previous reply.
     const earlier = new Map(this.#pongs.map(({ from, to }) => [formatHostPort(from), to]))
     const pairs = pongs.flatMap(({ from, to }) => {
       const before = earlier.get(formatHostPort(from))

@@ -1,5 +1,6 @@
 /**
- * HyperDHT as a transport of one host. Its streams pass the host's upgrader, so TLS, admission and access rules apply to them.
+ * HyperDHT as a transport of one host. Its streams pass the host's upgrader, so TLS, admission and access
+ * rules apply to them.
  */
 import type { Connection } from '@libp2p/interface'
 import { untilAborted } from '../../../base/abort.ts'
@@ -37,8 +38,8 @@ export interface DialOptions {
 
 export interface AnnounceEvents extends Pick<ListenerEvents, 'onProblem'> {
   /**
-   * Called for each DHT key announced under the topic, except this node's own. @returns whether a connection to it is still
-   * wanted
+   * Called for each DHT key announced under the topic, except this node's own.
+   * @returns whether a connection to it is still wanted
    */
   onKeyDiscovered?(key: DhtKey): boolean
 }
@@ -92,8 +93,8 @@ export class Rendezvous implements AsyncDisposable {
   }
 
   /**
-   * Dials a DHT key, or joins a dial that is in progress. Callers cannot abort the dial, so that a caller with a short timeout
-   * does not restart the hole punching.
+   * Dials a DHT key, or joins a dial that is in progress. Callers cannot abort the dial, so that a caller
+   * with a short timeout does not restart the hole punching.
    */
   async dial(key: DhtKey, { peer, maxBackoffMs }: DialOptions): Promise<Connection> {
     const failure = this.#failures.get(key)
@@ -116,7 +117,10 @@ export class Rendezvous implements AsyncDisposable {
     return this.#failures.get(key)?.error
   }
 
-  /** Forgets dial failures and announces again. Called when this node has a new address, which makes earlier failures irrelevant. */
+  /**
+   * Forgets dial failures and announces again. Called when this node has a new address, which makes earlier
+   * failures irrelevant.
+   */
   retry(): void {
     this.#failures.clear()
     this.scheduleAnnounce()

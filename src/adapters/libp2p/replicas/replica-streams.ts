@@ -30,7 +30,10 @@ const REPLICAS: RequestProtocol<ReplicaMessage> = {
   encode: encodeReplicaMessage,
   decode: decodeReplicaMessage
 }
-/** Protocol version 1.1.0 adds the `list` request, which a node that serves only 1.0.0 would count as malformed. */
+/**
+ * Protocol version 1.1.0 adds the `list` request, which a node that serves only 1.0.0 would count as
+ * malformed.
+ */
 const WITH_LIST: RequestProtocol<ReplicaMessage> = { ...REPLICAS, id: PROTOCOL_IDS.replicasWithList }
 
 export interface ReplicaStreamsOptions {

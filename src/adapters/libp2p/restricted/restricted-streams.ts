@@ -1,6 +1,6 @@
 /**
- * `/p2pnode/restricted/1.0.0` over libp2p: one stream per notice about restricted shares, or listing of them, on existing
- * connections only.
+ * `/p2pnode/restricted/1.0.0` over libp2p: one stream per notice about restricted shares, or listing of them,
+ * on existing connections only.
  */
 
 import type { Libp2p, PeerId } from '@libp2p/interface'
@@ -29,7 +29,10 @@ export const RESTRICTED_PROTOCOL_SPEC: Protocol = {
   maxFrameBytes: MAX_RESTRICTED_FRAME_BYTES
 }
 const IDLE_TIMEOUT_MS = 30_000
-/** How long a disconnected provider is remembered, in ms. It equals the lifetime of a public provider's catalog head. */
+/**
+ * How long a disconnected provider is remembered, in ms. It equals the lifetime of a public provider's
+ * catalog head.
+ */
 const ABSENT_MS = 90 * 60_000
 const MAX_ABSENT = 256
 
@@ -125,7 +128,10 @@ export class RestrictedStreams extends HostService<RestrictedStreamsOptions> imp
     if (this.#providers.delete(peer)) setMostRecent(this.#absent, peer, absence, MAX_ABSENT)
   }
 
-  /** Opens a stream, preferring the newest connection: after a peer has restarted, an older one can look open for a while. */
+  /**
+   * Opens a stream, preferring the newest connection: after a peer has restarted, an older one can look open
+   * for a while.
+   */
   #open(peer: PeerKey, signal: AbortSignal): Promise<FrameStream> {
     const newestFirst = { getConnections: (id?: PeerId) => this.options.host.getConnections(id).toReversed() }
     return openStream(newestFirst, peer, RESTRICTED_PROTOCOL_SPEC, signal)

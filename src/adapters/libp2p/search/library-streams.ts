@@ -26,7 +26,8 @@ import { encodeFrame, type FrameStream } from '../streams.ts'
 
 export const LIBRARY_PROTOCOL_SPEC: RequestProtocol<LibraryMessage> = {
   id: PROTOCOL_IDS.library,
-  // Enough streams for all of a node's concurrent searches. Only MAX_OPEN_RESPONSES of them are served at a time.
+  // Enough streams for all of a node's concurrent searches. Only MAX_OPEN_RESPONSES of them are served at a
+  // time.
   maxStreams: 128,
   maxFrameBytes: MAX_LIBRARY_FRAME_BYTES,
   encode: encodeLibraryMessage,
@@ -34,7 +35,10 @@ export const LIBRARY_PROTOCOL_SPEC: RequestProtocol<LibraryMessage> = {
   timeoutMs: 10_000
 }
 
-/** The maximum number of concurrent responses per requester. Further requests get a `busy` response and must be retried. */
+/**
+ * The maximum number of concurrent responses per requester. Further requests get a `busy` response and must
+ * be retried.
+ */
 const MAX_OPEN_RESPONSES = 4
 const BUSY: LibraryMessage = { type: 'busy', retryMs: 50 }
 
@@ -80,7 +84,9 @@ export class LibraryStreams extends HostService<LibraryStreamsInit> implements L
     return directConnection(this.options.host, peer) !== undefined
   }
 
-  /** Looks up a peer's addresses and dials it, unless dialing is disabled. Returns whether it is connected. */
+  /**
+   * Looks up a peer's addresses and dials it, unless dialing is disabled. Returns whether it is connected.
+   */
   async connect(peer: PeerKey, dialMs: number, signal: AbortSignal): Promise<boolean> {
     return this.isConnected(peer) || (await this.#dial(peer, dialMs, signal)) !== undefined
   }
@@ -177,7 +183,10 @@ export class LibraryStreams extends HostService<LibraryStreamsInit> implements L
   }
 }
 
-/** Returns a signal that aborts when the peer has not responded to a ping and no other data has arrived on the connection. */
+/**
+ * Returns a signal that aborts when the peer has not responded to a ping and no other data has arrived on the
+ * connection.
+ */
 function watchSilence(connection: Connection): { signal: AbortSignal } & Disposable {
   const silent = new AbortController()
   const paced = pacedConnectionOf(connection)

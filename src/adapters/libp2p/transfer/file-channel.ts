@@ -1,5 +1,6 @@
 /**
- * The client side of one file stream: sends requests, matches responses to them, and ends at the first unsolicited response.
+ * The client side of one file stream: sends requests, matches responses to them, and ends at the first
+ * unsolicited response.
  */
 import { ContentError, isSendersFault } from '../../../content/index.ts'
 import type {
@@ -37,22 +38,28 @@ import { protocolError, toSourceError } from './source-errors.ts'
 export const RESPONSE_TIMEOUT_MS = 15_000
 const TIMEOUT_CHECK_MS = 1_000
 /**
- * The number of bytes that the connection must receive between two checks for the peer to count as alive. The awaited response
- * may be inside or queued behind a large frame.
+ * The number of bytes that the connection must receive between two checks for the peer to count as alive. The
+ * awaited response may be inside or queued behind a large frame.
  */
 const LIVENESS_BYTES = 512
 /**
- * A cancelled response that has been arriving for this long is interrupted by a stream reset, in ms. A faster response is read
- * and discarded.
+ * A cancelled response that has been arriving for this long is interrupted by a stream reset, in ms. A faster
+ * response is read and discarded.
  */
 const SLOW_RESPONSE_MS = 500
 /** Limit on the bytes received for one cancelled request. It exceeds what can legitimately be in flight. */
 const MAX_UNWANTED_BYTES = 32 * BLOCK_BYTES
 
-/** The error of the requests that were queued behind an interrupted response. They can be repeated on another stream. */
+/**
+ * The error of the requests that were queued behind an interrupted response. They can be repeated on another
+ * stream.
+ */
 export const INTERRUPTED = new SourceError({ code: 'closed', reason: 'cancelled' })
 
-/** Returns how many bytes of a stream's capacity a block request takes: the block's length, or `BLOCK_BYTES` if that is unknown. */
+/**
+ * Returns how many bytes of a stream's capacity a block request takes: the block's length, or `BLOCK_BYTES`
+ * if that is unknown.
+ */
 export function blockRequestCost(length: number | undefined): number {
   return Math.min(length ?? BLOCK_BYTES, BLOCK_BYTES)
 }
@@ -88,8 +95,8 @@ type Handler<T> = Pick<PendingRequest, 'payloadLength' | 'partial' | 'onInterrup
   cost: number
   onBytes?: ((bytes: number) => void) | undefined
   /**
-   * For requests whose parts can be refused separately: `checkPart` throws unless `block` is the next expected part, and
-   * `takeRefused` consumes the refusal as `take` does a response.
+   * For requests whose parts can be refused separately: `checkPart` throws unless `block` is the next
+   * expected part, and `takeRefused` consumes the refusal as `take` does a response.
    */
   checkPart?(block: number): void
   takeRefused?(refused: RefusedResponse): T | undefined
@@ -99,7 +106,9 @@ type Handler<T> = Pick<PendingRequest, 'payloadLength' | 'partial' | 'onInterrup
 
 export type ChannelOptions = RequestOptions & Pick<SessionEvents, 'onRestricted'>
 
-/** Options for resuming a block. `onInterrupted` is called when the stream ends in the middle of the block. */
+/**
+ * Options for resuming a block. `onInterrupted` is called when the stream ends in the middle of the block.
+ */
 export type BlockResumeOptions = Pick<PendingRequest, 'partial' | 'onInterrupted'>
 
 export interface ChannelEvents {
@@ -182,7 +191,8 @@ export class FileChannel {
           if (length === undefined ? response.length > BLOCK_BYTES : response.length !== length) {
             throw protocolError('wrong-length')
           }
-          // The response may lack `skip`, because a server of an older release ignores that field and sends the whole block.
+          // The response may lack `skip`, because a server of an older release ignores that field and sends
+          // the whole block.
           if (response.skip !== undefined && response.skip !== partial?.length)
             throw protocolError('wrong-length')
           return response.length
@@ -364,8 +374,8 @@ export class FileChannel {
   }
 
   /**
-   * Cancels a request and frees its capacity immediately. That is safe because the server reads the cancellation before any later
-   * request.
+   * Cancels a request and frees its capacity immediately. That is safe because the server reads the
+   * cancellation before any later request.
    */
   #cancel(id: number): void {
     const pending = this.#pending.get(id)
@@ -378,8 +388,8 @@ export class FileChannel {
   }
 
   /**
-   * Resets the stream if a slow, cancelled response is arriving. The rest of a block can occupy a slow link for a minute,
-   * and only a reset stops it.
+   * Resets the stream if a slow, cancelled response is arriving. The rest of a block can occupy a slow link
+   * for a minute, and only a reset stops it.
    */
   #interruptUnwanted(): void {
     if (this.#reading?.request.cancelled && performance.now() - this.#reading.since > SLOW_RESPONSE_MS)
@@ -426,8 +436,8 @@ export class FileChannel {
 
   async #readBytes(pending: PendingRequest, response: FileResponse): Promise<Uint8Array<ArrayBuffer>> {
     const length = pending.payloadLength(response)
-    // One buffer per block: 16 KiB chunks retained until the block is complete would reach the old generation, which V8 collects
-    // late.
+    // One buffer per block: 16 KiB chunks retained until the block is complete would reach the old
+    // generation, which V8 collects late.
     const bytes = new Uint8Array(Buffer.allocUnsafeSlow(length).buffer)
     let received = (response.type === 'block' && response.skip) || 0
     if (received > 0) bytes.set(pending.partial as Uint8Array)
@@ -491,7 +501,10 @@ export class FileChannel {
     this.#interruptUnwanted()
   }
 
-  /** Forgets the cancelled requests before `id`. Responses arrive in request order, so none can still arrive for those requests. */
+  /**
+   * Forgets the cancelled requests before `id`. Responses arrive in request order, so none can still arrive
+   * for those requests.
+   */
   #forgetCancelledBefore(id: number): void {
     for (const [earlier, pending] of this.#pending) {
       if (earlier >= id) return

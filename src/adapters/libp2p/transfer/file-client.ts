@@ -1,7 +1,7 @@
 /**
- * Requests blocks from peers over `/p2pnode/file/1.0.0`. All sessions with one peer share up to two streams, which stay open for
- * a while, so that thousands of small files do not need a stream each. Listings and priority (`isPrompt`) requests use a third
- * stream while those are busy.
+ * Requests blocks from peers over `/p2pnode/file/1.0.0`. All sessions with one peer share up to two streams,
+ * which stay open for a while, so that thousands of small files do not need a stream each. Listings and
+ * priority (`isPrompt`) requests use a third stream while those are busy.
  */
 import type { Libp2p } from '@libp2p/interface'
 import { peerIdFromString } from '@libp2p/peer-id'
@@ -44,14 +44,19 @@ const MAX_PARTIAL_BLOCKS = 8
 const IDLE_MS = 10_000
 /** Minimum interval between notifying sessions that their peer is alive, in ms. */
 const ALIVE_MS = 250
-/** A shared error instance, because capturing a stack trace for each of thousands of small files is costly. */
+/**
+ * A shared error instance, because capturing a stack trace for each of thousands of small files is costly.
+ */
 const CLOSED = new SourceError({ code: 'closed', reason: 'the session was closed' })
 
 export interface FileClientOptions {
   host: Pick<Libp2p, 'dialProtocol'>
   /** If false, this node dials only addresses that its user specified. */
   dial?: boolean
-  /** Whether a link to the peer is re-established after an outage, so that being unable to dial it is temporary. */
+  /**
+   * Whether a link to the peer is re-established after an outage, so that being unable to dial it is
+   * temporary.
+   */
   isLinkedTo?: ((peer: PeerKey) => boolean) | undefined
   /** A stream with open requests is aborted after this time without data, in ms. */
   responseTimeoutMs?: number
@@ -60,8 +65,8 @@ export interface FileClientOptions {
 }
 
 /**
- * Partially received blocks, by peer, cid and block. Only the same peer resumes a block, so that corrupt bytes can be attributed
- * to one peer.
+ * Partially received blocks, by peer, cid and block. Only the same peer resumes a block, so that corrupt
+ * bytes can be attributed to one peer.
  */
 type PartialBlocks = Map<string, Uint8Array>
 
@@ -136,8 +141,8 @@ class ChannelPool {
   }
 
   /**
-   * Calls `send` with a stream that has capacity for `bytes`, as soon as there is one, in FIFO order. `send` must issue its
-   * request synchronously, or another request could take the capacity.
+   * Calls `send` with a stream that has capacity for `bytes`, as soon as there is one, in FIFO order. `send`
+   * must issue its request synchronously, or another request could take the capacity.
    */
   async withChannel<T>(
     bytes: number,
@@ -156,8 +161,8 @@ class ChannelPool {
         }
       } else if (this.#channels.length === 0) {
         await this.ensureOpen(signal)
-        // The new stream has already closed. The request fails, because reopening would loop forever with a peer that resets
-        // every stream.
+        // The new stream has already closed. The request fails, because reopening would loop forever with a
+        // peer that resets every stream.
         if (this.#channels.length === 0)
           throw new SourceError({ code: 'closed', reason: 'the stream was closed before the first request' })
       } else {
@@ -182,8 +187,8 @@ class ChannelPool {
   }
 
   /**
-   * Reports rejected blocks to the peer. Uses a separate stream, because closing the session with the source may reset the other
-   * streams.
+   * Reports rejected blocks to the peer. Uses a separate stream, because closing the session with the source
+   * may reset the other streams.
    */
   async reportRejectedBlocks(blocks: readonly RejectedBlock[]): Promise<void> {
     using limit = timeLimit(systemClock, REPORT_TIMEOUT_MS)
@@ -225,12 +230,18 @@ class ChannelPool {
       channel.end(new SourceError({ code: 'closed', reason: 'hung up' }))
   }
 
-  /** Opens another stream in the background. It is optional: if it fails, requests continue on the first stream. */
+  /**
+   * Opens another stream in the background. It is optional: if it fails, requests continue on the first
+   * stream.
+   */
   #openSecond(): void {
     if (this.#channels.length < this.#maxChannels) void this.#open()
   }
 
-  /** Opens a stream, or joins the attempt in progress. A failure reaches only the callers that await the promise, if any. */
+  /**
+   * Opens a stream, or joins the attempt in progress. A failure reaches only the callers that await the
+   * promise, if any.
+   */
   #open(): Promise<void> {
     if (this.#opening === undefined) {
       this.#opening = this.#openChannel()
@@ -398,9 +409,9 @@ class Session implements BlockSession {
   }
 
   /**
-   * Chooses the stream pool for a priority request. A stream's responses arrive in order, so a priority block uses the priority
-   * stream if bulk blocks are pending. It does not bypass other priority blocks, which keeps those in order. A folder listing
-   * uses the pool with fewer pending bytes.
+   * Chooses the stream pool for a priority request. A stream's responses arrive in order, so a priority block
+   * uses the priority stream if bulk blocks are pending. It does not bypass other priority blocks, which
+   * keeps those in order. A folder listing uses the pool with fewer pending bytes.
    */
   #priorityPool(bytes: number): ChannelPool {
     const { bulk, prompt } = this.#pool.load
@@ -417,7 +428,8 @@ class Session implements BlockSession {
   ): Promise<T> {
     given.throwIfAborted()
     if (this.#isClosed) throw CLOSED
-    // Links the signals manually: the objects of AbortSignal.any survive until a full garbage collection, at 2 KiB per block.
+    // Links the signals manually: the objects of AbortSignal.any survive until a full garbage collection, at
+    // 2 KiB per block.
     const own = new AbortController()
     const onAbort = (): void => own.abort(given.reason)
     given.addEventListener('abort', onAbort)

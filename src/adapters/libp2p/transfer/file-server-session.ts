@@ -1,7 +1,8 @@
 /**
  * The server side of one file stream.
  *
- * Reads requests and queues their responses, one for each block or DAG node. A request that exceeds the limits ends the stream.
+ * Reads requests and queues their responses, one for each block or DAG node. A request that exceeds the
+ * limits ends the stream.
  */
 
 import type { Counters } from '../../../base/counters.ts'
@@ -36,7 +37,10 @@ import { type RequestedBlock, SendBufferPool } from './send-buffer-pool.ts'
 const IDLE_TIMEOUT_MS = 120_000
 /** Space reserved in front of a block for its header frame, which is about 30 bytes. */
 const HEADROOM_BYTES = 64
-/** The size limit of a group of DAG nodes that are sent and compressed together. A large folder has thousands of small nodes. */
+/**
+ * The size limit of a group of DAG nodes that are sent and compressed together. A large folder has thousands
+ * of small nodes.
+ */
 const NODE_GROUP_BYTES = 32 * 1024
 
 export interface SessionPorts {
@@ -54,7 +58,9 @@ export interface SessionPorts {
 interface WantedBlock {
   file: ServedFile | undefined
   block: number
-  /** The block number in the response: the block's index, or the file's position in a `get-leaves` request. */
+  /**
+   * The block number in the response: the block's index, or the file's position in a `get-leaves` request.
+   */
   index: number
   /** The number of leading bytes of the block that the client already has. */
   skip: number
@@ -125,7 +131,9 @@ export class FileServerSession {
     this.#done.resolve()
   }
 
-  /** Resets the stream if a queued response carries content that the peer may no longer read. Never rejects. */
+  /**
+   * Resets the stream if a queued response carries content that the peer may no longer read. Never rejects.
+   */
   async recheckAccess(): Promise<void> {
     try {
       for (const root of this.#queue.requestedCids())
@@ -207,8 +215,8 @@ export class FileServerSession {
   }
 
   /**
-   * Queues a manifest response. Its DAG nodes are loaded only when it reaches the head of the queue, so a peer that never reads
-   * pins the nodes of at most one file.
+   * Queues a manifest response. Its DAG nodes are loaded only when it reaches the head of the queue, so a
+   * peer that never reads pins the nodes of at most one file.
    */
   #acceptManifest(request: Request, file: ServedFile, slots: readonly number[] | undefined): void {
     const { id } = request
@@ -387,8 +395,8 @@ function header(message: FileResponse): Uint8Array {
 }
 
 /**
- * Returns header and block as one buffer if the block was read into `memory`. A TLS socket would otherwise copy the queued
- * buffers into one before encrypting.
+ * Returns header and block as one buffer if the block was read into `memory`. A TLS socket would otherwise
+ * copy the queued buffers into one before encrypting.
  */
 function joinInPlace(head: Uint8Array, bytes: Uint8Array, memory: Uint8Array): Uint8Array[] {
   const isInPlace = bytes.buffer === memory.buffer && bytes.byteOffset === memory.byteOffset + HEADROOM_BYTES
@@ -399,7 +407,10 @@ function joinInPlace(head: Uint8Array, bytes: Uint8Array, memory: Uint8Array): U
   return [memory.subarray(start, HEADROOM_BYTES + bytes.byteLength)]
 }
 
-/** Maps a read error to a refusal. All errors except a changed file become `not-found`, so that local details are not disclosed. */
+/**
+ * Maps a read error to a refusal. All errors except a changed file become `not-found`, so that local details
+ * are not disclosed.
+ */
 function refusalFor(error: unknown): FileRefusal {
   return error instanceof ContentError && error.fault.code === 'changed' ? 'changed' : 'not-found'
 }

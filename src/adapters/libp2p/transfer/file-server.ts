@@ -33,7 +33,10 @@ export interface FileServerOptions {
   /** The block sources, queried in order: shares, then running downloads. */
   sources: readonly BlockSource[]
   uploads: Uploads
-  /** Returns the peers that have or are downloading a cid, limited to those that may be disclosed to `requester`. */
+  /**
+   * Returns the peers that have or are downloading a cid, limited to those that may be disclosed to
+   * `requester`.
+   */
   knownSources?: (root: string, requester: PeerKey) => Promise<KnownSource[]>
   isBlocked?: (cid: string) => boolean
   /** The running downloads whose pieces other downloaders can watch over the have protocol. */
@@ -112,7 +115,10 @@ export class FileServer {
     })
   }
 
-  /** Returns the file from the first source that has it, so a complete file is preferred to a running download. */
+  /**
+   * Returns the file from the first source that has it, so a complete file is preferred to a running
+   * download.
+   */
   async #find(root: string, requester: PeerKey): Promise<ServedFile | undefined> {
     if (this.#options.isBlocked?.(root)) return undefined
 

@@ -1,6 +1,6 @@
 /**
- * `/p2pnode/have/1.0.0`: a downloader reports each piece that it obtains to other downloaders. The reports have a stream of their
- * own, because on a file stream they would wait behind blocks.
+ * `/p2pnode/have/1.0.0`: a downloader reports each piece that it obtains to other downloaders. The reports
+ * have a stream of their own, because on a file stream they would wait behind blocks.
  */
 
 import type { WatchOptions, WatchResponse } from '../../../node/files/download/download-ports.ts'
@@ -25,13 +25,13 @@ export const HAVE_PROTOCOL_SPEC: Protocol = {
 /** Timeout for the request, the first response and each write, in ms. */
 const TIMEOUT_MS = 15_000
 /**
- * Minimum interval between reports of newly downloaded pieces, in ms. Pieces are batched because every piece is reported to every
- * other downloader.
+ * Minimum interval between reports of newly downloaded pieces, in ms. Pieces are batched because every piece
+ * is reported to every other downloader.
  */
 const REPORT_GAP_MS = 400
 /**
- * The maximum number of piece reports per second for one download. With many watching peers, the interval grows to stay within
- * it.
+ * The maximum number of piece reports per second for one download. With many watching peers, the interval
+ * grows to stay within it.
  */
 const MAX_REPORTS_PER_S = 16
 
@@ -40,7 +40,9 @@ export interface PieceReportPorts {
   has(root: string): Promise<boolean>
 }
 
-/** Reports a download's pieces to a watching peer over one stream, until the download ends or the peer leaves. */
+/**
+ * Reports a download's pieces to a watching peer over one stream, until the download ends or the peer leaves.
+ */
 export async function reportPieces(
   frames: FrameStream,
   stopped: AbortSignal,

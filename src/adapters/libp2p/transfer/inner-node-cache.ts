@@ -1,10 +1,13 @@
 /**
- * Caches the inner DAG nodes of recently requested files. Building them takes 20 ms for a 4 GiB file, and any peer may request
- * them.
+ * Caches the inner DAG nodes of recently requested files. Building them takes 20 ms for a 4 GiB file, and any
+ * peer may request them.
  */
 import type { ServedFile } from '../../../swarm/index.ts'
 
-/** Size limit of the cache, enough for the nodes of 300 GiB of files. The newest entry is retained whatever its size. */
+/**
+ * Size limit of the cache, enough for the nodes of 300 GiB of files. The newest entry is retained whatever
+ * its size.
+ */
 export const MAX_CACHED_NODE_BYTES = 16 * 1024 * 1024
 
 /** A single directory node below this size is cheap to encode again, and is not cached. */
@@ -13,8 +16,8 @@ const MIN_CACHED_SHARD_BYTES = 4 * 1024
 export class InnerNodeCache {
   readonly #maxBytes: number
   /**
-   * Cached DAG nodes by root cid (plus the slot path, for a shard of a folder), in order of last use. They never go stale,
-   * because a cid determines its nodes.
+   * Cached DAG nodes by root cid (plus the slot path, for a shard of a folder), in order of last use. They
+   * never go stale, because a cid determines its nodes.
    */
   readonly #nodes = new Map<string, { nodes: Uint8Array[]; bytes: number }>()
   readonly #building = new Map<string, Promise<Uint8Array[]>>()
@@ -25,7 +28,10 @@ export class InnerNodeCache {
     this.#maxBytes = maxBytes
   }
 
-  /** Returns a file's inner nodes. Builds one file at a time, and concurrent requests for a file share one build. */
+  /**
+   * Returns a file's inner nodes. Builds one file at a time, and concurrent requests for a file share one
+   * build.
+   */
   async innerNodesOf(file: ServedFile): Promise<Uint8Array[]> {
     const known = this.#nodes.get(file.root)
     if (known !== undefined) {

@@ -12,15 +12,18 @@ import { encodeFrame } from '../streams.ts'
 const MIN_BYTES = 1024
 /** Compression must save at least 5%. */
 const MAX_RATIO = 0.95
-/** The number of bytes sampled to estimate entropy before compressing, which detects media, archives and ciphertext at almost no cost. */
+/**
+ * The number of bytes sampled to estimate entropy before compressing, which detects media, archives and
+ * ciphertext at almost no cost.
+ */
 const SAMPLE_BYTES = 4 * 1024
 const LEVEL = 5
 /** The base-2 logarithm of zstd's maximum window size: 2 MiB, which holds the largest message. */
 const MAX_WINDOW_LOG = 21
 
 /**
- * Compresses complete responses into one `packed` message. Returns undefined if they are too small or too large, or would not
- * shrink enough.
+ * Compresses complete responses into one `packed` message. Returns undefined if they are too small or too
+ * large, or would not shrink enough.
  */
 export async function compressResponses(
   id: number,
@@ -56,7 +59,10 @@ export async function decompressResponses(packed: Uint8Array, unpacked: number):
   return responses
 }
 
-/** Whether compression is worth trying, judging by the entropy of evenly spaced bytes. Always true for small messages. */
+/**
+ * Whether compression is worth trying, judging by the entropy of evenly spaced bytes. Always true for small
+ * messages.
+ */
 function mayShrink(parts: readonly Uint8Array[], bytes: number): boolean {
   // The step is odd, so that the samples do not always hit the same byte of fixed-size records.
   const step = Math.floor(bytes / SAMPLE_BYTES) | 1

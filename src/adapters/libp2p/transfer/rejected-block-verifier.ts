@@ -1,6 +1,6 @@
 /**
- * Blocks that peers claim to have received with wrong content. Each is verified locally at a bounded rate, round-robin by peer,
- * so that false claims cost little and cannot displace true ones.
+ * Blocks that peers claim to have received with wrong content. Each is verified locally at a bounded rate,
+ * round-robin by peer, so that false claims cost little and cannot displace true ones.
  */
 
 import type { PeerKey } from '../../../base/ports.ts'

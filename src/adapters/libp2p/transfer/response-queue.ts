@@ -1,8 +1,8 @@
 /**
  * The pending responses of a file stream, and the single writer that sends them.
  *
- * Responses are sent in order, and the next one is read from disk while the previous one is in flight. So at most one block, or a
- * batch of small ones, is queued at the socket, and one more is held in memory.
+ * Responses are sent in order, and the next one is read from disk while the previous one is in flight. So at
+ * most one block, or a batch of small ones, is queued at the socket, and one more is held in memory.
  */
 
 import { abortable } from '../../../base/abort.ts'
@@ -19,7 +19,10 @@ import { compressResponses } from './packing.ts'
 const WRITE_TIMEOUT_MS = 30_000
 /** The maximum number of small blocks that are sent and compressed together. */
 const MAX_BATCH_BLOCKS = 64
-/** The send rate above which compression costs more time than it saves, in bytes/s: a fraction of one core's compression rate. */
+/**
+ * The send rate above which compression costs more time than it saves, in bytes/s: a fraction of one core's
+ * compression rate.
+ */
 const FAST_LINK_RATE = 25e6
 
 export interface Request {
@@ -127,8 +130,8 @@ export class ResponseQueue {
   }
 
   /**
-   * Drops the request's unsent responses. Frees its capacity immediately, even for a block in flight, because the client does the
-   * same.
+   * Drops the request's unsent responses. Frees its capacity immediately, even for a block in flight, because
+   * the client does the same.
    */
   cancel(id: number): void {
     const request = this.#requests.get(id)
@@ -191,7 +194,10 @@ export class ResponseQueue {
     request.cost = 0
   }
 
-  /** Prepares the next batch of responses. Small blocks are batched, which costs both sides little more than a single block. */
+  /**
+   * Prepares the next batch of responses. Small blocks are batched, which costs both sides little more than a
+   * single block.
+   */
   async #prepareNext(): Promise<Ready | undefined> {
     if (this.#responses.length === 0) return undefined
     let bytes = 0
@@ -241,8 +247,8 @@ export class ResponseQueue {
   }
 
   async #write(parts: readonly Uint8Array[], onProgress?: (bytes: number) => void): Promise<void> {
-    // Keeps the upload slot active during the write, because on a slow link one block can take longer than the slot's idle
-    // timeout.
+    // Keeps the upload slot active during the write, because on a slow link one block can take longer than
+    // the slot's idle timeout.
     const onBytesSent = (bytes = 0): void => {
       this.#uploads.touch(this.#peer)
       if (bytes > 0) onProgress?.(bytes)
@@ -258,8 +264,8 @@ export class ResponseQueue {
   }
 
   /**
-   * Counts a response as sent when it is written to the stream, not when the stream drains, because by then the client may have
-   * received it and sent its next request.
+   * Counts a response as sent when it is written to the stream, not when the stream drains, because by then
+   * the client may have received it and sent its next request.
    */
   #countAsSent({ request, cost }: QueuedResponse): void {
     if (request.cost > 0) {

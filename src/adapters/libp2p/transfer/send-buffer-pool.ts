@@ -1,11 +1,12 @@
 /**
  * Buffers for the blocks of one stream. A buffer is reused once the client must have received its content.
  *
- * libp2p does not report when it has released a buffer, and allocating 1 MiB per block is more than half of the cost of serving,
- * mostly in garbage collection. But the protocol (../../../wire/SPEC.md, 5) guarantees that a client that requests more has received
- * all its earlier blocks except the last MAX_STREAM_IN_FLIGHT_BYTES. The client may skip a block that was in flight when it was cancelled,
- * so that buffer is not reused. A client that violates the rule receives only bytes of other blocks sent to itself, because the
- * pool never holds another peer's data.
+ * libp2p does not report when it has released a buffer, and allocating 1 MiB per block is more than half of
+ * the cost of serving, mostly in garbage collection. But the protocol (../../../wire/SPEC.md, 5) guarantees
+ * that a client that requests more has received all its earlier blocks except the last
+ * MAX_STREAM_IN_FLIGHT_BYTES. The client may skip a block that was in flight when it was cancelled, so that
+ * buffer is not reused. A client that violates the rule receives only bytes of other blocks sent to itself,
+ * because the pool never holds another peer's data.
  */
 import {
   BLOCK_BYTES,
@@ -14,7 +15,10 @@ import {
   MAX_STREAM_IN_FLIGHT_BYTES
 } from '../../../wire/limits.ts'
 
-/** Smaller blocks are not pooled: they are cheap to allocate, and many of them would be in flight at the same time. */
+/**
+ * Smaller blocks are not pooled: they are cheap to allocate, and many of them would be in flight at the same
+ * time.
+ */
 const MIN_POOLED_BYTES = BLOCK_BYTES / 2
 /** The maximum number of blocks that the client may not have received yet, whatever their length. */
 const MAX_OPEN_BLOCKS = MAX_REQUESTS_PER_STREAM * MAX_BLOCKS_PER_REQUEST
@@ -59,7 +63,10 @@ export class SendBufferPool {
     return block.memory.subarray(0, length)
   }
 
-  /** Excludes a request's buffers from reuse. This also applies to a completed request, whose last block may still be in flight. */
+  /**
+   * Excludes a request's buffers from reuse. This also applies to a completed request, whose last block may
+   * still be in flight.
+   */
   cancel(id: number): void {
     for (const block of this.#requested) {
       if (block.id !== id) continue
@@ -75,15 +82,16 @@ export class SendBufferPool {
   }
 
   /**
-   * Reclaims the buffers of the blocks that the client must have received. Only the last MAX_STREAM_IN_FLIGHT_BYTES of uncancelled blocks can
-   * still be on their way to it.
+   * Reclaims the buffers of the blocks that the client must have received. Only the last
+   * MAX_STREAM_IN_FLIGHT_BYTES of uncancelled blocks can still be on their way to it.
    */
   #reclaim(): void {
     let at = this.#requested.length
     for (let bytes = 0; this.#lent > 0 && at > 0 && bytes <= MAX_STREAM_IN_FLIGHT_BYTES; ) {
       const block = this.#requested[--at] as RequestedBlock
       if (!block.isCancelled) bytes += block.bytes
-      // This block and the later ones cannot all be in flight, so the client has received this block and all earlier ones.
+      // This block and the later ones cannot all be in flight, so the client has received this block and all
+      // earlier ones.
       if (bytes > MAX_STREAM_IN_FLIGHT_BYTES) this.#markReceived(at + 1)
     }
     if (this.#requested.length > MAX_OPEN_BLOCKS) this.#markReceived(this.#requested.length - MAX_OPEN_BLOCKS)

@@ -17,7 +17,10 @@ export interface AggregateLinkOptions {
   /** A monotonic clock, in ms. */
   now: () => number
   onMessage: (message: AggregateMessage) => void
-  /** Called when the link breaks, after which sent messages may have been lost. `malformed` means that the peer is at fault. */
+  /**
+   * Called when the link breaks, after which sent messages may have been lost. `malformed` means that the
+   * peer is at fault.
+   */
   onBroken: (reason: 'broken' | 'malformed', error: unknown) => void
 }
 
@@ -89,7 +92,10 @@ export class AggregateLink {
     }
   }
 
-  /** Subtracts the time that an aggregate query spent in the queue from its `timeLeftMs`, so that the peer's deadline is not extended. */
+  /**
+   * Subtracts the time that an aggregate query spent in the queue from its `timeLeftMs`, so that the peer's
+   * deadline is not extended.
+   */
   #withTimeLeft({ message, at }: Queued): AggregateMessage {
     if (message.type !== 'question') return message
     const timeLeftMs = Math.max(1, Math.floor(message.timeLeftMs - (this.#options.now() - at)))
@@ -110,8 +116,8 @@ export class AggregateLink {
     }
     this.#ours = frames
     void this.#read(frames).then(() => {
-      // Only this node may end a stream that it opened. If the peer ends it, the aggregate answers still due on it will not
-      // arrive.
+      // Only this node may end a stream that it opened. If the peer ends it, the aggregate answers still due
+      // on it will not arrive.
       if (this.#ours === frames) this.#break('broken', new Error('the peer ended the stream'))
     })
     return frames

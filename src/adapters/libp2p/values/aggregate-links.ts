@@ -1,6 +1,6 @@
 /**
- * Exchanges aggregate queries and answers with neighbours over `/p2pnode/aggregate/1.0.0`. The search links determine which peers
- * are neighbours; messages are neither sent to nor accepted from other peers.
+ * Exchanges aggregate queries and answers with neighbours over `/p2pnode/aggregate/1.0.0`. The search links
+ * determine which peers are neighbours; messages are neither sent to nor accepted from other peers.
  */
 
 import type { Libp2p } from '@libp2p/interface'
@@ -20,11 +20,13 @@ import { AggregateLink } from './aggregate-link.ts'
 
 export const AGGREGATE_PROTOCOL = PROTOCOL_IDS.aggregate
 
-/** Limit on streams per connection and direction. One is needed, but a peer may open another after losing it. */
+/**
+ * Limit on streams per connection and direction. One is needed, but a peer may open another after losing it.
+ */
 const MAX_STREAMS = 4
 /**
- * How long an inbound stream waits for its peer to become a neighbour, in ms. It may arrive before the search link is ready on
- * our side.
+ * How long an inbound stream waits for its peer to become a neighbour, in ms. It may arrive before the search
+ * link is ready on our side.
  */
 const NEIGHBOUR_WITHIN_MS = 2_000
 const TICK_MS = 10_000
@@ -138,7 +140,8 @@ export class Libp2pAggregateLinks extends HostService<AggregateLinksInit> implem
     try {
       handle()
     } catch (error) {
-      // A handler error is this node's fault, so it must neither end the stream nor count as the peer's protocol violation.
+      // A handler error is this node's fault, so it must neither end the stream nor count as the peer's
+      // protocol violation.
       this.counts.add('handler-failed')
       this.options.log?.(`questions with ${peer}`, error)
     }

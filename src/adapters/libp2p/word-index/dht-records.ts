@@ -48,8 +48,8 @@ export class DhtRecords implements ContentRouting {
   }
 
   /**
-   * Yields the cids of this node's provider records, from the datastore: kad-dht republishes them all, but has no API to list
-   * them.
+   * Yields the cids of this node's provider records, from the datastore: kad-dht republishes them all, but
+   * has no API to list them.
    */
   async *providedCids(signal: AbortSignal): AsyncGenerator<string> {
     const self = this.#host.peerId.toString()
@@ -78,7 +78,10 @@ export class DhtRecords implements ContentRouting {
   }
 }
 
-/** Looks up a peer's addresses in the DHT. `from` is the peer that reported them. Returns undefined if the peer is not found. */
+/**
+ * Looks up a peer's addresses in the DHT. `from` is the peer that reported them. Returns undefined if the
+ * peer is not found.
+ */
 export async function locateInDht(
   dht: SingleKadDHT,
   peer: PeerKey,

@@ -85,7 +85,10 @@ function bytesOf(peer: PeerId): Uint8Array {
   return peer.toMultihash().bytes
 }
 
-/** Converts a key to bytes: the multihash of a PeerId or cid, as in the DHT, and the UTF-8 bytes of any other text. */
+/**
+ * Converts a key to bytes: the multihash of a PeerId or cid, as in the DHT, and the UTF-8 bytes of any other
+ * text.
+ */
 function keyBytes(key: string): Uint8Array {
   try {
     return bytesOf(peerIdFromString(key))

@@ -1,5 +1,6 @@
 /**
- * The addresses of index servers, as reported by the servers or by other peers, and which of them a requester may be given.
+ * The addresses of index servers, as reported by the servers or by other peers, and which of them a requester
+ * may be given.
  */
 
 import type { Connection, Libp2p } from '@libp2p/interface'
@@ -89,8 +90,8 @@ export class IndexContacts {
   }
 
   /**
-   * Returns up to MAX_CONTACT_ADDRESSES addresses that the requester may see, narrowest scope first: private ones only for a
-   * requester on a local network, and loopback ones only for a requester on this machine.
+   * Returns up to MAX_CONTACT_ADDRESSES addresses that the requester may see, narrowest scope first: private
+   * ones only for a requester on a local network, and loopback ones only for a requester on this machine.
    */
   #visibleTo(known: readonly ScopedAddress[], requester: PeerKey): string[] {
     const scopes = scopesVisibleTo(this.#host, requester)

@@ -25,7 +25,10 @@ import { IndexContacts } from './index-contacts.ts'
 
 export const INDEX_PROTOCOL = PROTOCOL_IDS.index
 
-/** Limit on streams per connection and direction. A lookup queries a peer once, but publishing sends several words concurrently. */
+/**
+ * Limit on streams per connection and direction. A lookup queries a peer once, but publishing sends several
+ * words concurrently.
+ */
 const MAX_STREAMS = 16
 /** Timeout for reading the request of an inbound stream, and for each write, in ms. */
 const REQUEST_TIMEOUT_MS = 5_000
@@ -115,7 +118,10 @@ export class IndexExchange extends HostService<IndexExchangeInit> implements Ind
     }
   }
 
-  /** Dials a peer unless it is connected. The connection is closed when idle, unless it is then needed for another purpose. */
+  /**
+   * Dials a peer unless it is connected. The connection is closed when idle, unless it is then needed for
+   * another purpose.
+   */
   async ensureConnected(peer: PeerKey, signal: AbortSignal): Promise<void> {
     if (this.#connectionTo(peer) === undefined) await this.#dial(peer, signal)
   }
@@ -162,7 +168,10 @@ export class IndexExchange extends HostService<IndexExchangeInit> implements Ind
     return peers.map(({ id }) => id.toString())
   }
 
-  /** Loads a peer's addresses from the peer store, which downloads also use. Returns whether the peer can now be reached. */
+  /**
+   * Loads a peer's addresses from the peer store, which downloads also use. Returns whether the peer can now
+   * be reached.
+   */
   async loadAddresses(peer: PeerKey): Promise<boolean> {
     const id = toPeerId(peer)
     if (!(await this.options.host.peerStore.has(id))) return false
@@ -230,8 +239,8 @@ export class IndexExchange extends HostService<IndexExchangeInit> implements Ind
   }
 
   /**
-   * Notifies the handlers whether a peer is an index server. Uses identify, because libp2p records a protocol in the peer store
-   * for every peer that uses it, including clients.
+   * Notifies the handlers whether a peer is an index server. Uses identify, because libp2p records a protocol
+   * in the peer store for every peer that uses it, including clients.
    */
 
   #notifyServer({ peerId, protocols }: IdentifyResult): void {

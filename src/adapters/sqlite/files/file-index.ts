@@ -1,6 +1,6 @@
 /**
- * The file index in `files.db`, which the first write creates. Adds the writes and the hash cache to the queries of
- * `IndexReader`.
+ * The file index in `files.db`, which the first write creates. Adds the writes and the hash cache to the
+ * queries of `IndexReader`.
  */
 import { setImmediate as yieldToOthers } from 'node:timers/promises'
 import type { PageSet } from '../../../catalog/index.ts'
@@ -26,16 +26,19 @@ import { importLegacyIndex } from './legacy-index.ts'
 import { first48Bits, sectionOf } from './schema.ts'
 import { type FileRowColumns, parseStoredTags, SELECT_ROWS, StoredRow } from './stored-row.ts'
 
-/** A task that changes at most this many rows runs inline: it takes a few ms, whereas starting the worker thread takes 100 ms. */
+/**
+ * A task that changes at most this many rows runs inline: it takes a few ms, whereas starting the worker
+ * thread takes 100 ms.
+ */
 const INLINE_ROWS = 200
 /**
- * The maximum number of changed key ranges (buckets) for which catalog pages are built on the main thread. Each bucket may
- * require rebuilding a page, which takes about 3 ms.
+ * The maximum number of changed key ranges (buckets) for which catalog pages are built on the main thread.
+ * Each bucket may require rebuilding a page, which takes about 3 ms.
  */
 const INLINE_BUCKETS = 16
 /**
- * The maximum number of index rows of unannounced files with which catalog pages are still built on the main thread. Building a
- * page reads all keys in the page's range, announced or not.
+ * The maximum number of index rows of unannounced files with which catalog pages are still built on the main
+ * thread. Building a page reads all keys in the page's range, announced or not.
  */
 const INLINE_HIDDEN_ROWS = 10_000
 /** How long the hash of a file that has no row in the index stays cached. */
@@ -61,7 +64,9 @@ export interface FileIndexOptions extends StorageOptions {
 export class SqliteFileIndex extends IndexReader implements FileIndex {
   readonly #options: FileIndexOptions
   readonly #listeners: Array<(section: string, count: number) => void> = []
-  /** The number of rows changed per index section since this process last computed the section's folder cids. */
+  /**
+   * The number of rows changed per index section since this process last computed the section's folder cids.
+   */
   readonly #unbuilt = new Map<string, number>()
   #purging: Promise<void> | undefined
   #isStopped = false
@@ -309,7 +314,10 @@ export class SqliteFileIndex extends IndexReader implements FileIndex {
     }
   }
 
-  /** Returns the hash records for this version of a file under any path, or only under its own path if inode numbers are not stable. */
+  /**
+   * Returns the hash records for this version of a file under any path, or only under its own path if inode
+   * numbers are not stable.
+   */
   #hashRecordsOf(file: FileMetadata): HashRecord[] {
     const [stamp, inode] = [fileStampOf(file), inodeKey(file)]
     const hashed =

@@ -39,7 +39,10 @@ interface Built {
   dagSize: number
 }
 
-/** Computes the cids of the changed folders, each after its subfolders. The root gets a cid even without files. */
+/**
+ * Computes the cids of the changed folders, each after its subfolders. The root gets a cid even without
+ * files.
+ */
 export function* computeFolderCids(database: DatabaseFile, section: number): Generator<void, void> {
   database
     .sql(`insert into folder (section, path, name, cid) values (?, '', '', null)
@@ -64,7 +67,8 @@ export function* computeFolderCids(database: DatabaseFile, section: number): Gen
 export function entriesIn(database: DatabaseFile, folder: number, isLegacy: boolean): DirectoryEntry[] {
   const files = (database.arrayRowStatement(FILES).all(folder) as unknown as FileLink[]).map(fileEntry)
   const subfolders = database.arrayRowStatement(SUBFOLDERS).all(folder) as unknown as Subfolder[]
-  // A file that has become a folder is briefly listed as both. `buildDirectory` keeps the last entry of each name.
+  // A file that has become a folder is briefly listed as both. `buildDirectory` keeps the last entry of each
+  // name.
   return [...files, ...subfolders.map(each => folderEntry(each, isLegacy))]
 }
 
@@ -123,7 +127,10 @@ function* markAllStale(database: DatabaseFile, folder: number): Generator<void, 
     }
 }
 
-/** Updates a sharded directory, one slot of its root shard at a time, so that a huge folder's names are never all in memory. */
+/**
+ * Updates a sharded directory, one slot of its root shard at a time, so that a huge folder's names are never
+ * all in memory.
+ */
 function* updateShards(database: DatabaseFile, folder: number): Generator<void, Built> {
   const store: ShardStore = {
     get: slots =>

@@ -1,11 +1,15 @@
 /**
- * Derives what listings report about a folder's content: whether it has audio, and whether and since when it is a new folder.
+ * Derives what listings report about a folder's content: whether it has audio, and whether and since when it
+ * is a new folder.
  */
 import type { DatabaseSync, StatementSync } from 'node:sqlite'
 import { albumOf, albumOfExtrasFolder, isAudio } from '../../../base/hit-folders.ts'
 import { mediaKindOf } from '../../../content/index.ts'
 
-/** If a folder has subfolders and its own files are at most this many images, as in an artist's folder, it gets no first-shared time. */
+/**
+ * If a folder has subfolders and its own files are at most this many images, as in an artist's folder, it
+ * gets no first-shared time.
+ */
 const MAX_COVERS = 3
 
 interface Statements {
@@ -17,8 +21,8 @@ type Subfolder = { id: number; name: string; hasAudio: number | null }
 type DatedFile = { path: string; mime: string; since: number | null }
 
 /**
- * Sets a folder's `has_audio`, `is_media` and `since`, and clears the `since` of an album's disc and artwork folders. Its subfolders
- * must be up to date.
+ * Sets a folder's `has_audio`, `is_media` and `since`, and clears the `since` of an album's disc and artwork
+ * folders. Its subfolders must be up to date.
  */
 export function summariseFolder(database: Statements, id: number): void {
   const { share, inside, total } = database

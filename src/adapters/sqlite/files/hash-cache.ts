@@ -29,8 +29,8 @@ export function toHashCacheRecord({ file, root, digests }: HashedFile, at: numbe
 }
 
 /**
- * Returns the inode number as stored. Null if inode numbers are not stable on the file's disk, or for a downloaded file, whose
- * file stamp cannot be compared with one taken by a scan.
+ * Returns the inode number as stored. Null if inode numbers are not stable on the file's disk, or for a
+ * downloaded file, whose file stamp cannot be compared with one taken by a scan.
  */
 export function inodeKey(file: FileMetadata | undefined): bigint | null {
   return file === undefined || file.isRenumbered || file.written ? null : BigInt.asIntN(64, file.inode)
@@ -43,7 +43,9 @@ export function putHashRecords(database: DatabaseFile, files: readonly HashCache
   }
 }
 
-/** Caches the hash of a file whose index row is being deleted, because a rename first appears as a deletion. */
+/**
+ * Caches the hash of a file whose index row is being deleted, because a rename first appears as a deletion.
+ */
 export function cacheRowHash(database: DatabaseFile, row: StoredRow, now: number): void {
   const { file, cid, since, withheld, columns } = row
   if (file === undefined || file.written !== undefined) return

@@ -1,5 +1,6 @@
 /**
- * Read queries for the rows and folders of the file index. No statement stays open while a caller awaits or writes.
+ * Read queries for the rows and folders of the file index. No statement stays open while a caller awaits or
+ * writes.
  */
 import { randomBytes } from 'node:crypto'
 import type { SQLInputValue } from 'node:sqlite'
@@ -35,12 +36,17 @@ import { IndexSections, type LoadedSection } from './sections.ts'
 import { type FileRowColumns, SELECT_ROWS, StoredRow } from './stored-row.ts'
 
 const GROUP_ROWS = 500
-/** Maximum rows read per query for one cid. A single index section may have a million files with the same cid. */
+/**
+ * Maximum rows read per query for one cid. A single index section may have a million files with the same cid.
+ */
 const CID_BATCH_ROWS = 16
 /** A scan reads all rows of a folder in one query, unless the folder has more than this many. */
 const MAX_FOLDER_ROWS = 500
 const MAX_CACHED_FOLDERS = 32
-/** Among folders other than albums and photo folders, those shared this long before a section's latest are no longer new. */
+/**
+ * Among folders other than albums and photo folders, those shared this long before a section's latest are no
+ * longer new.
+ */
 const NEW_FOLDERS_MS = 7 * 24 * 3_600_000
 /** Prefix of every folder cid. Most lookups are for small files, whose cids have another codec. */
 const DAG_PB_PREFIX = 'bafybei'
@@ -61,8 +67,8 @@ export class IndexReader {
   protected readonly known = new IndexSections()
   readonly #lostListeners: Array<() => void> = []
   /**
-   * The rows of recently scanned folders by path, cached until the next write. Undefined for a folder that has more than
-   * `MAX_FOLDER_ROWS`.
+   * The rows of recently scanned folders by path, cached until the next write. Undefined for a folder that
+   * has more than `MAX_FOLDER_ROWS`.
    */
   readonly #scanned = new Map<string, Map<string, StoredRow> | undefined>()
   #run = randomBytes(4).toString('hex')

@@ -1,6 +1,6 @@
 /**
- * Owns the index database and schedules its writes. Write tasks run one at a time; large ones run in a worker thread shared by
- * all nodes of the process.
+ * Owns the index database and schedules its writes. Write tasks run one at a time; large ones run in a worker
+ * thread shared by all nodes of the process.
  */
 import { stoppingError } from '../../../node/api/errors.ts'
 import { runInSlices } from '../../../node/timing/run-in-slices.ts'
@@ -14,7 +14,9 @@ import { indexDatabase } from './schema.ts'
 const thread = new RequestThread<WorkerRequest, WorkerResponse>(workerScript('index-worker', import.meta))
 
 export interface StorageOptions {
-  /** Whether the file is on a network disk, which may lack the shared memory that a second connection needs. */
+  /**
+   * Whether the file is on a network disk, which may lack the shared memory that a second connection needs.
+   */
   onNetwork?: boolean | undefined
   /** Receives the path to which a damaged database was moved. */
   onCorrupt(path: string, error: unknown): void
@@ -124,7 +126,8 @@ export class IndexStorage {
 
   async #runOnce(database: DatabaseFile, task: IndexTask, isSmall: () => boolean): Promise<IndexTaskResult> {
     using _writing = database.guardWrite()
-    // Reading `connection` also creates the file, and keeps its WAL from being deleted whenever the worker closes the database.
+    // Reading `connection` also creates the file, and keeps its WAL from being deleted whenever the worker
+    // closes the database.
     const isInline = database.connection && (!database.isShared || isSmall())
     if (isInline) return await runInSlices(runIndexTask(database, task))
     const response = await thread.request({ path: database.path, task })

@@ -27,8 +27,8 @@ export type IndexTask =
   | { kind: 'pages'; from: number }
 
 /**
- * The id of the first row that a task added or, for work that is split across several tasks, the position at which the next
- * continues.
+ * The id of the first row that a task added or, for work that is split across several tasks, the position at
+ * which the next continues.
  */
 export type IndexTaskResult = number | undefined
 

@@ -1,6 +1,6 @@
 /**
- * The full-text terms of a file's index row and of a query. A word from a tag is prefixed with the tag's name, so a search can
- * ignore tags.
+ * The full-text terms of a file's index row and of a query. A word from a tag is prefixed with the tag's
+ * name, so a search can ignore tags.
  */
 import { fuzzyTokensOf, type ParsedQuery, requiredTags, wordsOf } from '../../../catalog/index.ts'
 import type { Entry } from '../../../wire/entry.ts'
@@ -18,7 +18,10 @@ export function indexTermsOf(entry: Pick<Entry, 'path' | 'mime'>, tags: Tags | u
   return [entryIndexTerms(entry, tags), ...tagged].join(' ')
 }
 
-/** Returns an FTS5 query that finds every matching row and possibly false positives. Undefined if it would find all rows. */
+/**
+ * Returns an FTS5 query that finds every matching row and possibly false positives. Undefined if it would
+ * find all rows.
+ */
 export function indexFtsQuery(
   database: DatabaseFile,
   query: ParsedQuery,

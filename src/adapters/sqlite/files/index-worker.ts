@@ -1,11 +1,14 @@
 /**
- * Worker thread: runs the large tasks of every file index in the process. It keeps no file open between two tasks.
+ * Worker thread: runs the large tasks of every file index in the process. It keeps no file open between two
+ * tasks.
  */
 import { serveRequests } from '../../os/request-thread.ts'
 import { type IndexTask, type IndexTaskResult, runIndexTask } from './index-tasks.ts'
 import { indexDatabase } from './schema.ts'
 
-/** SQLite cache size. Fits the database pages that a batch of rows changes in the indexes of 100,000 files. */
+/**
+ * SQLite cache size. Fits the database pages that a batch of rows changes in the indexes of 100,000 files.
+ */
 const CACHE_KIB = 8_000
 
 export interface WorkerRequest {
@@ -19,8 +22,8 @@ export type WorkerResponse = { result: IndexTaskResult } | { failure: { message:
 serveRequests(({ path, task }: WorkerRequest): WorkerResponse => {
   try {
     using database = indexDatabase(path, { isShared: true })
-    // Does not recreate a deleted database, because the new file would take over the shared memory that the main thread still
-    // uses.
+    // Does not recreate a deleted database, because the new file would take over the shared memory that the
+    // main thread still uses.
     if (!database.exists) throw new Error(`${path} was deleted`)
     database.connection.exec(`pragma cache_size = -${CACHE_KIB}`)
     const steps = runIndexTask(database, task)

@@ -1,6 +1,6 @@
 /**
- * Migrates the databases of releases up to 0.4.0. Only their hashes are imported: a scan recreates the entries, and tags are read
- * again.
+ * Migrates the databases of releases up to 0.4.0. Only their hashes are imported: a scan recreates the
+ * entries, and tags are read again.
  */
 import { existsSync } from 'node:fs'
 import { setImmediate as yieldToOthers } from 'node:timers/promises'
@@ -10,7 +10,10 @@ import { DatabaseFile } from '../database-file.ts'
 import type { HashCacheRecord } from './hash-cache.ts'
 
 const GROUP_ROWS = 2_000
-/** Captures the inode number in a file stamp, which consists of size, mtime, inode and birth time. All but the size may be negative. */
+/**
+ * Captures the inode number in a file stamp, which consists of size, mtime, inode and birth time. All but the
+ * size may be negative.
+ */
 const INODE = /^\d+--?\d+-(-?\d+)--?\d+$/
 
 type LegacyRow = [
@@ -29,7 +32,10 @@ export interface ImportTarget {
   sync(): Promise<boolean>
 }
 
-/** Imports the legacy hashes. Safe to interrupt and repeat: the old files are deleted only once the import is durable. */
+/**
+ * Imports the legacy hashes. Safe to interrupt and repeat: the old files are deleted only once the import is
+ * durable.
+ */
 export async function importLegacyIndex(dataFolder: string, target: ImportTarget): Promise<void> {
   const paths = [dataPath(dataFolder, 'tags.db'), dataPath(dataFolder, 'hashes.db')]
   if (!paths.some(existsSync)) return

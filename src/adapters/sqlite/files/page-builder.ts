@@ -1,5 +1,6 @@
 /**
- * Builds the catalog pages whose rows have changed. A page is a range of the index on key and rank: src/wire/SPEC.md, "Pages".
+ * Builds the catalog pages whose rows have changed. A page is a range of the index on key and rank:
+ * src/wire/SPEC.md, "Pages".
  */
 import type { PageBuildRequest } from '../../../node/network/library/ports.ts'
 import type { Entry } from '../../../wire/entry.ts'
@@ -14,8 +15,8 @@ const BUCKET_BITS = 16
 const MAX_PAGES_PER_TASK = 200
 
 /**
- * The SQL conditions that select a catalog page's rows: one for a page prefix that ends within the `key` column's bits, and one
- * for a prefix that extends into `rank`.
+ * The SQL conditions that select a catalog page's rows: one for a page prefix that ends within the `key`
+ * column's bits, and one for a prefix that extends into `rank`.
  */
 const RANGES = ['key between ?1 and ?2 and rank >= 0', 'key = ?3 and rank between ?1 and ?2']
 const ANNOUNCED = `(select is_paged from section where number = file.id >> 32) and key not in (select key from blocked)`
@@ -31,8 +32,8 @@ type EntryColumns = [
 ]
 
 /**
- * Marks as dirty the entry keys that a new `PageBuildRequest` adds to or removes from the catalog pages, and deletes the replaced
- * pages that are not in `keep`.
+ * Marks as dirty the entry keys that a new `PageBuildRequest` adds to or removes from the catalog pages, and
+ * deletes the replaced pages that are not in `keep`.
  */
 export function applyBuildRequest(
   database: DatabaseFile,
@@ -64,7 +65,8 @@ export function applyBuildRequest(
 }
 
 /**
- * @param from - the first bucket (range of entry keys) to consider @returns the bucket at which to continue, unless all are done
+ * @param from - the first bucket (range of entry keys) to consider
+ * @returns the bucket at which to continue, unless all are done
  */
 export function* buildPages(database: DatabaseFile, from: number): Generator<void, number | undefined> {
   const unvisited = ['']
@@ -90,7 +92,8 @@ export function* buildPages(database: DatabaseFile, from: number): Generator<voi
       yield
       continue
     }
-    // When a catalog page splits, all its key buckets become dirty, because its unchanged entries need new pages too.
+    // When a catalog page splits, all its key buckets become dirty, because its unchanged entries need new
+    // pages too.
     if (database.sql('update page set prefix = null where prefix = ?').run(prefix).changes > 0)
       database.sql(`insert or ignore into dirty select key >> 32 from file where ${range}`).run(...bounds)
     unvisited.push(`${prefix}1`, `${prefix}0`)
@@ -101,7 +104,8 @@ export function* buildPages(database: DatabaseFile, from: number): Generator<voi
 
 function buildPage(database: DatabaseFile, prefix: string): void {
   const [range, bounds] = selectionOf(prefix)
-  // Groups by key and rank to drop duplicates, because two shares with the same name may contain identical entries.
+  // Groups by key and rank to drop duplicates, because two shares with the same name may contain identical
+  // entries.
   const rows = database
     .arrayRowStatement(`select s.name, d.path, f.name, f.cid, f.size, f.mime, f.modified
       from (select min(id) as id from file where ${range} and ${ANNOUNCED} group by key, rank)

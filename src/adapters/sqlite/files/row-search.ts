@@ -1,7 +1,7 @@
 /**
- * Runs one step of a search of the file index. A search proceeds in rounds: each reads the index sections from newest to oldest,
- * and the next round reads the rows added meanwhile, so a file that moves during a search is found. A cursor reveals nothing
- * about excluded sections.
+ * Runs one step of a search of the file index. A search proceeds in rounds: each reads the index sections
+ * from newest to oldest, and the next round reads the rows added meanwhile, so a file that moves during a
+ * search is found. A cursor reveals nothing about excluded sections.
  */
 import type { IdRange } from '../../../catalog/index.ts'
 import type { RowSearch } from '../../../node/network/library/ports.ts'
@@ -20,8 +20,8 @@ const SECTION_COST = 10
 const MAX_SECTIONS = 2 ** 21
 
 /**
- * Cursor fields: an id that changes when row ids become invalid, the start and end of the period in which the rows being searched
- * were added, a row position, and its index section.
+ * Cursor fields: an id that changes when row ids become invalid, the start and end of the period in which the
+ * rows being searched were added, a row position, and its index section.
  */
 const CURSOR = /^(\w+):(\w{1,11}):(\w{1,11}):(\w{1,7}):(.+)$/
 

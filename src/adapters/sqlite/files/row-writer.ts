@@ -1,4 +1,7 @@
-/** Changes the rows of one section of the file index inside a transaction, and keeps all derived data consistent with them. */
+/**
+ * Changes the rows of one section of the file index inside a transaction, and keeps all derived data
+ * consistent with them.
+ */
 import { sep } from 'node:path'
 import { fitsPage } from '../../../catalog/index.ts'
 import { encodedLinkSize, fileDagSize, rootSlotOf } from '../../../content/index.ts'
@@ -160,7 +163,8 @@ export class RowWriter {
       .get(folder.id, escapeName(name)) as FileRowColumns | undefined
     if (columns === undefined) return undefined
     const row = new StoredRow(this.#section, columns)
-    // Unless the new row has the same inode, the old file may reappear under another name, so its hash is cached.
+    // Unless the new row has the same inode, the old file may reappear under another name, so its hash is
+    // cached.
     if (successor === undefined || inodeKey(successor.file) !== inodeKey(row.file))
       cacheRowHash(this.#database, row, this.#now)
     this.#delete(row)
@@ -207,8 +211,8 @@ export class RowWriter {
   }
 
   /**
-   * Returns when a file was first shared. A renamed or edited file is recognised by inode and birth time, or by content if inode
-   * numbers are not stable.
+   * Returns when a file was first shared. A renamed or edited file is recognised by inode and birth time, or
+   * by content if inode numbers are not stable.
    */
   #firstShared({ file, cid, since, withheld }: NewRow): number | null {
     if (file.written || since === null) return since

@@ -91,7 +91,10 @@ const SCHEMA = `
   create table blocked (key integer primary key) strict;
 `
 
-/** Migration: adds `folder.since`, the time the folder was first shared, as of the last computation of its cid. */
+/**
+ * Migration: adds `folder.since`, the time the folder was first shared, as of the last computation of its
+ * cid.
+ */
 const FOLDER_TIMES = `
   alter table folder add since integer;
   update folder set since = (select max(file.since) from file where file.folder = folder.id and withheld is null);
@@ -100,15 +103,18 @@ const FOLDER_TIMES = `
 `
 
 /**
- * Migration: marks all music tags as unread, because they lack disc and track numbers and may have an extrapolated duration. No
- * file is rehashed.
+ * Migration: marks all music tags as unread, because they lack disc and track numbers and may have an
+ * extrapolated duration. No file is rehashed.
  */
 const REREAD_TAGS = `
   update file set tags = '${TAGS_UNREAD}' where tags is not null;
   update hashed set tags = null where tags is not null;
 `
 
-/** A commit of rows with random keys rewrites many index pages, so the checkpoint threshold is well above SQLite's default. */
+/**
+ * A commit of rows with random keys rewrites many index pages, so the checkpoint threshold is well above
+ * SQLite's default.
+ */
 const SETTINGS = `
   pragma wal_autocheckpoint = 8192;
   pragma journal_size_limit = 1048576;
@@ -127,7 +133,10 @@ export function indexDatabase(
   })
 }
 
-/** Migration: rebuilds the full-text terms of all rows, and marks their music tags as unread. No file is rehashed. */
+/**
+ * Migration: rebuilds the full-text terms of all rows, and marks their music tags as unread. No file is
+ * rehashed.
+ */
 function reindexWords(connection: DatabaseSync): void {
   connection.exec(`insert into words (words) values ('delete-all'); ${REREAD_TAGS}`)
   const names = new Map(
@@ -149,7 +158,10 @@ function reindexWords(connection: DatabaseSync): void {
   }
 }
 
-/** Migration: adds `folder.has_audio`, which covers any depth, and `folder.is_media`, which marks albums and photo folders. */
+/**
+ * Migration: adds `folder.has_audio`, which covers any depth, and `folder.is_media`, which marks albums and
+ * photo folders.
+ */
 function addFolderKinds(connection: DatabaseSync): void {
   connection.exec(`
     alter table folder add has_audio integer;
@@ -187,8 +199,8 @@ const MISORDERED = /[\ud7ff\u{10000}-\u{10ffff}]/gu
 const ESCAPED = /\ud7ff(.)/gsu
 
 /**
- * Escapes a name so that SQLite's UTF-8 order matches the UTF-16 order of listings, in which characters above U+FFFF precede
- * U+E000.
+ * Escapes a name so that SQLite's UTF-8 order matches the UTF-16 order of listings, in which characters above
+ * U+FFFF precede U+E000.
  */
 export function escapeName(name: string): string {
   return name.replace(MISORDERED, '\ud7ff$&')

@@ -1,5 +1,6 @@
 /**
- * An in-memory cache of the `section` table, so that filtering a request or describing a share needs no query.
+ * An in-memory cache of the `section` table, so that filtering a request or describing a share needs no
+ * query.
  */
 import { dirname, relative, sep } from 'node:path'
 import { MultiMap } from '../../../base/multi-map.ts'
@@ -52,7 +53,10 @@ export class IndexSections {
     return [...this.#byNumber.values()]
   }
 
-  /** Returns the sections that contain a real path, including dropped ones, each with the path relative to its root. */
+  /**
+   * Returns the sections that contain a real path, including dropped ones, each with the path relative to its
+   * root.
+   */
   containing(absolute: string): Array<[section: LoadedSection, path: string]> {
     const found: Array<[LoadedSection, string]> = []
     for (let root = absolute, below = ''; root !== below; below = root, root = dirname(root))

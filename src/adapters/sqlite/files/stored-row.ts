@@ -10,8 +10,8 @@ import type { MusicMetadata } from '../../../wire/tags.ts'
 import { joinPath, unescapeName } from './schema.ts'
 
 /**
- * Selects rows of the `file` table, aliased as `f`; the caller appends `where …`. With a join instead of the subquery, SQLite
- * would recompile the statement for each new parameter.
+ * Selects rows of the `file` table, aliased as `f`; the caller appends `where …`. With a join instead of the
+ * subquery, SQLite would recompile the statement for each new parameter.
  */
 export const SELECT_ROWS = `
   select f.id, (select path from folder where id = f.folder), f.name, f.cid, f.size, f.mime, f.modified, f.stamp, f.status,

@@ -1,8 +1,9 @@
 /**
  * The file that holds the text of one share's documents.
  *
- * A document's id is derived from its cid, so the order of matches does not depend on when documents were added, or on which
- * others exist. A part's id is `document id × MAX_PARTS + its number`, which is also its row in `words`.
+ * A document's id is derived from its cid, so the order of matches does not depend on when documents were
+ * added, or on which others exist. A part's id is `document id × MAX_PARTS + its number`, which is also its
+ * row in `words`.
  */
 import { hash } from 'node:crypto'
 import type { DatabaseSync } from 'node:sqlite'

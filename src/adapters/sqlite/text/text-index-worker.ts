@@ -7,7 +7,9 @@ import { serveRequests } from '../../os/request-thread.ts'
 import { inTransaction } from '../database.ts'
 import { connectToText, PURGING, preferredIdOf } from './schema.ts'
 
-/** The pages that one `compact` task rewrites, which bounds the write-ahead log and the wait of other tasks. */
+/**
+ * The pages that one `compact` task rewrites, which bounds the write-ahead log and the wait of other tasks.
+ */
 const MERGED_PAGES = 1_000
 
 export type TextTask =

@@ -1,6 +1,6 @@
 /**
- * One step of a search in a text index. It uses no statistics of the whole index, such as those of `bm25`, because they would
- * reveal the words of hidden documents.
+ * One step of a search in a text index. It uses no statistics of the whole index, such as those of `bm25`,
+ * because they would reveal the words of hidden documents.
  */
 import type { DatabaseSync } from 'node:sqlite'
 import { inflateSync } from 'node:zlib'

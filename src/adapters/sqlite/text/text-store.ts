@@ -1,6 +1,7 @@
 /**
- * The text indexes of shares. Each share has its own file, so that no search depends on a share that the requester may not see,
- * and so that deleting the file erases the text. A damaged file is deleted rather than set aside, for the same reason.
+ * The text indexes of shares. Each share has its own file, so that no search depends on a share that the
+ * requester may not see, and so that deleting the file erases the text. A damaged file is deleted rather than
+ * set aside, for the same reason.
  */
 import { existsSync, mkdirSync, readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
@@ -92,7 +93,10 @@ export class SqliteTextStore implements TextStore {
     return database
   }
 
-  /** Returns whether the task must be repeated. A task that has started is always awaited, because it has the file open. */
+  /**
+   * Returns whether the task must be repeated. A task that has started is always awaited, because it has the
+   * file open.
+   */
   async #write(path: string, task: TextTask, signal?: AbortSignal): Promise<boolean> {
     signal?.throwIfAborted()
     DataFolderGuard.checkWritable(path)

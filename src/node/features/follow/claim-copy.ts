@@ -1,6 +1,6 @@
 /**
- * Finds the index rows that a follow starts from: rows migrated from an older p2pnode version, rows of earlier downloads of the
- * folder or its parts, or rows rebuilt by hashing after the index was lost.
+ * Finds the index rows that a follow starts from: rows migrated from an older p2pnode version, rows of
+ * earlier downloads of the folder or its parts, or rows rebuilt by hashing after the index was lost.
  */
 
 import { basename, dirname, join, posix, relative, sep } from 'node:path'
@@ -36,7 +36,9 @@ export interface ClaimPorts extends TakeOverPorts {
   downloads: Pick<Downloads, 'recordsByDestination'>
 }
 
-/** @returns the local copy that now belongs to the follow @throws NodeError `disk`, or the reason of `signal` */
+/**
+ * @returns the local copy that now belongs to the follow @throws NodeError `disk`, or the reason of `signal`
+ */
 export async function claimCopy(
   saved: SavedFollow,
   version: SignedVersion,
@@ -49,7 +51,8 @@ export async function claimCopy(
     copy.isFolder &&
     (copy.identity === identity || copy.cid === version.root || (saved.cid !== '' && copy.cid === saved.cid))
   const atPath = downloadedFiles.copies({ target: saved.path })
-  // A local copy of another share by the same author is at this path only if the user chose the path explicitly.
+  // A local copy of another share by the same author is at this path only if the user chose the path
+  // explicitly.
   const isEnded = (copy: LocalCopy): boolean => isFormerFollow(copy, identity)
   const earlier = saved.isNew
     ? (atPath.findLast(isSame) ?? atPath.findLast(isEnded))
@@ -82,8 +85,8 @@ export async function claimCopy(
   const copy = downloadedFiles.localCopy(id) as LocalCopy
   await takeOverFiles({ copy, target, parts }, ports, signal)
 
-  // Clears the `pending` and `waiting` states in the index: the first update checks every selected file anyway, and a file that
-  // `only` excludes would stay pending forever.
+  // Clears the `pending` and `waiting` states in the index: the first update checks every selected file
+  // anyway, and a file that `only` excludes would stay pending forever.
   const rows = downloadedFiles
     .rowsWithState(id, ['pending', 'waiting'])
     .map((row): DownloadedFileRow => ({ ...row, state: null }))
@@ -120,8 +123,8 @@ export async function claimCopy(
 }
 
 /**
- * Returns rows for the files that no download has saved here, but that match an earlier version from the author. They are outdated,
- * not edited.
+ * Returns rows for the files that no download has saved here, but that match an earlier version from the
+ * author. They are outdated, not edited.
  *
  * @param other - a follow of the same folder at another path
  */
@@ -144,8 +147,8 @@ async function recognisedRows(
 }
 
 /**
- * Yields index rows in the state `kept` for the unknown files in a group member's subfolder. The member may once have published
- * such a file, so it is retained, and never presented as the user's own.
+ * Yields index rows in the state `kept` for the unknown files in a group member's subfolder. The member may
+ * once have published such a file, so it is retained, and never presented as the user's own.
  */
 async function* unknownFileRows(
   root: string,
@@ -161,7 +164,10 @@ async function* unknownFileRows(
   }
 }
 
-/** Returns the rows whose file has another date than the one that the download wrote, because the user has put it there. */
+/**
+ * Returns the rows whose file has another date than the one that the download wrote, because the user has put
+ * it there.
+ */
 async function recreatedRows(
   { id, root }: LocalCopy,
   { downloadedFiles, files, onError }: ClaimPorts,
@@ -179,7 +185,9 @@ async function recreatedRows(
 
 type FollowedFolder = { identity: string | undefined; name: string | undefined }
 
-/** Finds the latest local copy of this folder whose files are at `path`, also after a move within one disk. */
+/**
+ * Finds the latest local copy of this folder whose files are at `path`, also after a move within one disk.
+ */
 export async function findCopyAt(
   path: string,
   folder: FollowedFolder,
@@ -224,8 +232,8 @@ export async function findRenamedPath(
 }
 
 /**
- * Whether the local copy belonged to a follow with the same author and path. The share may differ, e.g. if the author has shared
- * the folder again.
+ * Whether the local copy belonged to a follow with the same author and path. The share may differ, e.g. if
+ * the author has shared the folder again.
  */
 function isFormerFollow(copy: LocalCopy, identity: string | undefined): boolean {
   if (copy.follow === undefined || copy.identity === undefined || identity === undefined) return false
@@ -234,8 +242,8 @@ function isFormerFollow(copy: LocalCopy, identity: string | undefined): boolean 
 }
 
 /**
- * Returns the index rows of another local copy whose files also exist unchanged in `root`. A file that differs may be older, so
- * it is not recorded as edited.
+ * Returns the index rows of another local copy whose files also exist unchanged in `root`. A file that
+ * differs may be older, so it is not recorded as edited.
  */
 async function equalRows(
   copy: LocalCopy,
@@ -263,7 +271,8 @@ function legacyCopy(
 }
 
 /**
- * Yields index rows for the follow state that an older p2pnode version stored outside the file list of its last finished update.
+ * Yields index rows for the follow state that an older p2pnode version stored outside the file list of its
+ * last finished update.
  */
 function* unlistedRows(
   { path: root, conflicts }: SavedFollow,
@@ -282,8 +291,8 @@ function* unlistedRows(
 }
 
 /**
- * Returns index rows for the files on disk, if together they exactly match the folder version that the follow has applied or that
- * its share link names.
+ * Returns index rows for the files on disk, if together they exactly match the folder version that the follow
+ * has applied or that its share link names.
  */
 async function verifiedRows(
   saved: SavedFollow,
@@ -292,8 +301,8 @@ async function verifiedRows(
   signal: AbortSignal
 ): Promise<DownloadedFileRow[]> {
   const known = saved.isNew ? saved.cid : saved.applied
-  // If the share link names the current folder version, no index rows are needed: the first update adopts the matching files one
-  // by one.
+  // If the share link names the current folder version, no index rows are needed: the first update adopts the
+  // matching files one by one.
   if (!known || (saved.isNew && known === version.root)) return []
   const tree = new FolderTree()
   const rows: DownloadedFileRow[] = []

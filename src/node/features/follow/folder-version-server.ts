@@ -31,11 +31,14 @@ import type { ShareHistoryLog } from './share-history-log.ts'
 import type { SignedVersion } from './version-rules.ts'
 
 /**
- * The maximum time that a follower's request for a new folder version is held open, in ms. While the author is online, it bounds
- * the age of the follower's "up to date as of" time.
+ * The maximum time that a follower's request for a new folder version is held open, in ms. While the author
+ * is online, it bounds the age of the follower's "up to date as of" time.
  */
 export const LONG_POLL_MS = 30_000
-/** The maximum number of cached signed versions. An evicted version is signed again with a higher sequence number. */
+/**
+ * The maximum number of cached signed versions. An evicted version is signed again with a higher sequence
+ * number.
+ */
 const MAX_SIGNED = 4_096
 
 export interface FolderVersionServerPorts {
@@ -51,7 +54,10 @@ export interface FolderVersionServerPorts {
   onRequested?(folder: SharedFolder): void
   /** Whether the share's folder versions are temporarily withheld. */
   withholdsVersions?(share: string): boolean
-  /** Whether the share is this device's subfolder in a group folder that the user has yet to join again, so its audience is unknown. */
+  /**
+   * Whether the share is this device's subfolder in a group folder that the user has yet to join again, so
+   * its audience is unknown.
+   */
   awaitsGroupFolderRejoin?(share: string): boolean
   safeName(name: string): string
   onError?(error: unknown): void
@@ -88,14 +94,17 @@ export class FolderVersionServer {
     return !continuesHistory({ history: runs }, historyPointOf(version))
   }
 
-  /** Clears the share's history, so that followers treat its next version as a restore. @throws NodeError `disk` */
+  /**
+   * Clears the share's history, so that followers treat its next version as a restore.
+   * @throws NodeError `disk`
+   */
   clearHistory(share: string): Promise<void> {
     return this.#rewriteHistory(share, () => [])
   }
 
   /**
-   * Adds a folder version that was lost in a restore back to the history once all its files are recovered, so that followers
-   * apply deletions again.
+   * Adds a folder version that was lost in a restore back to the history once all its files are recovered, so
+   * that followers apply deletions again.
    * @throws NodeError `disk`
    */
   restoreToHistory(version: FolderVersion): Promise<void> {
@@ -140,7 +149,8 @@ export class FolderVersionServer {
       const isDelayed =
         own === undefined ? this.#ports.awaitsGroupFolderRejoin : this.#ports.withholdsVersions
       if (author === self && typeof id !== 'string' && isDelayed?.(id.share)) return 'unavailable'
-      // A follower that sends no `maxUnreadable` cannot detect a restore, and would treat its newer files as deleted.
+      // A follower that sends no `maxUnreadable` cannot detect a restore, and would treat its newer files as
+      // deleted.
       if (own?.isUnconfirmed && request.maxUnreadable === undefined) return 'unavailable'
       if (own !== undefined)
         return (
@@ -178,13 +188,13 @@ export class FolderVersionServer {
     if (known?.state === state && known.seq > followerSeq) return known
     const unreadable = [...new Set(marks.map(path => pathHash(path.split('/'), safeName)))].sort()
     const issuedAt = Math.max(0, Math.floor(clock.now()))
-    // The clock keeps sequence numbers increasing if the stored number is lost; the stored number does so if the clock is set
-    // back.
+    // The clock keeps sequence numbers increasing if the stored number is lost; the stored number does so if
+    // the clock is set back.
     const seq = Math.max((this.#seq ?? (await seqStore.load())) + 1, issuedAt, followerSeq + 1)
     this.#seq = seq
     const content = shareRoot?.root && hash('sha256', JSON.stringify([shareRoot.root, shareRoot.unreadable]))
-    // Record the history before saving `seq`, because a share's first history assumes that the stored number was issued by an
-    // older p2pnode release.
+    // Record the history before saving `seq`, because a share's first history assumes that the stored number
+    // was issued by an older p2pnode release.
     const history = await this.#ports.history.record(folder.share, content, seq)
     await seqStore.save(seq)
     const envelope = await this.#sign({ ...folder, root, unreadable, seq, issuedAt, history })
@@ -193,8 +203,8 @@ export class FolderVersionServer {
   }
 
   /**
-   * Signs a folder version. Drops the oldest history entries if p2pnode 0.2.0 would reject the envelope only because of their
-   * size.
+   * Signs a folder version. Drops the oldest history entries if p2pnode 0.2.0 would reject the envelope only
+   * because of their size.
    */
   async #sign(version: FolderVersion & { history: RunCheckpoint[] }): Promise<Uint8Array> {
     const { history, unreadable } = version
@@ -206,8 +216,8 @@ export class FolderVersionServer {
   }
 
   /**
-   * Returns the envelope's sequence number, or 0 unless this node signed it. Trusting a follower's unsigned `after` could exhaust
-   * the sequence numbers.
+   * Returns the envelope's sequence number, or 0 unless this node signed it. Trusting a follower's unsigned
+   * `after` could exhaust the sequence numbers.
    */
   async #ownSeqIn(envelope: Uint8Array | undefined): Promise<number> {
     const opened = envelope && (await this.#ports.signer.open(envelope))

@@ -36,7 +36,8 @@ export async function chooseFollowDestination(
   const isUsable = async (path: string): Promise<boolean> => {
     if (destinations.groupFolderName(await destinations.realPath(path)) !== undefined) return false
 
-    // The caller reuses an identical follow, and reports any other as a conflict. A folder may have been shared again.
+    // The caller reuses an identical follow, and reports any other as a conflict. A folder may have been
+    // shared again.
     const follow = followed.get(path)
     if (follow !== undefined) return chosen !== undefined || mayBeSameFolder(follow, origin)
 
@@ -71,7 +72,10 @@ function mayBeSameFolder(a: Origin, b: Origin): boolean {
   return a.path === undefined || b.path === undefined || (a.peer === b.peer && a.path === b.path)
 }
 
-/** Whether `output` is an existing copy of the folder, rather than the parent in which to create the path `inside`. */
+/**
+ * Whether `output` is an existing copy of the folder, rather than the parent in which to create the path
+ * `inside`.
+ */
 async function isCopyItself(
   output: string,
   inside: string,

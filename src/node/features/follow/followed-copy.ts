@@ -55,7 +55,10 @@ export class FollowedCopy implements CopyObserver {
   readonly onBackgroundCheck: () => void
   readonly backup: TreeBackup
   readonly versions: RetainedVersions
-  /** The number of files that the author has lost in a restore and this node retains, beyond those listed in `differences`. */
+  /**
+   * The number of files that the author has lost in a restore and this node retains, beyond those listed in
+   * `differences`.
+   */
   moreKept = 0
   readonly #saved: SavedFollow
   readonly #ports: CopyPorts
@@ -65,8 +68,8 @@ export class FollowedCopy implements CopyObserver {
   /** The relative paths of the files that have no index row. */
   readonly #extra = new Set<string>()
   /**
-   * The conflict copies before the last update. An update leaves an edited conflict copy to the user, and no file watcher reports
-   * that.
+   * The conflict copies before the last update. An update leaves an edited conflict copy to the user, and no
+   * file watcher reports that.
    */
   #conflictCopies: string[] = []
   #needsRun = false
@@ -150,7 +153,8 @@ export class FollowedCopy implements CopyObserver {
       cid: version.root,
       adoption: this.#saved.adoption,
       marks: [...version.unreadable],
-      // A member that rejoins a group folder has a new share, and files missing from that share do not count as deleted.
+      // A member that rejoins a group folder has a new share, and files missing from that share do not count
+      // as deleted.
       keepsDeleted:
         keepDeleted === true ||
         isDeclined ||
@@ -237,7 +241,8 @@ export class FollowedCopy implements CopyObserver {
         path
       }))
     })
-    // Retained files that the author deleted are not listed in a group folder, where `extra` is shown as the user's own files.
+    // Retained files that the author deleted are not listed in a group folder, where `extra` is shown as the
+    // user's own files.
     const kept = this.#saved.groupFolder === undefined ? rows('kept').filter(row => !isLostByAuthor(row)) : []
     const rescued = (
       this.#saved.forgotten ? downloadedFiles.rowsWithState(copy.id, ['kept']) : rows('kept')
@@ -261,8 +266,8 @@ export class FollowedCopy implements CopyObserver {
   /**
    * Resolves a conflict, or discards an edit. The discarded version is moved to the trash.
    *
-   * @param named - the absolute or relative path of either file of the conflict. The folder's own path selects the files that the
-   *   author has lost in a restore
+   * @param named - the absolute or relative path of either file of the conflict. The folder's own path
+   *   selects the files that the author has lost in a restore
    */
   async resolveConflict(named: string, keep: 'mine' | 'theirs'): Promise<void> {
     const { files, downloadedFiles } = this.#ports

@@ -1,4 +1,7 @@
-/** Queries a follower for the files that it still has from folder versions that this node lost by restoring a backup. */
+/**
+ * Queries a follower for the files that it still has from folder versions that this node lost by restoring a
+ * backup.
+ */
 import type { Clock, PeerKey } from '../../../base/ports.ts'
 import type { HeadSigner } from '../../../catalog/index.ts'
 import {
@@ -29,8 +32,8 @@ export interface FollowerVersionPorts {
 }
 
 /**
- * Returns the follower's folder versions that are missing from this node's history. Rejects if the peer is unreachable, or sends
- * a version that this node has not signed for this folder.
+ * Returns the follower's folder versions that are missing from this node's history. Rejects if the peer is
+ * unreachable, or sends a version that this node has not signed for this folder.
  */
 export async function fetchFollowerVersions(
   peer: PeerKey,

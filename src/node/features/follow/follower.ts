@@ -25,8 +25,8 @@ import type { SignedVersion } from './version-rules.ts'
 import { VersionWatch, type WatchPorts } from './version-watch.ts'
 
 /**
- * A newer folder version replaces an update that has stalled for this long, because the author may have changed the update's
- * files.
+ * A newer folder version replaces an update that has stalled for this long, because the author may have
+ * changed the update's files.
  */
 const STALLED_MS = 2_000
 /** A stall of this length is shown to the user. */
@@ -70,7 +70,10 @@ export class Follower {
   #failure: { root: string; error: Error } | undefined
   /** An unanswered confirmation request, which stays pending while a newer folder version is examined. */
   #earlierConfirmation: NeedsConfirmationError | undefined
-  /** The user's answer to the confirmation request for an update. Without `root`, it applies to the next update. */
+  /**
+   * The user's answer to the confirmation request for an update. Without `root`, it applies to the next
+   * update.
+   */
   #answer: { root?: string | undefined; choice: Choice } | undefined
   #running: { stop: AbortController; ended: Promise<unknown> } | undefined
   /** Ends the wait for the update in progress. */
@@ -109,8 +112,8 @@ export class Follower {
   }
 
   /**
-   * Applies the user's answer to the pending confirmation request. A confirmation applies only to the version that the user was
-   * asked about.
+   * Applies the user's answer to the pending confirmation request. A confirmation applies only to the version
+   * that the user was asked about.
    * @throws NodeError `conflict`
    */
   answerConfirmation(choice: Choice): void {
@@ -309,7 +312,8 @@ export class Follower {
     }
     this.copy.versions.onVersion(version)
     saved.mark = historyPointOf(version)
-    // Apply a new folder version before checking for local changes, because checking all files takes longer than most updates.
+    // Apply a new folder version before checking for local changes, because checking all files takes longer
+    // than most updates.
     if (this.copy.isUpToDate(version) || saved.applied === version.root)
       await this.copy.checkLocalChanges(signal)
     if (!this.copy.isUpToDate(version) || this.#hasUnfinishedUpdate()) {
@@ -324,7 +328,8 @@ export class Follower {
     this.#failure = undefined
     this.#earlierConfirmation = undefined
     this.#answer = undefined
-    // If local files changed during the update or have not all been checked, the folder is examined again shortly.
+    // If local files changed during the update or have not all been checked, the folder is examined again
+    // shortly.
     if (!this.copy.isUpToDate(version) || !this.copy.isChecked)
       return void this.#ports.clock.timers.after(STALL_CHECK_MS, () => this.#changes.notify())
     this.#currentVersion = version
@@ -345,8 +350,8 @@ export class Follower {
   }
 
   /**
-   * Runs the first check for local changes, which examines and reshares every file, and aborts it if a newer folder version
-   * arrives.
+   * Runs the first check for local changes, which examines and reshares every file, and aborts it if a newer
+   * folder version arrives.
    * @returns false if there is a newer version
    */
   async #checkUnlessOutdated({ root }: SignedVersion, signal: AbortSignal): Promise<boolean> {
@@ -361,8 +366,8 @@ export class Follower {
   }
 
   /**
-   * Whether an update is unfinished or paused. After a crash, the files may be complete although their download was never
-   * recorded as done or reshared.
+   * Whether an update is unfinished or paused. After a crash, the files may be complete although their
+   * download was never recorded as done or reshared.
    */
   #hasUnfinishedUpdate(): boolean {
     return this.#ports.downloads
@@ -370,7 +375,10 @@ export class Follower {
       .some(({ update, state }) => update !== undefined && (state === 'unfinished' || state === 'paused'))
   }
 
-  /** Downloads a folder version. @returns false if a newer version has superseded it, or the author was blocked or removed */
+  /**
+   * Downloads a folder version.
+   * @returns false if a newer version has superseded it, or the author was blocked or removed
+   */
   async #update(version: SignedVersion, signal: AbortSignal): Promise<boolean> {
     const { root, restricted, signer, share, path } = version
     const { downloads, finder, save } = this.#ports

@@ -36,7 +36,10 @@ export interface FollowsPorts
   targets: Pick<Targets, 'resolve' | 'entriesOf'>
   localContent: Pick<LocalContentRegistry, 'isPublic' | 'register'>
   downloadsFolder: string
-  /** The id of this node's group. Follows of another network are retained, but send no requests until they are added again. */
+  /**
+   * The id of this node's group. Follows of another network are retained, but send no requests until they are
+   * added again.
+   */
   network: string | undefined
   random: Random
   onUpdated(follow: Follow, removed?: true): void
@@ -58,7 +61,9 @@ export class Follows implements FollowsApi {
     this.#ports = ports
   }
 
-  /** Loads the saved follows. Must run before the downloads start, which need to know the followed folders. */
+  /**
+   * Loads the saved follows. Must run before the downloads start, which need to know the followed folders.
+   */
   async load(): Promise<void> {
     for (const saved of await this.#ports.store.load()) await this.#restore(saved)
   }
@@ -110,8 +115,9 @@ export class Follows implements FollowsApi {
   }
 
   /**
-   * Returns the source and local path of each followed folder, for detecting folders that sync into each other. Paused folders
-   * are included, so that such a loop stays paused. A folder counts as restricted until a signed folder version shows otherwise.
+   * Returns the source and local path of each followed folder, for detecting folders that sync into each
+   * other. Paused folders are included, so that such a loop stays paused. A folder counts as restricted until
+   * a signed folder version shows otherwise.
    */
   followSources(): FollowSource[] {
     return [...this.#followers.values()].flatMap(({ saved, watch }) => {
@@ -128,8 +134,8 @@ export class Follows implements FollowsApi {
   }
 
   /**
-   * Returns the requested folder version if this node may forward it: this node must serve its folder publicly, and the author
-   * must not have withdrawn it.
+   * Returns the requested folder version if this node may forward it: this node must serve its folder
+   * publicly, and the author must not have withdrawn it.
    */
   forwardableVersion({ author, folder }: VersionRequest): SignedVersion | undefined {
     const { self, localContent } = this.#ports
@@ -172,7 +178,8 @@ export class Follows implements FollowsApi {
         'target',
         'a code or an encrypted link never changes; only a shared folder can be followed'
       )
-    // The target is resolved before entering the queue, so that a slow peer does not block changes to other followed folders.
+    // The target is resolved before entering the queue, so that a slow peer does not block changes to other
+    // followed folders.
     const target = await this.#ports.targets.resolve(given.target, {
       ...options,
       isFolderOfPeer: true,
@@ -192,7 +199,10 @@ export class Follows implements FollowsApi {
     })
   }
 
-  /** Completes a request with the path and patterns of the folder's follow in another network, if it has only that one. */
+  /**
+   * Completes a request with the path and patterns of the folder's follow in another network, if it has only
+   * that one.
+   */
   #continuingPausedFollow({ from, folder }: DownloadTarget, request: FollowRequest): FollowRequest {
     const [follower, another] = this.#followers.values().filter(({ saved, watch }) => {
       const known = watch.latest ?? saved.folder
@@ -222,7 +232,10 @@ export class Follows implements FollowsApi {
     follower.start()
   }
 
-  /** Gives a new follow the files at its path. It replaces a follow of their former origin, and inherits that one's settings. */
+  /**
+   * Gives a new follow the files at its path. It replaces a follow of their former origin, and inherits that
+   * one's settings.
+   */
   async #declareSameFolder(
     saved: SavedFollow,
     target: DownloadTarget,
@@ -240,7 +253,8 @@ export class Follows implements FollowsApi {
     saved.only ??= former.saved.only
     saved.keepDeleted ??= former.saved.keepDeleted
 
-    // The former follow stays stored until its files have been taken over, so that an interruption does not lose it.
+    // The former follow stays stored until its files have been taken over, so that an interruption does not
+    // lose it.
     await former.stop()
     this.#ports.destinations.follows.delete(saved.path)
     try {
@@ -368,7 +382,8 @@ export class Follows implements FollowsApi {
     const isFile = targets.entriesOf(cid).some(({ mime }) => mime !== 'inode/directory')
     if (parseCid(cid).codec === 'raw' || isFile)
       throw badInputError('target', `${name} is a file; only folders can be followed`)
-    // The author controls what is written to this folder, so the author is never guessed from among several providers.
+    // The author controls what is written to this folder, so the author is never guessed from among several
+    // providers.
     const [known, ...others] = await finder.knownProviders(cid)
     const author = target.from ?? (others.length === 0 ? known : undefined)
     if (author === self)

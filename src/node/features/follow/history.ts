@@ -1,6 +1,6 @@
 /**
- * Determines whether a folder version descends from an earlier one, as Couchbase's failover log does. A higher sequence number
- * does not prove that, because the author may have been restored from a backup. Pure.
+ * Determines whether a folder version descends from an earlier one, as Couchbase's failover log does. A
+ * higher sequence number does not prove that, because the author may have been restored from a backup. Pure.
  */
 import { type FolderVersion, MAX_RUN_CHECKPOINTS, type RunCheckpoint } from '../../../wire/follow-message.ts'
 
@@ -13,8 +13,8 @@ export function historyPointOf({ history, seq }: FolderVersion): RunCheckpoint {
 }
 
 /**
- * Whether a folder version's history includes the checkpoint `earlier`. A version without a history is assumed to include every
- * checkpoint.
+ * Whether a folder version's history includes the checkpoint `earlier`. A version without a history is
+ * assumed to include every checkpoint.
  */
 export function continuesHistory(
   { history }: Pick<FolderVersion, 'history'>,

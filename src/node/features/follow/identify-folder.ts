@@ -60,7 +60,10 @@ export async function currentVersionOf(
   return typeof version === 'object' ? version : undefined
 }
 
-/** Returns `silent` if the author does not respond in time, and `unknown` if it signs no such folder. @throws the reason of `signal` */
+/**
+ * Returns `silent` if the author does not respond in time, and `unknown` if it signs no such folder.
+ * @throws the reason of `signal`
+ */
 async function requestVersion(
   request: Pick<VersionRequest, 'author' | 'folder' | 'wait'>,
   { links, signer, clock, onError }: Ports,

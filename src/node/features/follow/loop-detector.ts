@@ -1,6 +1,7 @@
 /**
- * Detects follow loops: a follow that writes into a shared folder from which its own author gets files, directly or through other
- * peers. Each author reports which followed folders write into its folder, and the follower traces them upstream.
+ * Detects follow loops: a follow that writes into a shared folder from which its own author gets files,
+ * directly or through other peers. Each author reports which followed folders write into its folder, and the
+ * follower traces them upstream.
  */
 import { join, relative, sep } from 'node:path'
 import type { PeerKey } from '../../../base/ports.ts'
@@ -18,8 +19,8 @@ const REQUEST_TIMEOUT_MS = 3_000
 const TRACE_TIMEOUT_MS = 10_000
 const MAX_TRACED_FOLDERS = 64
 /**
- * A chain of followed folders also counts as a loop if it leads back this many times to ever deeper subfolders of the local
- * folder.
+ * A chain of followed folders also counts as a loop if it leads back this many times to ever deeper
+ * subfolders of the local folder.
  */
 const MAX_RETURNS = 3
 /** A follower that is online sends a request at least this often. */
@@ -42,8 +43,8 @@ export interface LoopDetectorPorts extends Pick<WatchPorts, 'links' | 'clock' | 
 }
 
 /**
- * The result of tracing a followed folder's sources upstream to find a loop. `incomplete`: some node did not report its sources.
- * `unreachable`: the author itself did not respond.
+ * The result of tracing a followed folder's sources upstream to find a loop. `incomplete`: some node did not
+ * report its sources. `unreachable`: the author itself did not respond.
  */
 export type LoopTrace = 'loop' | 'none' | 'incomplete' | 'unreachable'
 
@@ -60,7 +61,10 @@ export class LoopDetector {
     this.#ports = ports
   }
 
-  /** Responds to a trace request with the folder's upstream follows. A restricted follow is revealed only to its own author. */
+  /**
+   * Responds to a trace request with the folder's upstream follows. A restricted follow is revealed only to
+   * its own author.
+   */
   async respond(folder: FolderId, requester: PeerKey): Promise<VersionResponse> {
     const isAllowed = this.#ports.shares.folders.folderFor(requester, folder) !== undefined
     const feeds = (isAllowed ? await this.#followSourcesOf(folder) : [])
@@ -114,8 +118,8 @@ export class LoopDetector {
   }
 
   /**
-   * Returns the recently served root cids of this node's shared folders that peers follow and that contain `path`. Undefined if
-   * no peer follows any files at that path.
+   * Returns the recently served root cids of this node's shared folders that peers follow and that contain
+   * `path`. Undefined if no peer follows any files at that path.
    */
   async servedRootsContaining(path: string): Promise<string[] | undefined> {
     const { realPath, clock } = this.#ports
@@ -144,7 +148,10 @@ export class LoopDetector {
     )
   }
 
-  /** Returns the follows that write into a folder, each narrowed to the part of its source that is written there. */
+  /**
+   * Returns the follows that write into a folder, each narrowed to the part of its source that is written
+   * there.
+   */
   async #followSourcesOf(folder: FolderId): Promise<FollowSource[]> {
     const own = this.#pathOf(folder)
     if (own === undefined) return []
@@ -167,7 +174,9 @@ function overlap(a: string, b: string): boolean {
   return isInside(a, b) || isInside(b, a)
 }
 
-/** Returns the part of a followed folder that is written to `local`, given that its local copy is at `into`. */
+/**
+ * Returns the part of a followed folder that is written to `local`, given that its local copy is at `into`.
+ */
 function narrowed(from: FolderIdWithAuthor, into: string, local: string): FolderIdWithAuthor {
   const below = isInside(into, local) ? relative(into, local).split(sep) : []
   const path = [from.path, ...below].filter(Boolean).join('/')

@@ -1,6 +1,6 @@
 /**
- * Decides whether one follow is paused as part of a loop. A loop that cannot be traced, e.g. through a node of version 0.3.0, is
- * detected by an echo: content that this node created reappears in the author's version.
+ * Decides whether one follow is paused as part of a loop. A loop that cannot be traced, e.g. through a node
+ * of version 0.3.0, is detected by an echo: content that this node created reappears in the author's version.
  */
 import type { Clock } from '../../../base/ports.ts'
 import { type DownloadedFileIndex, isFolderRow } from '../../files/downloaded-files/downloaded-file-index.ts'
@@ -9,7 +9,10 @@ import { FOLLOWER_POLL_MS, type LoopDetector, type LoopTrace } from './loop-dete
 import type { SavedFollow } from './ports.ts'
 import type { SignedVersion } from './version-rules.ts'
 
-/** The interval at which a followed folder that is paused in a sync loop checks whether the loop still exists, in ms. */
+/**
+ * The interval at which a followed folder that is paused in a sync loop checks whether the loop still exists,
+ * in ms.
+ */
 export const LOOP_CHECK_MS = 2_000
 const SAMPLED_CONFLICTS = 100
 const NUMBER = / \(\d+\)/g
@@ -27,8 +30,8 @@ export class LoopGuard {
   readonly #ports: LoopGuardPorts
   #checked: { root: string; at: number } | undefined
   /**
-   * The author's paths at which the last check found content that this node created. They may be left over from a loop that has
-   * ended.
+   * The author's paths at which the last check found content that this node created. They may be left over
+   * from a loop that has ended.
    */
   #echoes: Set<string> | undefined
   /** When the author was last unreachable, or this guard was created. */
@@ -44,7 +47,8 @@ export class LoopGuard {
   async check({ root, signer, share, path }: SignedVersion, signal: AbortSignal): Promise<void> {
     const { loops, clock, save } = this.#ports
     const saved = this.#saved
-    // Group folders are never paused: a sync loop through one also includes an ordinary followed folder, which is paused instead.
+    // Group folders are never paused: a sync loop through one also includes an ordinary followed folder,
+    // which is paused instead.
     if (saved.groupFolder !== undefined) return
     const validMs = saved.loop === undefined ? LONG_POLL_MS : LOOP_CHECK_MS
     if (this.#checked?.root === root && clock.steadyNow() - this.#checked.at < validMs) return
@@ -66,8 +70,8 @@ export class LoopGuard {
       this.#unreachableAt = now
       return loop
     }
-    // Peers reveal a restricted folder that they follow only to its author, so finding no loop is conclusive only for a public
-    // folder.
+    // Peers reveal a restricted folder that they follow only to its author, so finding no loop is conclusive
+    // only for a public folder.
     if (trace === 'none' && !restricted) return undefined
     const roots = await this.#ports.loops.servedRootsContaining(path)
     const before = this.#echoes
@@ -80,8 +84,8 @@ export class LoopGuard {
   }
 
   /**
-   * Yields the author's paths that contain a version of a parent folder of this local copy, or a numbered duplicate of one of its
-   * conflicts.
+   * Yields the author's paths that contain a version of a parent folder of this local copy, or a numbered
+   * duplicate of one of its conflicts.
    */
   *#findEchoes(roots: readonly string[]): Iterable<string> {
     const { downloadedFiles } = this.#ports

@@ -34,7 +34,10 @@ export interface SavedFollow
     | 'renamed'
     | 'groupFolder'
   > {
-  /** The author of the folder. Until the first folder version arrives, this is the peer named in the share link. */
+  /**
+   * The author of the folder. Until the first folder version arrives, this is the peer named in the share
+   * link.
+   */
   author: PeerKey
   nickname?: string | undefined
   /** The cid from the share link. Empty in a group folder. */
@@ -51,7 +54,8 @@ export interface SavedFollow
   /** The history checkpoint of the newest folder version from which files may have been written. */
   mark?: RunCheckpoint | undefined
   /**
-   * Set if the author has lost a folder version that this node has. Until an update completes, no file is removed or replaced.
+   * Set if the author has lost a folder version that this node has. Until an update completes, no file is
+   * removed or replaced.
    */
   isDiverged?: true | undefined
   /** The folder version that was in the downloaded-file index when the last update began. */
@@ -59,13 +63,18 @@ export interface SavedFollow
   /** The folder versions that the author has lost in a restore, oldest first. */
   forgotten?: SavedVersion[] | undefined
   /**
-   * Set while the downloaded-file index has no rows for this followed folder, so that files already in its directory may be
-   * adopted.
+   * Set while the downloaded-file index has no rows for this followed folder, so that files already in its
+   * directory may be adopted.
    */
   isNew?: true | undefined
-  /** Set if the directory may have files of the user's own. If the index is lost, every existing file is marked with it. */
+  /**
+   * Set if the directory may have files of the user's own. If the index is lost, every existing file is
+   * marked with it.
+   */
   adoption?: Adoption | undefined
-  /** Set if the follow was restored from a backup, and was not publicly reshared at the time of the backup. */
+  /**
+   * Set if the follow was restored from a backup, and was not publicly reshared at the time of the backup.
+   */
   isUnshared?: true | undefined
   /** Set while the follow is paused as part of a loop; the value is how the loop was detected. */
   loop?: 'traced' | 'echo' | undefined

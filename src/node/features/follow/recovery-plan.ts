@@ -8,8 +8,8 @@ export interface FollowerVersion {
   peer: PeerKey
   version: FolderVersion
   /**
-   * The cids of the available files and folders. Undefined for a follower that runs p2pnode 0.3.0 or earlier, which serves only
-   * complete folder versions.
+   * The cids of the available files and folders. Undefined for a follower that runs p2pnode 0.3.0 or earlier,
+   * which serves only complete folder versions.
    */
   cids: string[] | undefined
 }
@@ -22,8 +22,8 @@ export interface RecoveryStep {
 }
 
 /**
- * Returns a recovery step for the last folder version before each restore, newest first. Followers with older folder versions
- * supply files, but never resurrect a deleted file.
+ * Returns a recovery step for the last folder version before each restore, newest first. Followers with older
+ * folder versions supply files, but never resurrect a deleted file.
  */
 export function planRecovery(available: readonly FollowerVersion[]): RecoveryStep[] {
   const steps: RecoveryStep[] = []

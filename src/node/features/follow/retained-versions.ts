@@ -1,6 +1,6 @@
 /**
- * The follower's side of a recovery: retains the folder versions that an author has lost in a restore, and serves their files to
- * that author.
+ * The follower's side of a recovery: retains the folder versions that an author has lost in a restore, and
+ * serves their files to that author.
  */
 import { join } from 'node:path'
 import {
@@ -26,7 +26,10 @@ import { forEachLimit } from '../../timing/for-each-limit.ts'
 import type { SavedFollow, SavedVersion } from './ports.ts'
 import type { SignedVersion } from './version-rules.ts'
 
-/** The maximum number of retained folder versions. Beyond it, the oldest version is dropped, but its files stay. */
+/**
+ * The maximum number of retained folder versions. Beyond it, the oldest version is dropped, but its files
+ * stay.
+ */
 export const MAX_RETAINED_VERSIONS = 8
 const CONCURRENT_FILES = 32
 
@@ -58,8 +61,9 @@ export class RetainedVersions {
   }
 
   /**
-   * Retains the current folder version. Must be called before applying a version that does not descend from it. @throws NodeError
-   * `disk`
+   * Retains the current folder version. Must be called before applying a version that does not descend from
+   * it.
+   * @throws NodeError `disk`
    */
   async retainCurrentVersion(): Promise<void> {
     const { folders, downloadedFiles } = this.#ports
@@ -82,7 +86,8 @@ export class RetainedVersions {
   }
 
   /**
-   * Responds to the author with the oldest folder version after `after`, or with a page of that version's locally available cids.
+   * Responds to the author with the oldest folder version after `after`, or with a page of that version's
+   * locally available cids.
    */
   async respond(
     { after, keptPage }: VersionRequest,
@@ -112,7 +117,10 @@ export class RetainedVersions {
     await this.#drop(this.#saved.forgotten ?? [])
   }
 
-  /** Starts serving a folder version to the author. @returns the cids of the version's folders, and of its intact files */
+  /**
+   * Starts serving a folder version to the author.
+   * @returns the cids of the version's folders, and of its intact files
+   */
   async #serve(copy: LocalCopy, version: SavedVersion, signal: AbortSignal): Promise<string[]> {
     const { downloadedFiles, folders, localContent, onError } = this.#ports
     const isIndexed = version.seq === this.#indexedVersion()?.seq
@@ -139,8 +147,8 @@ export class RetainedVersions {
     )
     const cids = [...tree.folders.map(({ root }) => root), ...files.map(({ cid }) => cid)]
     this.#withdraw(version.seq)
-    // When the folder version now in the index is requested, stop serving the earlier ones, except those that the author has
-    // lost.
+    // When the folder version now in the index is requested, stop serving the earlier ones, except those that
+    // the author has lost.
     for (const seq of isIndexed ? this.#served.keys() : [])
       if (!this.#saved.forgotten?.some(each => each.seq === seq)) this.#withdraw(seq)
     this.#served.set(version.seq, { cids, held })

@@ -12,7 +12,10 @@ export interface ShareHistory {
 }
 
 export interface SavedHistory {
-  /** The last folder version number used by p2pnode releases up to 0.3.0, which stored no history. 0 if there is none. */
+  /**
+   * The last folder version number used by p2pnode releases up to 0.3.0, which stored no history. 0 if there
+   * is none.
+   */
   firstRunSeq: number
   shares: ShareHistory[]
 }
@@ -28,7 +31,10 @@ export interface ShareHistoryLogPorts {
 
 export class ShareHistoryLog {
   readonly #ports: ShareHistoryLogPorts
-  /** The id of the node's current run (from start to stop), by share. A share with an empty history gets a new id. */
+  /**
+   * The id of the node's current run (from start to stop), by share. A share with an empty history gets a new
+   * id.
+   */
   readonly #runs = new Map<string, string>()
   #saved: SavedHistory | undefined
 
@@ -36,7 +42,10 @@ export class ShareHistoryLog {
     this.#ports = ports
   }
 
-  /** Stores and returns the history for version `seq` of a share. Calls must not overlap. @throws NodeError `disk` */
+  /**
+   * Stores and returns the history for version `seq` of a share. Calls must not overlap.
+   * @throws NodeError `disk`
+   */
   async record(id: string, state: string | undefined, seq: number): Promise<RunCheckpoint[]> {
     const known = await this.get(id)
     if (state !== undefined && known.state === state) return known.runs

@@ -1,5 +1,6 @@
 /**
- * Tracks which followers keep files that this node has lost, and retries each requested recovery until it has finished.
+ * Tracks which followers keep files that this node has lost, and retries each requested recovery until it has
+ * finished.
  */
 
 import { dirname } from 'node:path'
@@ -31,8 +32,8 @@ export interface SavedRecovery {
   /** The recovery that the user has requested. `folder` means all files of a folder that was missing. */
   wanted?: 'files' | 'folder' | undefined
   /**
-   * The number of files that each follower still retained when the last recovery finished. These files count as deleted by the
-   * author.
+   * The number of files that each follower still retained when the last recovery finished. These files count
+   * as deleted by the author.
    */
   settled: Record<string, number>
 }
@@ -86,8 +87,8 @@ export class ShareRecoveries {
   }
 
   /**
-   * Whether the share's folder versions are withheld, because a version with only some of the files would make followers that run
-   * p2pnode 0.3.0 or earlier remove the other files.
+   * Whether the share's folder versions are withheld, because a version with only some of the files would
+   * make followers that run p2pnode 0.3.0 or earlier remove the other files.
    */
   delaysVersions(share: string): boolean {
     return this.forgottenShares.has(share) || this.#states.get(share)?.running?.recovery.isPaused === false
@@ -109,7 +110,10 @@ export class ShareRecoveries {
     this.#updateStatus(state)
   }
 
-  /** Cancels the recovery downloads of a share that was moved or removed, so that none continues at the old path. */
+  /**
+   * Cancels the recovery downloads of a share that was moved or removed, so that none continues at the old
+   * path.
+   */
   onShareChanged({ id, path }: Pick<Share, 'id' | 'path'>): void {
     const state = this.#states.get(id)
     const isRemoved = !this.#ports.shares.hasId(id)
@@ -205,8 +209,8 @@ export class ShareRecoveries {
       throw new Error(`no follower of the share ${share} is reachable`)
     }
     const [scanned] = await shares.scan(share, this.#stopped)
-    // The lost folder versions return to the history only after a complete scan, because followers would treat a recovered but
-    // unpublished file as deleted.
+    // The lost folder versions return to the history only after a complete scan, because followers would
+    // treat a recovered but unpublished file as deleted.
     if (scanned?.state === 'ready' && scanned.pending + scanned.errors.length === 0)
       for (const version of recovery.complete) await this.#ports.versions.restoreToHistory(version)
     if (!recovery.isCancelled) {

@@ -1,5 +1,6 @@
 /**
- * Fetches the files of one share that its followers have kept, and this node has lost. Nothing is overwritten.
+ * Fetches the files of one share that its followers have kept, and this node has lost. Nothing is
+ * overwritten.
  */
 
 import { join } from 'node:path'
@@ -16,8 +17,8 @@ import { type FollowerVersion, planRecovery, type RecoveryStep } from './recover
 
 const CONCURRENT_PEERS = 8
 /**
- * A recovery attempt fails after a stall of this length, because the followers may have restarted or changed their files, and
- * must be queried again.
+ * A recovery attempt fails after a stall of this length, because the followers may have restarted or changed
+ * their files, and must be queried again.
  */
 const STALLED_MS = 10_000
 const STALL_CHECK_MS = 500
@@ -52,7 +53,10 @@ export class ShareRecovery {
     this.#ports = ports
   }
 
-  /** Queries the followers, and downloads the lost files. Rejects if a download stalls or fails; the next attempt resumes it. */
+  /**
+   * Queries the followers, and downloads the lost files. Rejects if a download stalls or fails; the next
+   * attempt resumes it.
+   */
   async run(share: Share, followers: readonly PossibleFollower[], signal: AbortSignal): Promise<void> {
     const available: FollowerVersion[] = []
     await forEachLimit(followers, CONCURRENT_PEERS, async ({ peer, path }) => {
@@ -113,7 +117,10 @@ export class ShareRecovery {
   }
 }
 
-/** Removes the recovery downloads of a share. @param folder - the current path of the share, with which the part files have moved */
+/**
+ * Removes the recovery downloads of a share.
+ * @param folder - the current path of the share, with which the part files have moved
+ */
 export async function cancelRecoveries(
   share: string,
   folder: string,

@@ -1,5 +1,6 @@
 /**
- * A backup of a follow's directory nodes. If the index is lost, the backup identifies which files on disk are the author's.
+ * A backup of a follow's directory nodes. If the index is lost, the backup identifies which files on disk are
+ * the author's.
  */
 import { join, relative, sep } from 'node:path'
 import type { DownloadsOptions } from '../../files/download/download-ports.ts'
@@ -20,7 +21,9 @@ export interface BackupPorts extends Pick<DownloadsOptions, 'files' | 'downloade
   folders: FolderStore
 }
 
-/** Storage errors only make a later recovery less precise, so the methods report them instead of rejecting. */
+/**
+ * Storage errors only make a later recovery less precise, so the methods report them instead of rejecting.
+ */
 export class TreeBackup {
   readonly #saved: SavedFollow
   readonly #ports: BackupPorts
@@ -33,7 +36,10 @@ export class TreeBackup {
     this.#key = `follow.${saved.id}`
   }
 
-  /** Saves the directory nodes. The cost grows with the size of the folder, so do not call this method for every version. */
+  /**
+   * Saves the directory nodes. The cost grows with the size of the folder, so do not call this method for
+   * every version.
+   */
   async save({ id, cid }: LocalCopy): Promise<void> {
     const { folders, downloadedFiles, onError } = this.#ports
     if (cid === this.#cid) return
@@ -50,8 +56,8 @@ export class TreeBackup {
   }
 
   /**
-   * Returns a row for each file that is still at its path. The next update hashes the file, and adopts it only if the cid
-   * matches.
+   * Returns a row for each file that is still at its path. The next update hashes the file, and adopts it
+   * only if the cid matches.
    */
   async rows(signal: AbortSignal): Promise<DownloadedFileRow[]> {
     const { files, onError } = this.#ports
@@ -67,7 +73,8 @@ export class TreeBackup {
         placing: cid
       }
     })
-    // Skip names that collide on some file systems: one of the files got a numbered name, and the backup does not record which.
+    // Skip names that collide on some file systems: one of the files got a numbered name, and the backup does
+    // not record which.
     const distinct = Map.groupBy(all, ({ path }) => pathKey(path))
       .values()
       .flatMap(same => (same.length === 1 ? same : []))

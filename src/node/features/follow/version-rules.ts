@@ -12,8 +12,8 @@ export interface SignedVersion extends FolderVersion {
 /**
  * Classifies a received version relative to the follow's latest one.
  *
- * @param followed.author - the author; before the first version, the peer named in the link. That peer may itself be a follower,
- *   and only it may name another author
+ * @param followed.author - the author; before the first version, the peer named in the link. That peer may
+ *   itself be a follower, and only it may name another author
  * @param followed.cid - the cid from the link, which also supplies `folder`
  * @param from - the peer that delivered the version
  */
@@ -32,7 +32,8 @@ export function validateVersion(
     if (signer !== author && from !== author) return 'foreign'
     const isRequested =
       folder === undefined ? from === author || root === cid : isSameFolder(folder, { share, path })
-    // A mismatch is not a forgery, because a follower that runs p2pnode 0.2.0 selects the version to forward by folder name.
+    // A mismatch is not a forgery, because a follower that runs p2pnode 0.2.0 selects the version to forward
+    // by folder name.
     return isRequested ? 'newer' : 'unrelated'
   }
   if (signer !== author || !isSameFolder(latest, { share, path })) return 'foreign'

@@ -1,5 +1,6 @@
 /**
- * Learns the newest version of one followed folder: from its author, or from other followers while the author is offline.
+ * Learns the newest version of one followed folder: from its author, or from other followers while the author
+ * is offline.
  */
 import { backoffMs } from '../../../base/backoff.ts'
 import type { Clock, PeerKey } from '../../../base/ports.ts'
@@ -17,8 +18,8 @@ import { type SignedVersion, validateVersion } from './version-rules.ts'
 
 const REQUEST_TIMEOUT_MS = 20_000
 /**
- * The minimum interval between requests. It also applies after a success, so that a peer that responds immediately cannot keep
- * this node busy.
+ * The minimum interval between requests. It also applies after a success, so that a peer that responds
+ * immediately cannot keep this node busy.
  */
 const MIN_INTERVAL_MS = 200
 const MAX_BACKOFF_MS = 30_000
@@ -37,7 +38,8 @@ export interface WatchPorts {
   signer: Pick<HeadSigner, 'open'>
   neighbours(): PeerKey[]
   /**
-   * Returns the reason, if any, why folder versions signed by this peer must not be applied, even if another peer forwards them.
+   * Returns the reason, if any, why folder versions signed by this peer must not be applied, even if another
+   * peer forwards them.
    */
   exclusionReasonOf(peer: PeerKey): 'blocked' | 'removed' | undefined
   /** Notified for each new connection or neighbour, and when an exclusion may have changed. */
@@ -57,7 +59,10 @@ export class VersionWatch {
   obstacle: Follow['obstacle'] = null
   readonly #saved: SavedFollow
   readonly #ports: WatchPorts
-  /** Whether the author has reported a current root that differs from `latest.root`, so it may have lost its sequence counter. */
+  /**
+   * Whether the author has reported a current root that differs from `latest.root`, so it may have lost its
+   * sequence counter.
+   */
   #isAuthorBehind = false
   #kept = 0
   /** Aborts a long poll that reported an outdated number of retained files (`kept`). */
@@ -85,7 +90,9 @@ export class VersionWatch {
     if (version !== undefined) this.latest = await this.#openEnvelope(Buffer.from(version, 'base64'))
   }
 
-  /** Polls for folder versions, and calls `onChange` after every round, until `signal` aborts. Never rejects. */
+  /**
+   * Polls for folder versions, and calls `onChange` after every round, until `signal` aborts. Never rejects.
+   */
   async run(onChange: () => void, signal: AbortSignal): Promise<void> {
     const { peerChanges, onError } = this.#ports
     let isCurrent = false
@@ -97,7 +104,8 @@ export class VersionWatch {
         await peerChanges.waitForChange(seen, signal)
         continue
       }
-      // The author also keeps a long poll open until the first folder version exists, e.g. while its folder is empty.
+      // The author also keeps a long poll open until the first folder version exists, e.g. while its folder
+      // is empty.
       const mayWait: boolean = isCurrent || (this.obstacle === 'unavailable' && this.latest === undefined)
       const requestSignal = AbortSignal.any([signal, this.#outdated.signal])
       this.obstacle = await this.#requestVersion(this.#saved.author, mayWait, requestSignal).catch(error => {

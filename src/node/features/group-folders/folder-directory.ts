@@ -1,6 +1,6 @@
 /**
- * The local directory of a group folder: its location, the devices' subfolders, and stray files saved outside this device's
- * subfolder.
+ * The local directory of a group folder: its location, the devices' subfolders, and stray files saved outside
+ * this device's subfolder.
  */
 import { basename, dirname, join, relative, resolve, sep } from 'node:path'
 import type { PeerKey } from '../../../base/ports.ts'
@@ -28,8 +28,8 @@ export function subfolderOf({ path, subfolders }: SavedGroupFolder, peer: PeerKe
 }
 
 /**
- * Returns the path of the marker, a hidden directory that identifies a group folder even if it is renamed. It contains an empty
- * directory `PEER/NAME` for each subfolder.
+ * Returns the path of the marker, a hidden directory that identifies a group folder even if it is renamed. It
+ * contains an empty directory `PEER/NAME` for each subfolder.
  */
 function markerOf(folder: Pick<SavedGroupFolder, 'id' | 'path'>): string {
   const marker = MARKER + shortFolderId(folder)
@@ -44,7 +44,8 @@ export class GroupFolderDirectories {
   }
 
   /**
-   * Chooses the directory for a group folder. An existing directory is used only if `output` or a marker selects it.
+   * Chooses the directory for a group folder. An existing directory is used only if `output` or a marker
+   * selects it.
    *
    * @returns a real path
    */
@@ -93,7 +94,8 @@ export class GroupFolderDirectories {
   }
 
   /**
-   * Finds the directory in `parent` that has the folder's marker. If several do, chooses the directory called `name`.
+   * Finds the directory in `parent` that has the folder's marker. If several do, chooses the directory called
+   * `name`.
    *
    * @throws NodeError `conflict` if several have the marker and none is called `name`
    */
@@ -109,15 +111,18 @@ export class GroupFolderDirectories {
     return marked[0] && join(parent, marked[0])
   }
 
-  /** Adds to `folder` the subfolders that another device created in its directory, e.g. the device that this one replaces. */
+  /**
+   * Adds to `folder` the subfolders that another device created in its directory, e.g. the device that this
+   * one replaces.
+   */
   async adoptSubfolders(folder: SavedGroupFolder): Promise<void> {
     const { isInbox, subfolders } = folder
     const found: Subfolder[] = []
     for (const peer of (await this.#foldersIn(markerOf(folder))).filter(name => PEER_ID.test(name)))
       for (const name of await this.#foldersIn(join(markerOf(folder), peer))) found.push({ peer, name })
     if (subfolders.length === 0) found.push(...(await this.#inferSubfoldersFromNames(folder)))
-    // On a member's device, an inbox directory has a single subfolder. It counts as this member's, even if the new device has a
-    // different invitation.
+    // On a member's device, an inbox directory has a single subfolder. It counts as this member's, even if
+    // the new device has a different invitation.
     const { self } = this.#ports
     const isSubmission = folder.creator !== self && found.filter(({ peer }) => peer !== self).length === 1
     for (const { peer, name } of found) {
@@ -129,8 +134,8 @@ export class GroupFolderDirectories {
   }
 
   /**
-   * Infers the subfolders of a directory that has no group folder marker from their names. p2pnode 0.3.0 wrote no marker, and a
-   * copied directory may lack hidden files.
+   * Infers the subfolders of a directory that has no group folder marker from their names. p2pnode 0.3.0
+   * wrote no marker, and a copied directory may lack hidden files.
    */
   async #inferSubfoldersFromNames({
     path,
@@ -163,7 +168,10 @@ export class GroupFolderDirectories {
     return (await this.#ports.files.lstat(markerOf(folder))) !== undefined
   }
 
-  /** Writes the hidden marker directory that identifies the group folder. Never rejects, because the folder works without one. */
+  /**
+   * Writes the hidden marker directory that identifies the group folder. Never rejects, because the folder
+   * works without one.
+   */
   async writeMarker(folder: SavedGroupFolder, subfolders = folder.subfolders): Promise<void> {
     const { files, onError } = this.#ports
     for (const inside of ['', ...subfolders.map(({ peer, name }) => join(peer, name))])
@@ -200,8 +208,8 @@ export class GroupFolderDirectories {
   }
 
   /**
-   * Returns an unused subfolder name. Another device never gets an existing directory, because the files in that directory would
-   * be mistaken for the device's.
+   * Returns an unused subfolder name. Another device never gets an existing directory, because the files in
+   * that directory would be mistaken for the device's.
    */
   async newSubfolder(folder: SavedGroupFolder, device: { peer: PeerKey; nickname: string }): Promise<string> {
     const { files, self } = this.#ports
@@ -242,7 +250,9 @@ export class GroupFolderDirectories {
     return { moved }
   }
 
-  /** Moves a tree file by file, because only a file can be moved without the risk of overwriting the target. */
+  /**
+   * Moves a tree file by file, because only a file can be moved without the risk of overwriting the target.
+   */
   async #moveTree(from: string, to: string): Promise<void> {
     const { files } = this.#ports
     if ((await files.lstat(from))?.isFolder !== true) return void (await files.move(from, to))

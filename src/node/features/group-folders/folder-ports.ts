@@ -24,13 +24,16 @@ export interface SavedGroupFolder extends AnnouncedGroupFolder {
   /** The id of this device's share. */
   share?: string | undefined
   /**
-   * The id of a share that this device has lost, e.g. by restoring a backup from before it joined. Other devices still follow
-   * this share, and the next join resumes it.
+   * The id of a share that this device has lost, e.g. by restoring a backup from before it joined. Other
+   * devices still follow this share, and the next join resumes it.
    */
   forgottenShare?: string | undefined
   /** The subfolders of all devices, including this one. A subfolder's name never changes. */
   subfolders: Subfolder[]
-  /** The hashes of the files that the inbox's creator last reported as stored, in hex. Set only for another device's inbox. */
+  /**
+   * The hashes of the files that the inbox's creator last reported as stored, in hex. Set only for another
+   * device's inbox.
+   */
   receipt?: string | undefined
 }
 
@@ -85,7 +88,9 @@ export interface GroupFolderPorts {
   downloadsFolder: string
   guard: DataFolderGuard
   random: Random
-  /** Called when the group folders that this device's record lists, or the known group folders, have changed. */
+  /**
+   * Called when the group folders that this device's record lists, or the known group folders, have changed.
+   */
   onChange(): void
   onError(error: unknown): void
 }

@@ -27,8 +27,8 @@ export function isSystemFile(name: string): boolean {
 }
 
 /**
- * Yields candidate subfolder names, starting with the device's nickname. Characters that would hide the subfolder or alter its
- * display are removed.
+ * Yields candidate subfolder names, starting with the device's nickname. Characters that would hide the
+ * subfolder or alter its display are removed.
  */
 export function* subfolderNames(
   { peer, nickname }: { peer: PeerKey; nickname: string },
@@ -41,7 +41,9 @@ export function* subfolderNames(
   for (let number = 1; ; number++) yield number === 1 ? tagged : `${tagged} (${number})`
 }
 
-/** Returns the devices that these directories are named after. A name that matches several devices is omitted. */
+/**
+ * Returns the devices that these directories are named after. A name that matches several devices is omitted.
+ */
 export function devicesByDirectoryName(
   names: readonly string[],
   devices: ReadonlyArray<{ peer: PeerKey; nickname: string }>,

@@ -1,5 +1,6 @@
 /**
- * Group folders: this device shares one subfolder of each, and follows the subfolders that the other devices' records point to.
+ * Group folders: this device shares one subfolder of each, and follows the subfolders that the other devices'
+ * records point to.
  */
 
 import { basename, dirname, join } from 'node:path'
@@ -61,8 +62,8 @@ export class GroupFolders implements GroupFoldersApi {
   }
 
   /**
-   * Loads the stored folders. Must run before this device's record is signed, because a record without folder pointers means that
-   * the device has left its folders.
+   * Loads the stored folders. Must run before this device's record is signed, because a record without folder
+   * pointers means that the device has left its folders.
    */
   async load(): Promise<void> {
     this.#setSaved(await this.#ports.store.load())
@@ -101,7 +102,10 @@ export class GroupFolders implements GroupFoldersApi {
       }))
   }
 
-  /** Stores the folder pointers that this device lost in a restore, so that other devices do not conclude that it has left the folders. */
+  /**
+   * Stores the folder pointers that this device lost in a restore, so that other devices do not conclude that
+   * it has left the folders.
+   */
   restoreLostPointers(pointers: readonly FolderPointer[]): Promise<void> {
     const { membership, downloadsFolder, files, onChange } = this.#ports
     const group = membership?.view().id as string
@@ -205,8 +209,8 @@ export class GroupFolders implements GroupFoldersApi {
   }
 
   /**
-   * Stores an inbox receipt, which lists the files from this device that the inbox's creator has saved. Receipts from other peers
-   * are ignored.
+   * Stores an inbox receipt, which lists the files from this device that the inbox's creator has saved.
+   * Receipts from other peers are ignored.
    */
   onReceipt(from: PeerKey, share: string, stored: Uint8Array): Promise<void> {
     const receipt = Buffer.from(stored).toString('hex')
@@ -220,7 +224,10 @@ export class GroupFolders implements GroupFoldersApi {
     })
   }
 
-  /** Stores the arrival times of this node's inboxes, because a class soon overflows the list of recent arrivals. */
+  /**
+   * Stores the arrival times of this node's inboxes, because a class soon overflows the list of recent
+   * arrivals.
+   */
   recordArrivals(): Promise<void> {
     return this.#queue.run('all', async () => {
       for (const folder of this.#listJoinedFolders().filter(each => this.#isOwnInbox(each))) {
@@ -326,7 +333,8 @@ export class GroupFolders implements GroupFoldersApi {
     try {
       if (options.id !== undefined) await this.#ports.createDirectory(own)
       await files.openFolder(own)
-      // With `includeReceived`, `shares.share` returns a share that the subfolder already has, if the audience is the same.
+      // With `includeReceived`, `shares.share` returns a share that the subfolder already has, if the
+      // audience is the same.
       share = (
         await shares.share(own, {
           to,
@@ -344,7 +352,10 @@ export class GroupFolders implements GroupFoldersApi {
     }
   }
 
-  /** Returns the folder's state with its directory chosen. Without `output`, a previously joined folder reuses its directory. */
+  /**
+   * Returns the folder's state with its directory chosen. Without `output`, a previously joined folder reuses
+   * its directory.
+   */
   async #chooseDirectory(
     { id, name, isInbox, creator, envelope }: AnnouncedGroupFolder,
     before: SavedGroupFolder | undefined,
@@ -382,7 +393,10 @@ export class GroupFolders implements GroupFoldersApi {
     }
   }
 
-  /** Starts and stops following the other devices' subfolders, to match the group folders in those devices' signed records. */
+  /**
+   * Starts and stops following the other devices' subfolders, to match the group folders in those devices'
+   * signed records.
+   */
   async #sync(): Promise<void> {
     const { follows, shares, self, onError, onChange } = this.#ports
     const problems = new Map<string, Problem>()
@@ -434,8 +448,8 @@ export class GroupFolders implements GroupFoldersApi {
   }
 
   /**
-   * Reconciles the marker directory with the stored subfolders. Earlier p2pnode versions wrote no marker, and the marker of a
-   * copied directory may list more devices than the restored backup does.
+   * Reconciles the marker directory with the stored subfolders. Earlier p2pnode versions wrote no marker, and
+   * the marker of a copied directory may list more devices than the restored backup does.
    */
   async #reconcileMarker(id: string): Promise<void> {
     await this.#directories.writeMarker(await this.#adoptSubfolders(id))

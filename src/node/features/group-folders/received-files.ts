@@ -1,5 +1,6 @@
 /**
- * Lists the files that the creator of an inbox has received from a member, and tells which of them the member has withdrawn.
+ * Lists the files that the creator of an inbox has received from a member, and tells which of them the member
+ * has withdrawn.
  */
 
 import { join } from 'node:path'
@@ -19,7 +20,10 @@ type Ports = Pick<GroupFolderPorts, 'downloadedFiles' | 'files' | 'clock' | 'onE
 
 export class ReceivedFileLists {
   readonly #ports: Ports
-  /** The content last found in each withdrawn file, by absolute path, so that a file is hashed once after it has changed. */
+  /**
+   * The content last found in each withdrawn file, by absolute path, so that a file is hashed once after it
+   * has changed.
+   */
   readonly #contents = new Map<string, WrittenContent>()
 
   constructor(ports: Ports) {
@@ -57,7 +61,10 @@ export class ReceivedFileLists {
     }
   }
 
-  /** Whether the creator has made a withdrawn file her own by editing it. An unreadable file counts as unedited. */
+  /**
+   * Whether the creator has made a withdrawn file her own by editing it. An unreadable file counts as
+   * unedited.
+   */
   async #isEdited(root: string, row: DownloadedFileRow, signal: AbortSignal): Promise<boolean> {
     const path = join(root, savedPathOf(row))
     const expected = { written: this.#contents.get(path) ?? row.written, size: row.written?.size }

@@ -1,6 +1,6 @@
 /**
- * Inbox receipts: the creator of an inbox reports to each member which files it has stored, and the member compares them with its
- * own files.
+ * Inbox receipts: the creator of an inbox reports to each member which files it has stored, and the member
+ * compares them with its own files.
  */
 
 import { hash } from 'node:crypto'
@@ -30,14 +30,20 @@ export interface ReceiptPorts {
   follows: Pick<Follows, 'memberFollows'>
   downloadedFiles: Pick<DownloadedFileIndex, 'copies' | 'rows'>
   links: VersionClient
-  /** Returns the members' shares in the inboxes that this device lost by restoring an older backup, until it rejoins them. */
+  /**
+   * Returns the members' shares in the inboxes that this device lost by restoring an older backup, until it
+   * rejoins them.
+   */
   sharesOfLostInboxes(): Promise<SubmissionShare[]>
   onError(error: unknown): void
 }
 
 export class InboxReceipts {
   readonly #ports: ReceiptPorts
-  /** The tasks that send receipts, one per member's subfolder, so that a slow member does not delay the others. */
+  /**
+   * The tasks that send receipts, one per member's subfolder, so that a slow member does not delay the
+   * others.
+   */
   readonly #tasks = new Map<string, DelayedTask>()
   readonly #stopping = new AbortController()
 
@@ -51,8 +57,8 @@ export class InboxReceipts {
   }
 
   /**
-   * Schedules a receipt for the files stored from a member's subfolder. Also called whenever that member confirms that its folder
-   * version is current, so a lost receipt is resent.
+   * Schedules a receipt for the files stored from a member's subfolder. Also called whenever that member
+   * confirms that its folder version is current, so a lost receipt is resent.
    */
   onFollowUpdated({ id, groupFolder, obstacle }: Follow): void {
     if (groupFolder !== undefined && obstacle !== 'author-unreachable')
@@ -60,8 +66,8 @@ export class InboxReceipts {
   }
 
   /**
-   * Withdraws the delivery receipts of inboxes that this device lost by restoring a backup. Call it when the group folders
-   * change, and for each peer that connects.
+   * Withdraws the delivery receipts of inboxes that this device lost by restoring a backup. Call it when the
+   * group folders change, and for each peer that connects.
    */
   async withdrawStaleReceipts(peer?: PeerKey): Promise<void> {
     for (const each of await this.#ports.sharesOfLostInboxes())
@@ -106,7 +112,10 @@ export class InboxReceipts {
   }
 }
 
-/** Returns the delivery state of each file in this device's subfolder: withheld files first, then waiting, then received. */
+/**
+ * Returns the delivery state of each file in this device's subfolder: withheld files first, then waiting,
+ * then received.
+ */
 export async function submissionsOf(
   { share: id, receipt = '' }: SavedGroupFolder,
   own: string,

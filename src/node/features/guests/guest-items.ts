@@ -8,7 +8,10 @@ import { setMostRecent } from '../../../base/set-most-recent.ts'
 
 /** The maximum number of upload records. The oldest is evicted first. */
 const MAX_UPLOADS = 2_000
-/** The maximum number of download records: enough for a full batch, plus finished downloads and other accounts' queues. */
+/**
+ * The maximum number of download records: enough for a full batch, plus finished downloads and other
+ * accounts' queues.
+ */
 const MAX_DOWNLOADS = 2 * MAX_BATCH_ITEMS
 
 export interface GuestItem {

@@ -1,5 +1,6 @@
 /**
- * The node API for one account without administrator rights. Content that the account's policy hides is reported as missing.
+ * The node API for one account without administrator rights. Content that the account's policy hides is
+ * reported as missing.
  */
 
 import { isAbsolute, join, sep } from 'node:path'
@@ -52,14 +53,17 @@ import type { GuestItem } from './guest-items.ts'
 import { GuestPolicy, withoutPrivateNames } from './guest-policy.ts'
 import type { GuestPorts } from './guest-ports.ts'
 
-/** Matches every name that becomes an ignore file once it is made portable, including on case-insensitive disks. */
+/**
+ * Matches every name that becomes an ignore file once it is made portable, including on case-insensitive
+ * disks.
+ */
 const IGNORE_FILE = /(?:^|\/)\s*\.p2pignore/i
 /** The subfolder of the downloads folder for downloads that would otherwise be merged into a share. */
 const SEPARATE_FOLDER = 'from accounts'
 
 /**
- * The underlying node, which can download on behalf of an account, and number that account's search results separately from the
- * owner's.
+ * The underlying node, which can download on behalf of an account, and number that account's search results
+ * separately from the owner's.
  */
 export interface HostNode extends GuestApi {
   get(request: GetRequest & Pick<DownloadRequest, 'account'>, options: AskOptions): AsyncIterable<GetEvent>
@@ -163,7 +167,8 @@ export class GuestNode implements GuestApi {
     try {
       return await new DownloadBatch(node, batch, options).queue(items)
     } finally {
-      // Saves the records of which account requested each download once per batch, because each save rewrites all of them.
+      // Saves the records of which account requested each download once per batch, because each save rewrites
+      // all of them.
       await guestItems.save()
     }
   }
@@ -220,8 +225,8 @@ export class GuestNode implements GuestApi {
       return await this.#node.openContent(request, { ...options, publicOnly: true })
     const { target } = await this.#resolve(request.target, options)
     const earlier = new Set(this.#ports.downloads.list().map(({ id }) => id))
-    // Disable sparse reads (single blocks fetched without a download), because only a download records whether a peer restricts
-    // the content.
+    // Disable sparse reads (single blocks fetched without a download), because only a download records
+    // whether a peer restricts the content.
     const content = await this.#node.openContent(
       { ...request, target, ...(request.sparse && { sparse: false }) },
       { ...options, publicOnly: true }
@@ -302,7 +307,10 @@ export class GuestNode implements GuestApi {
     }
   }
 
-  /** Resolves a target, taking row numbers from this account's own lists. A code or an encrypted link is returned unresolved. */
+  /**
+   * Resolves a target, taking row numbers from this account's own lists. A code or an encrypted link is
+   * returned unresolved.
+   */
   async #resolve(
     given: string,
     requestOptions: ResolveOptions
@@ -314,8 +322,8 @@ export class GuestNode implements GuestApi {
     // The cid is empty if the peer that owns the path is offline.
     if (cid === '') return { target: given, resolved }
     const addresses = from === undefined ? [] : [`/p2p/${from}`]
-    // Converts the target to a share link, because the node would resolve a result number or a name against its owner's search
-    // results.
+    // Converts the target to a share link, because the node would resolve a result number or a name against
+    // its owner's search results.
     const target =
       parseTargetOrThrow(given).kind === 'link'
         ? given
@@ -326,7 +334,10 @@ export class GuestNode implements GuestApi {
     return { target, resolved: { ...resolved, name } }
   }
 
-  /** Returns a separate output folder if the download could add a `.p2pignore` to the owner's shared files, and otherwise undefined. */
+  /**
+   * Returns a separate output folder if the download could add a `.p2pignore` to the owner's shared files,
+   * and otherwise undefined.
+   */
   async #outputFor(name: string | undefined, parents: readonly string[]): Promise<string | undefined> {
     const { downloadsFolder, files, shares } = this.#ports
     const top = parents[0] ?? name

@@ -1,6 +1,6 @@
 /**
- * Decides what an account without administrator rights may see: public content, this node's shares, and content that the account
- * supplied or requested.
+ * Decides what an account without administrator rights may see: public content, this node's shares, and
+ * content that the account supplied or requested.
  */
 import type { Download, NodeEvent, Share } from '../../api/api.ts'
 import type { GuestPorts } from './guest-ports.ts'
@@ -44,8 +44,8 @@ export class GuestPolicy {
   }
 
   /**
-   * Whether this account may read content that has been opened. Refuses content of unknown origin, such as a file of a private
-   * folder download.
+   * Whether this account may read content that has been opened. Refuses content of unknown origin, such as a
+   * file of a private folder download.
    */
   async mayRead(cid: string): Promise<boolean> {
     const { localContent, downloads, self } = this.#ports

@@ -1,6 +1,6 @@
 /**
- * Drops: sets of files uploaded from a browser by drag and drop. They are staged in a private folder until they are sent from it,
- * or shared item by item.
+ * Drops: sets of files uploaded from a browser by drag and drop. They are staged in a private folder until
+ * they are sent from it, or shared item by item.
  */
 
 import { join } from 'node:path'
@@ -29,10 +29,16 @@ import { type IncomingFiles, type IncomingFolders, SHARED_FOLDER } from './incom
 /** The subfolder of the downloads folder that stores the browser uploads that are shared. */
 const FOLDER = 'dropped'
 const MAX_OPEN_DROPS = 64
-/** The maximum number of top-level files and folders that one drag-and-drop upload may share. Each becomes a share. */
+/**
+ * The maximum number of top-level files and folders that one drag-and-drop upload may share. Each becomes a
+ * share.
+ */
 const MAX_ITEMS = 1_000
 const ID_BYTES = 16
-/** How long to wait for the cids of uploads with a restricted audience, in order to warn about content that is already public. */
+/**
+ * How long to wait for the cids of uploads with a restricted audience, in order to warn about content that is
+ * already public.
+ */
 const HASH_WAIT_MS = 10_000
 const IGNORE_FILE = /\/\.p2pignore(?:\.txt)?$/
 
@@ -57,7 +63,8 @@ export interface BrowserUploadPorts {
 export class BrowserUploads implements DropsApi {
   readonly #ports: BrowserUploadPorts
   /**
-   * The open drops (sets of uploaded files) by id: each drop's real path, and the signal of the latest stream that keeps it open.
+   * The open drops (sets of uploaded files) by id: each drop's real path, and the signal of the latest stream
+   * that keeps it open.
    */
   readonly #open = new Map<string, { folder: string; signal: AbortSignal }>()
   /** Serialises the operations on each set of uploaded files, and the changes to the staging folder. */
@@ -80,8 +87,8 @@ export class BrowserUploads implements DropsApi {
   }
 
   /**
-   * Opens a drop (a set of uploaded files). The drop outlives its event stream until its uploads have ended, so the caller can
-   * `resume` it while an upload is paused.
+   * Opens a drop (a set of uploaded files). The drop outlives its event stream until its uploads have ended,
+   * so the caller can `resume` it while an upload is paused.
    */
   async *open({ signal }: { signal: AbortSignal }, resume?: string): AsyncGenerator<DropEvent> {
     const { random, folders, staging } = this.#ports
@@ -122,7 +129,8 @@ export class BrowserUploads implements DropsApi {
       if (!joinsShare) await folders.excludeFromShares(destination)
       // Ignore files are not deleted, because their rules may re-include a file that looks like a secret.
       for (const { path } of leftOut) if (!IGNORE_FILE.test(path)) await folders.remove(join(folder, path))
-      // Avoid the paths of existing shares: a share whose file was deleted would serve a new file there to that share's audience.
+      // Avoid the paths of existing shares: a share whose file was deleted would serve a new file there to
+      // that share's audience.
       const reserved = new Set(shares.list().map(({ path }) => path))
       const moved = new Map<string, string>()
       try {
@@ -152,8 +160,9 @@ export class BrowserUploads implements DropsApi {
   }
 
   /**
-   * Whether a drop (a set of uploaded files) becomes part of a share of the downloads folder. Shares cannot be nested, and a
-   * restricted drop must not follow a later change of that share's audience, so only a public drop can join.
+   * Whether a drop (a set of uploaded files) becomes part of a share of the downloads folder. Shares cannot
+   * be nested, and a restricted drop must not follow a later change of that share's audience, so only a
+   * public drop can join.
    */
   async #joinsShare(to: Audience): Promise<boolean> {
     const { downloads, shares } = this.#ports
@@ -172,7 +181,9 @@ export class BrowserUploads implements DropsApi {
     })
   }
 
-  /** Returns the files whose content this node also serves publicly. @param moved - the new path of each item */
+  /**
+   * Returns the files whose content this node also serves publicly. @param moved - the new path of each item
+   */
   async #publicAmong(
     files: readonly string[],
     moved: ReadonlyMap<string, string>,
@@ -199,7 +210,8 @@ export class BrowserUploads implements DropsApi {
   }
 
   /**
-   * Applies the exclusion rules of a shared folder to all the uploaded files, because a share of a single file excludes nothing.
+   * Applies the exclusion rules of a shared folder to all the uploaded files, because a share of a single
+   * file excludes nothing.
    */
   async #scan(
     folder: string,

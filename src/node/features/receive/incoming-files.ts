@@ -1,6 +1,6 @@
 /**
- * Saves every file that is uploaded to this node: into the shared subfolder of the downloads folder, a group folder, the staging
- * folder for drag and drop, or the folder of an upload page.
+ * Saves every file that is uploaded to this node: into the shared subfolder of the downloads folder, a group
+ * folder, the staging folder for drag and drop, or the folder of an upload page.
  */
 import { join } from 'node:path'
 import type { Clock } from '../../../base/ports.ts'
@@ -43,7 +43,10 @@ export interface IncomingFolders {
   createPrivate(path: string): Promise<string>
   /** Creates a folder if necessary, and excludes its content from every share of it or of a folder above. */
   excludeFromShares(path: string): Promise<void>
-  /** Moves a file or folder into `folder`, numbering its name if that exists or is reserved. @returns its real path */
+  /**
+   * Moves a file or folder into `folder`, numbering its name if that exists or is reserved.
+   * @returns its real path
+   */
   move(from: string, folder: string, reserved: ReadonlySet<string>): Promise<string>
   /** Deletes a file or folder that may not exist. */
   remove(path: string): Promise<void>
@@ -79,7 +82,8 @@ export class IncomingFiles {
 
   /**
    * Saves and publishes the file.
-   * @throws NodeError `bad-input` for a missing name, or `replace` outside a group folder; `not-found` or `conflict` for a folder that is not shared; `disk`
+   * @throws NodeError `bad-input` for a missing name, or `replace` outside a group folder; `not-found` or
+   * `conflict` for a folder that is not shared; `disk`
    */
   async add(
     { groupFolder, modified, replace, ...file }: FileToAdd & GroupFolderUpload,
@@ -122,7 +126,10 @@ export class IncomingFiles {
     })
   }
 
-  /** Saves an upload as a private download. Only a share with `includeReceived`, such as that of a group folder, includes it. */
+  /**
+   * Saves an upload as a private download. Only a share with `includeReceived`, such as that of a group
+   * folder, includes it.
+   */
   async savePrivate({
     modified,
     ...file
@@ -145,7 +152,10 @@ export class IncomingFiles {
     return saved
   }
 
-  /** Replaces a regular file, and moves it to the trash of `root`. A file that is edited meanwhile keeps its name. */
+  /**
+   * Replaces a regular file, and moves it to the trash of `root`. A file that is edited meanwhile keeps its
+   * name.
+   */
   async #replace(root: string, part: string, target: string): Promise<string | undefined> {
     const { disk, clock, onError } = this.#ports
     const old = await disk.lstat(target)
@@ -176,8 +186,8 @@ export class IncomingFiles {
   }
 
   /**
-   * Returns the shared upload folder. Only an empty folder is newly shared, because a folder with files may have been unshared or
-   * have another owner.
+   * Returns the shared upload folder. Only an empty folder is newly shared, because a folder with files may
+   * have been unshared or have another owner.
    */
   async #sharedFolder(): Promise<string> {
     const { downloads, shares, folders } = this.#ports
@@ -191,7 +201,9 @@ export class IncomingFiles {
   }
 }
 
-/** Splits an upload's path into its folders and file name. @throws NodeError `bad-input` if the path is empty */
+/**
+ * Splits an upload's path into its folders and file name. @throws NodeError `bad-input` if the path is empty
+ */
 function namesOf(path: string): string[] {
   const names = path.split('/').filter(name => name !== '')
   if (names.length === 0) throw badInputError('path', 'the file needs a name, such as summer.jpg')

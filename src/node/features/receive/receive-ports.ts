@@ -29,7 +29,10 @@ export interface SavedUpload {
 
 export type UploadResult = SavedUpload | { failure: UploadFailure }
 
-/** The audience of the uploads. `name` is the group folder's name; `recipient` names its group, or the creator of an inbox. */
+/**
+ * The audience of the uploads. `name` is the group folder's name; `recipient` names its group, or the creator
+ * of an inbox.
+ */
 export type UploadAudience = { kind: 'group' | 'inbox'; name: string; recipient: string } | { kind: 'share' }
 
 /** The destination of a browser's uploads. */
@@ -61,9 +64,15 @@ export interface ReceivedFile extends Omit<FileToAdd, 'path'> {
   /** Milliseconds since the epoch. */
   modified: number | undefined
   signal: AbortSignal
-  /** Called with the complete part file, before it gets its final name. @returns the paths that the file must not be given */
+  /**
+   * Called with the complete part file, before it gets its final name.
+   * @returns the paths that the file must not be given
+   */
   beforeFinalize(part: string, cid: string): Promise<readonly string[]>
-  /** Moves the part file over the file at `target`. @returns its new path, or undefined if there is no file to replace */
+  /**
+   * Moves the part file over the file at `target`.
+   * @returns its new path, or undefined if there is no file to replace
+   */
   replace?: ((part: string, target: string) => Promise<string | undefined>) | undefined
 }
 
@@ -73,7 +82,8 @@ export interface ReceivedFiles {
   /** Creates the folder if necessary. @throws NodeError `disk` when nothing can be saved there */
   prepare(folder: string): Promise<void>
   /**
-   * Writes a file atomically. Overwrites only through `replace`, and does not duplicate an identical file of the same name.
+   * Writes a file atomically. Overwrites only through `replace`, and does not duplicate an identical file of
+   * the same name.
    * @throws NodeError `disk`; any error from `bytes`
    */
   write(file: ReceivedFile): Promise<{ path: string; size: number; duplicate?: true }>

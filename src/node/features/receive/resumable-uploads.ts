@@ -1,6 +1,6 @@
 /**
- * Uploads that may span several requests, keyed by sender-chosen ids. Between requests the byte stream pauses instead of failing,
- * so its consumer sees one continuous stream.
+ * Uploads that may span several requests, keyed by sender-chosen ids. Between requests the byte stream pauses
+ * instead of failing, so its consumer sees one continuous stream.
  */
 import { crc32 } from 'node:zlib'
 import { abortable } from '../../../base/abort.ts'
@@ -13,7 +13,9 @@ export const MAX_PAUSED_UPLOADS = 16
 /** The number of upload results that are retained, so that senders can request them again. */
 const MAX_RESULTS = 256
 
-/** An upload's result, or the `offset` at which a paused upload resumes. Undefined if the upload is unknown. */
+/**
+ * An upload's result, or the `offset` at which a paused upload resumes. Undefined if the upload is unknown.
+ */
 export type UploadState<Saved> = Saved | { offset: number } | undefined
 export type UploadBytes = AsyncIterable<Uint8Array> & { onPause?: (offset: number) => void }
 
@@ -51,7 +53,9 @@ export class ResumableUploads<Saved> {
     this.#ports = ports
   }
 
-  /** Starts or resumes an upload. @param save - called for the first chunk only @throws any error from `save` */
+  /**
+   * Starts or resumes an upload. @param save - called for the first chunk only @throws any error from `save`
+   */
   async put(chunk: UploadChunk, save: (bytes: UploadBytes) => Promise<Saved>): Promise<UploadState<Saved>> {
     const { id, from = id } = chunk
     const known = this.#unfinished.get(from)
@@ -76,8 +80,8 @@ export class ResumableUploads<Saved> {
   }
 
   /**
-   * Returns an upload's state, and aborts its current request. A sender queries the state only after giving up on that request,
-   * which may still appear open to this node.
+   * Returns an upload's state, and aborts its current request. A sender queries the state only after giving
+   * up on that request, which may still appear open to this node.
    */
   async get(id: string): Promise<UploadState<Saved>> {
     const known = this.#unfinished.get(id)

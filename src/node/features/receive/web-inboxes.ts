@@ -31,13 +31,16 @@ import { ResumableUploads, type UploadBytes } from './resumable-uploads.ts'
 /** The maximum number of open upload pages, each of which has its own HTTP listener. */
 const MAX_INBOXES = 8
 /**
- * The maximum number of concurrent uploads per inbox. The upload page sends one file at a time, so this is the number of devices
- * that can upload concurrently.
+ * The maximum number of concurrent uploads per inbox. The upload page sends one file at a time, so this is
+ * the number of devices that can upload concurrently.
  */
 export const MAX_CONCURRENT_UPLOADS = 8
 /** How long an interrupted upload can be resumed, in ms. The sender may be a phone whose screen is locked. */
 export const MAX_PAUSE_MS = 12 * 60 * 60_000
-/** The maximum number of uploads per inbox, including failed ones. It also bounds the events buffered for a slow consumer. */
+/**
+ * The maximum number of uploads per inbox, including failed ones. It also bounds the events buffered for a
+ * slow consumer.
+ */
 const MAX_UPLOADS = 20_000
 const PROGRESS_MS = 200
 const EXPIRY_CHECK_MS = 1_000
@@ -71,7 +74,10 @@ export class WebInboxes {
     void this.#ports.files.removeLeftovers()
   }
 
-  /** Closes all upload pages. Resolves when their HTTP listeners are closed and unfinished uploads are deleted. */
+  /**
+   * Closes all upload pages. Resolves when their HTTP listeners are closed and unfinished uploads are
+   * deleted.
+   */
   async stop(): Promise<void> {
     this.#stopping.abort(stoppingError())
     await Promise.all([...this.#open].map(inbox => inbox.closed))
@@ -124,7 +130,10 @@ export class WebInboxes {
   }
 }
 
-/** One upload page. It closes when `signal` aborts or it has expired, whether or not its events are being read. */
+/**
+ * One upload page. It closes when `signal` aborts or it has expired, whether or not its events are being
+ * read.
+ */
 class Inbox {
   readonly urls: Promise<PhoneUrls>
   /** Resolves when the inbox has closed. Never rejects. */
@@ -185,7 +194,10 @@ class Inbox {
     }
   }
 
-  /** Returns the time until expiry. Uses the wall clock, which unlike a timer advances while the computer sleeps. */
+  /**
+   * Returns the time until expiry. Uses the wall clock, which unlike a timer advances while the computer
+   * sleeps.
+   */
   #remainingMs(): number {
     const remaining = this.#expiresAt - this.#ports.clock.now()
     if (remaining <= 0) this.#expired.abort()

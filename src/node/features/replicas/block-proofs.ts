@@ -1,6 +1,6 @@
 /**
- * Proofs of possession: a random walk from a cid through folder and inner nodes to blocks, each verified against the hash link
- * that led to it. It uses only the file protocol and needs no local copy.
+ * Proofs of possession: a random walk from a cid through folder and inner nodes to blocks, each verified
+ * against the hash link that led to it. It uses only the file protocol and needs no local copy.
  */
 import type { Clock, PeerKey, Random } from '../../../base/ports.ts'
 import { sample } from '../../../base/random.ts'
@@ -23,7 +23,9 @@ import { localSession } from '../../files/download/sources/local-session.ts'
 import { timeLimit } from '../../timing/time-limit.ts'
 import type { ErrorReporter, PossessionProof, PossessionProofs } from './ports.ts'
 
-/** Long enough to receive a block at 2 KiB/s. A request fails much sooner if the peer sends nothing at all. */
+/**
+ * Long enough to receive a block at 2 KiB/s. A request fails much sooner if the peer sends nothing at all.
+ */
 const REQUEST_TIMEOUT_MS = 10 * 60_000
 const NOT_FOUND: RefusedResponse = { kind: 'refused', reason: 'not-found' }
 
@@ -85,8 +87,8 @@ export class BlockProofs implements PossessionProofs {
 }
 
 /**
- * Walks the DAG depth first, in random order, until enough blocks have been sampled. Throws ContentError for missing or corrupt
- * content.
+ * Walks the DAG depth first, in random order, until enough blocks have been sampled. Throws ContentError for
+ * missing or corrupt content.
  */
 class ProofWalk {
   /** The most recently requested block. */

@@ -24,7 +24,10 @@ export interface PutKey {
   name: string
 }
 
-/** Stores the keys of `put --encrypt` by the encrypted file's name, which is also the name in its signed replica order. */
+/**
+ * Stores the keys of `put --encrypt` by the encrypted file's name, which is also the name in its signed
+ * replica order.
+ */
 export interface PutKeyStore {
   /** Saves a key durably. @throws NodeError `disk` */
   save(copyName: string, key: PutKey): Promise<void>

@@ -15,7 +15,10 @@ import type { PossessionProofs } from './ports.ts'
 import type { ReplicaService } from './replica-service.ts'
 
 const CONCURRENT_PATHS = 16
-/** The maximum number of a share's providers that are asked to prove that they have it. If none does, a replica is requested. */
+/**
+ * The maximum number of a share's providers that are asked to prove that they have it. If none does, a
+ * replica is requested.
+ */
 const MAX_PROVIDERS = 3
 
 export interface HandOverPorts {
@@ -41,7 +44,10 @@ export class HandOverPlan {
   readonly #ports: HandOverPorts
   /** Paths of the files in each shared folder, by its cid. */
   readonly #contents = new Map<string, string[]>()
-  /** The shares, each with its cid at the time, for which a replica was requested or another provider was verified. */
+  /**
+   * The shares, each with its cid at the time, for which a replica was requested or another provider was
+   * verified.
+   */
   readonly #covered: Array<{ original: OriginalFile; provider: PeerKey | undefined }> = []
   /** The names of the encrypted copies that `put --encrypt` has made on this node. */
   readonly #encryptedPuts: ReadonlySet<string>
@@ -52,7 +58,10 @@ export class HandOverPlan {
     this.#encryptedPuts = new Set(own.map(({ order }) => order.name).filter(isEncryptedName))
   }
 
-  /** Returns the files that this node has `put`, and the replicas that it stores for peers, except those never completed. */
+  /**
+   * Returns the files that this node has `put`, and the replicas that it stores for peers, except those never
+   * completed.
+   */
   files(): ReplicatedFile[] {
     return this.#ports.replicas.files
       .activeFiles()
@@ -63,7 +72,9 @@ export class HandOverPlan {
     return this.#contents.get(order.cid)?.length ?? 1
   }
 
-  /** Requests one replica of each public share as a single unit, so that links to its folders keep working. */
+  /**
+   * Requests one replica of each public share as a single unit, so that links to its folders keep working.
+   */
   async addShares(deadline: AbortSignal): Promise<void> {
     await forEachLimit(this.#ports.shares.list(), CONCURRENT_PATHS, async share => {
       const { path, name, to } = share
@@ -95,7 +106,9 @@ export class HandOverPlan {
     }
   }
 
-  /** Requests replicas of a shared folder's files individually, because no holder accepts the entire folder. */
+  /**
+   * Requests replicas of a shared folder's files individually, because no holder accepts the entire folder.
+   */
   async splitIntoFiles(folder: ReplicatedFile, deadline: AbortSignal): Promise<void> {
     const { replicas, originals } = this.#ports
     const paths = this.#contents.get(folder.order.cid) ?? []
@@ -157,8 +170,8 @@ export class HandOverPlan {
   }
 
   /**
-   * Whether every file in a folder is already replicated by `put --encrypt`, in which case the folder needs no replica of its
-   * own.
+   * Whether every file in a folder is already replicated by `put --encrypt`, in which case the folder needs
+   * no replica of its own.
    */
   #hasOnlyEncryptedPuts(cid: string): boolean {
     return this.#contents.get(cid)?.every(path => this.#encryptedPuts.has(basename(path))) === true

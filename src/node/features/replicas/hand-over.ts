@@ -1,5 +1,6 @@
 /**
- * Before a node leaves permanently, gives other nodes verified replicas of the content that would be lost with it, rarest first.
+ * Before a node leaves permanently, gives other nodes verified replicas of the content that would be lost
+ * with it, rarest first.
  */
 
 import type { Clock } from '../../../base/ports.ts'
@@ -8,7 +9,10 @@ import type { HandOverEvent, HandOverRequest } from '../../api/api.ts'
 import { timeLimit } from '../../timing/time-limit.ts'
 import { type FileAtRisk, HandOverPlan, type HandOverPorts } from './hand-over-plan.ts'
 
-/** The maximum number of files that a progress event names as still lacking a replica. The final event lists them all. */
+/**
+ * The maximum number of files that a progress event names as still lacking a replica. The final event lists
+ * them all.
+ */
 const MAX_NAMED = 10
 /** The longest delay of a timer, ms. */
 const FOREVER_MS = 2 ** 31 - 1
@@ -16,8 +20,8 @@ const FOREVER_MS = 2 ** 31 - 1
 const GRACE_MS = 3_000
 
 /**
- * Runs a hand-over. Completed replicas survive an abort. In the final event, `missing` is empty only if online holders have
- * confirmed every file.
+ * Runs a hand-over. Completed replicas survive an abort. In the final event, `missing` is empty only if
+ * online holders have confirmed every file.
  */
 export async function* handOver(
   ports: HandOverPorts,
@@ -36,7 +40,8 @@ export async function* handOver(
   const progress = new HandOverProgress(plan, clock)
   const audited = new Set<ReplicatedFile>()
   try {
-    // Later passes handle folders that must be replicated file by file, and files that were `put` in the meantime.
+    // Later passes handle folders that must be replicated file by file, and files that were `put` in the
+    // meantime.
     for (
       let files = plan.files();
       files.length > 0;

@@ -34,7 +34,10 @@ import type { ReplicaFiles } from './replica-storage.ts'
 import type { FileWithReplica } from './replicated-files.ts'
 import type { Tombstones } from './tombstones.ts'
 
-/** How many times per replica retention period (`keepMs`) the last contact with an author is saved, instead of at each poll. */
+/**
+ * How many times per replica retention period (`keepMs`) the last contact with an author is saved, instead of
+ * at each poll.
+ */
 const CONTACT_SAVES_PER_PERIOD = 100
 
 type SignedOrder = Pick<ReplicatedFile, 'order' | 'envelope'>
@@ -43,7 +46,10 @@ export interface HeldReplicasPorts extends ReplicaContext {
   disk: ReplicaFiles
   tombstones: Tombstones
   pledge: StorageQuota
-  /** The authors that this node's owner has listed in `--pledge-for`. They are trusted regardless of which peer offers their files. */
+  /**
+   * The authors that this node's owner has listed in `--pledge-for`. They are trusted regardless of which
+   * peer offers their files.
+   */
   named: ReadonlySet<PeerKey>
   isBlocked(id: string): boolean
 }
@@ -98,8 +104,8 @@ export class HeldReplicas {
   }
 
   /**
-   * Cancels the first fetch of each replica whose author is blocked or was removed from the group. Complete replicas are
-   * retained.
+   * Cancels the first fetch of each replica whose author is blocked or was removed from the group. Complete
+   * replicas are retained.
    */
   cancelExcludedFetches(): void {
     const { files, isExcluded, onError } = this.#ports
@@ -194,8 +200,8 @@ export class HeldReplicas {
   }
 
   /**
-   * Resumes fetching a replica, with its author and all its holders as sources. Skips a new replica, which starts with a single
-   * source so that the author uploads only once.
+   * Resumes fetching a replica, with its author and all its holders as sources. Skips a new replica, which
+   * starts with a single source so that the author uploads only once.
    */
   #resumeFetch(file: FileWithReplica): void {
     if (!this.#accepting.has(file)) this.#jobs.fetch(file)
@@ -211,7 +217,8 @@ export class HeldReplicas {
     const { order } = signed
     await this.#recordContacts(from, holders)
     const freeBytes = await disk.freeBytes()
-    // No await until the replica is counted against the storage quota, or concurrent offers would each claim the same free space.
+    // No await until the replica is counted against the storage quota, or concurrent offers would each claim
+    // the same free space.
     const known = files.get(order)
     if (known !== undefined && this.#removals.isBusy(known)) return 'busy'
     if (this.#ports.isExcluded(order.author)) return 'unwilling'
@@ -243,11 +250,15 @@ export class HeldReplicas {
     return undefined
   }
 
-  /** Handles an offer of a replica that this node already holds: updates the replica order, and verifies or resumes the replica. */
+  /**
+   * Handles an offer of a replica that this node already holds: updates the replica order, and verifies or
+   * resumes the replica.
+   */
   async #acceptAgain(file: FileWithReplica, from: PeerKey, signed: SignedOrder): Promise<undefined> {
     const { files, clock } = this.#ports
     const { issuedAt = 0, size, name } = signed.order
-    // The size and name must not change: the size was counted against the `--pledge` quota, and the name is used on disk.
+    // The size and name must not change: the size was counted against the `--pledge` quota, and the name is
+    // used on disk.
     if (issuedAt > (file.order.issuedAt ?? 0) && size === file.order.size && name === file.order.name)
       files.setReplicaOrder(signed, clock.now())
     if (isAuthorOrHolder(file, from)) {

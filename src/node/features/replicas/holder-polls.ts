@@ -1,5 +1,6 @@
 /**
- * Polls replica holders with `keep` requests. Each peer is polled independently, so a dead peer does not delay the others.
+ * Polls replica holders with `keep` requests. Each peer is polled independently, so a dead peer does not
+ * delay the others.
  */
 import type { PeerKey } from '../../../base/ports.ts'
 import {
@@ -24,15 +25,18 @@ import type { ReplicaPlacer } from './replica-placer.ts'
 import type { Tombstones } from './tombstones.ts'
 
 /**
- * The maximum interval between polls of a peer that is fetching or rehashing a replica, in ms. Below this limit, the interval is
- * a tenth of the time that the fetch or rehash has taken so far.
+ * The maximum interval between polls of a peer that is fetching or rehashing a replica, in ms. Below this
+ * limit, the interval is a tenth of the time that the fetch or rehash has taken so far.
  */
 const PROGRESS_MS = 1_000
-/** The poll delay added per unfinished transfer or rehash, in ms. It keeps the cost of polling independent of their number. */
+/**
+ * The poll delay added per unfinished transfer or rehash, in ms. It keeps the cost of polling independent of
+ * their number.
+ */
 const DELAY_PER_REPLICA_MS = 4
 /**
- * The maximum number of replica holders whose addresses are sent in one request. Even with the longest addresses, they fit into a
- * frame.
+ * The maximum number of replica holders whose addresses are sent in one request. Even with the longest
+ * addresses, they fit into a frame.
  */
 const MAX_CONTACTS = 32
 
@@ -48,7 +52,8 @@ export class HolderPolls {
   readonly #ports: HolderPollsPorts
   readonly #rounds = new KeyedTaskQueue<PeerKey>(1)
   /**
-   * For each peer, the `uptime()` value from which it may be polled again about the replicas that it is fetching or rehashing.
+   * For each peer, the `uptime()` value from which it may be polled again about the replicas that it is
+   * fetching or rehashing.
    */
   readonly #pausedUntil = new Map<PeerKey, number>()
 
@@ -71,7 +76,10 @@ export class HolderPolls {
     return all.some(each => each.holder.polledAt === undefined || isInProgress(each))
   }
 
-  /** Stops counting the replicas on blocked or removed peers. Those peers stay listed, and count again once they respond. */
+  /**
+   * Stops counting the replicas on blocked or removed peers. Those peers stay listed, and count again once
+   * they respond.
+   */
   markExcludedHoldersUnresponsive(): void {
     const { files, isExcluded } = this.#ports
     for (const file of files.activeFiles())
@@ -136,7 +144,10 @@ export class HolderPolls {
     return true
   }
 
-  /** Sends the current replica order to a holder that has an earlier one. @returns false if the peer did not respond */
+  /**
+   * Sends the current replica order to a holder that has an earlier one.
+   * @returns false if the peer did not respond
+   */
   async #sendCurrentReplicaOrder({ file, holder }: RemoteReplica): Promise<boolean> {
     const { client, files } = this.#ports
     if (holder.needsOrder !== true || !files.isActive(file)) return true

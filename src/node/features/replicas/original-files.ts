@@ -1,5 +1,6 @@
 /**
- * The local files that `put` replicates: resolves a path to its shared cid, and lists the files that the cid does not cover.
+ * The local files that `put` replicates: resolves a path to its shared cid, and lists the files that the cid
+ * does not cover.
  */
 
 import { join } from 'node:path'
@@ -74,7 +75,10 @@ export class OriginalFiles {
     return (await own.find(cid, self)) === undefined && ((await this.locate(path))?.cid ?? cid) !== cid
   }
 
-  /** Whether a file was modified after `time`. Used for files that are not hashed, such as the original of a `put --encrypt`. */
+  /**
+   * Whether a file was modified after `time`. Used for files that are not hashed, such as the original of a
+   * `put --encrypt`.
+   */
   async isModifiedSince(path: string, time: number): Promise<boolean> {
     const metadata = await this.#ports.scanner.metadata(path)
     return metadata !== undefined && Number(metadata.mtimeNs) / 1e6 > time + 1
@@ -112,7 +116,8 @@ export class OriginalFiles {
     try {
       await this.#ports.shares.share(path)
     } catch (error) {
-      // Either a concurrent `put` has already shared the path, or a share excludes it, which `currentVersion` reports.
+      // Either a concurrent `put` has already shared the path, or a share excludes it, which `currentVersion`
+      // reports.
       const reason = reasonOf(error)
       if (reason !== 'already-shared' && reason !== 'left-out') throw error
     }
@@ -122,7 +127,8 @@ export class OriginalFiles {
   /**
    * Rescans a shared path, and waits until it is served publicly.
    *
-   * @throws NodeError `not-found` if it is not shared, `bad-input` if it is restricted, `conflict` if it cannot be hashed
+   * @throws NodeError `not-found` if it is not shared, `bad-input` if it is restricted, `conflict` if it
+   * cannot be hashed
    */
   async currentVersion(given: string, signal: AbortSignal): Promise<OriginalFile> {
     const { shares, scanner, own, self } = this.#ports
@@ -153,7 +159,10 @@ export class OriginalFiles {
     return { cid, name, size, path }
   }
 
-  /** Compares the cid's directory nodes with the disk, so that every omitted path is reported, whatever excluded it. */
+  /**
+   * Compares the cid's directory nodes with the disk, so that every omitted path is reported, whatever
+   * excluded it.
+   */
   async compareWithDisk(
     { cid, path }: Pick<OriginalFile, 'cid' | 'path'>,
     signal: AbortSignal
@@ -206,7 +215,10 @@ export class OriginalFiles {
     throw conflictError(message)
   }
 
-  /** Returns the reason for each path in a folder that the scanner or a share skips, keyed by absolute path in NFC. */
+  /**
+   * Returns the reason for each path in a folder that the scanner or a share skips, keyed by absolute path in
+   * NFC.
+   */
   async #exclusions(folder: string, signal: AbortSignal): Promise<Map<string, string>> {
     const reasons = new Map<string, string>()
     const share = await this.#ports.shares.shareContaining(folder)

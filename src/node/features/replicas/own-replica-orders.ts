@@ -35,8 +35,8 @@ export class OwnReplicaOrders {
   }
 
   /**
-   * Whether a replicated file is the content most recently `put` from `path`, according to its replica order. A replica order can
-   * record only a limited number of paths.
+   * Whether a replicated file is the content most recently `put` from `path`, according to its replica order.
+   * A replica order can record only a limited number of paths.
    */
   isLatest({ order }: ReplicatedFile, path: string): boolean {
     const { files, pathIdOf } = this.#ports
@@ -44,7 +44,10 @@ export class OwnReplicaOrders {
     return order.origins?.find(({ pathId }) => pathId === id)?.putAt === files.lastPutAt(order.author, id)
   }
 
-  /** Issues a replica order, replacing any earlier order for this cid. Resolves once the order is durable. @throws NodeError `disk` */
+  /**
+   * Issues a replica order, replacing any earlier order for this cid. Resolves once the order is durable.
+   * @throws NodeError `disk`
+   */
   async issue(request: ReplicaOrderRequest): Promise<ReplicatedFile> {
     const { files, signers, tombstones, clock } = this.#ports
     const file = await this.#issuing.run(request.cid, async () => {
@@ -57,7 +60,10 @@ export class OwnReplicaOrders {
     return file
   }
 
-  /** Withdraws a replica order for which no replica was completed. It leaves no tombstone, so replicas of earlier orders remain. */
+  /**
+   * Withdraws a replica order for which no replica was completed. It leaves no tombstone, so replicas of
+   * earlier orders remain.
+   */
   async cancel(file: ReplicatedFile): Promise<void> {
     const { files, client } = this.#ports
     const { order, holders } = file

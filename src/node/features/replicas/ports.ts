@@ -7,8 +7,8 @@ import type { HolderContact, ReplicaMessage } from '../../../wire/replica-messag
 
 export interface ReplicaLinks {
   /**
-   * Starts handling peers' requests, or stops if `server` is undefined. Peers detect this from the protocols that this node
-   * advertises.
+   * Starts handling peers' requests, or stops if `server` is undefined. Peers detect this from the protocols
+   * that this node advertises.
    */
   serve(server: ReplicaServer | undefined): Promise<void>
   /** Sends one request, dialling if necessary. Rejects if no response arrives. */
@@ -18,7 +18,10 @@ export interface ReplicaLinks {
   /** Reports each new connection to a peer that stores replicas. */
   onCandidate(listener: (peer: PeerKey) => void): Disposable
   isConnected(peer: PeerKey): boolean
-  /** Returns whether a connected peer is trusted to store files on this node (`isNear`), and its subnet (`group`). */
+  /**
+   * Returns whether a connected peer is trusted to store files on this node (`isNear`), and its subnet
+   * (`group`).
+   */
   proximityOf(peer: PeerKey): { isNear: boolean; group: string | undefined }
   /** Returns the addresses at which `requester` can dial a peer. */
   contactOf(peer: PeerKey, requester: PeerKey): Promise<HolderContact>
@@ -61,7 +64,8 @@ export type PossessionProof = { verdict: 'passed' | 'unsure' } | { verdict: 'fai
 
 export interface PossessionProofs {
   /**
-   * Reads random blocks of a file or folder from a peer, which may be this node, and verifies them against `cid`.
+   * Reads random blocks of a file or folder from a peer, which may be this node, and verifies them against
+   * `cid`.
    *
    * @param options.first - a block to read before the random ones
    */

@@ -23,7 +23,8 @@ export interface PutPorts {
 }
 
 /**
- * Runs the `put` command. The replica order is durable before the first event, and the node continues replicating after an abort.
+ * Runs the `put` command. The replica order is durable before the first event, and the node continues
+ * replicating after an abort.
  *
  * @throws NodeError as `share`; `conflict` if the original changes before it is replicated
  */

@@ -22,8 +22,8 @@ const PROOFS_PER_PEER = 4
 /** The slowest rehash rate that an audit waits for, in bytes per ms. */
 const SLOWEST_REHASH = 1_000
 /**
- * How long a replica may be complete but not served, in ms, if its holder does not support rehashing. Such a holder never serves
- * a folder in which it renamed a file.
+ * How long a replica may be complete but not served, in ms, if its holder does not support rehashing. Such a
+ * holder never serves a folder in which it renamed a file.
  */
 const UNSERVED_MS = 15_000
 
@@ -48,8 +48,8 @@ export class ReplicaAuditor {
 
   beginIfDue({ file, holder }: RemoteReplica, intervalMs: number): void {
     if (!isAuditDue(holder, this.#ports.clock.now(), intervalMs)) return
-    // If this node is itself a holder, its first audit only samples the replica, because the node that requested the replica has
-    // just had it verified.
+    // If this node is itself a holder, its first audit only samples the replica, because the node that
+    // requested the replica has just had it verified.
     if (file.copy !== undefined && holder.auditedAt === undefined)
       holder.audit = { begunAt: null, step: 'await-rehash' }
     else this.begin({ file, holder })
@@ -87,8 +87,8 @@ export class ReplicaAuditor {
   }
 
   /**
-   * Records an audit's verdict. A failed replica is replaced but stays listed, because it may be repaired or be the last one
-   * left.
+   * Records an audit's verdict. A failed replica is replaced but stays listed, because it may be repaired or
+   * be the last one left.
    */
   recordVerdict({ file, holder }: RemoteReplica, verdict: 'passed' | 'failed'): void {
     const { files, placer, clock } = this.#ports
@@ -133,8 +133,8 @@ export class ReplicaAuditor {
   }
 
   /**
-   * Makes a holder delete a damaged replica so that it is sent again, if an intact source exists. This is for a holder that
-   * cannot rehash, and so cannot repair the replica itself.
+   * Makes a holder delete a damaged replica so that it is sent again, if an intact source exists. This is for
+   * a holder that cannot rehash, and so cannot repair the replica itself.
    */
   async #refetch({ file, holder }: RemoteReplica): Promise<void> {
     const { self, client, proofs, signal } = this.#ports

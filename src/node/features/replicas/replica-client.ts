@@ -9,8 +9,8 @@ import { sleep } from '../../timing/timers.ts'
 import type { ErrorReporter, ReplicaLinks } from './ports.ts'
 
 /**
- * The maximum number of concurrent requests to one replica holder. It is half of the holder's stream limit, because the holder
- * may still count streams that this node has closed.
+ * The maximum number of concurrent requests to one replica holder. It is half of the holder's stream limit,
+ * because the holder may still count streams that this node has closed.
  */
 const REQUESTS_PER_PEER = 4
 const RESPONSE_TIMEOUT_MS = 10_000

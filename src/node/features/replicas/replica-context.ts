@@ -18,8 +18,8 @@ export interface ReplicaContext extends ErrorReporter {
   signers: { order: Signer<ReplicaOrder>; revocation: Signer<ReplicaOrderRevocation> }
   options: ReplicaOptions
   /**
-   * Whether a peer is blocked or was removed from the group. Its replicas then do not count, and its signed statements are
-   * ignored.
+   * Whether a peer is blocked or was removed from the group. Its replicas then do not count, and its signed
+   * statements are ignored.
    */
   isExcluded(peer: PeerKey): boolean
   clock: Clock

@@ -18,8 +18,8 @@ export const REPLICAS_COLLECTION_ID = 'replicas'
 const SECTION = entriesSection(REPLICAS_COLLECTION_ID)
 
 /**
- * The replicas that this node stores for peers, as a collection in the file index. Only their catalog entries are indexed,
- * because `ReplicaStorage` serves their files.
+ * The replicas that this node stores for peers, as a collection in the file index. Only their catalog entries
+ * are indexed, because `ReplicaStorage` serves their files.
  */
 export class ReplicaEntries implements Collection {
   readonly id = REPLICAS_COLLECTION_ID
@@ -44,8 +44,8 @@ export class ReplicaEntries implements Collection {
   }
 
   /**
-   * Lists one share per author, plus further shares for replicas with the same name. This node's own users get an empty list,
-   * because they list replicas with the `replicas` command.
+   * Lists one share per author, plus further shares for replicas with the same name. This node's own users
+   * get an empty list, because they list replicas with the `replicas` command.
    */
   listedShares(viewer: Viewer): ListedShare[] {
     if (viewer === 'owner' || viewer === 'account') return []

@@ -161,8 +161,8 @@ export class ReplicaJobs {
 }
 
 /**
- * Returns a file's author and all holders of its replicas. Holders of damaged replicas are included, because their damage is
- * likely to be in other blocks.
+ * Returns a file's author and all holders of its replicas. Holders of damaged replicas are included, because
+ * their damage is likely to be in other blocks.
  */
 function sourcesOf({ order, holders }: ReplicatedFile): PeerKey[] {
   return [...holders.map(({ peer }) => peer), order.author]

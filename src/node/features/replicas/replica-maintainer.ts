@@ -1,5 +1,6 @@
 /**
- * Maintains the requested number of verified replicas on other nodes: polls and audits the holders, and replaces those that fail.
+ * Maintains the requested number of verified replicas on other nodes: polls and audits the holders, and
+ * replaces those that fail.
  */
 import type { PeerKey } from '../../../base/ports.ts'
 import {
@@ -99,8 +100,9 @@ export class ReplicaMaintainer {
   }
 
   /**
-   * Re-audits all replicas of `wanted` and requests the missing ones, yielding on progress. It ends when nothing more can be done
-   * for now. By then every verified replica has passed an audit since the call, and its holder has just responded.
+   * Re-audits all replicas of `wanted` and requests the missing ones, yielding on progress. It ends when
+   * nothing more can be done for now. By then every verified replica has passed an audit since the call, and
+   * its holder has just responded.
    */
   async *ensureReplicated(
     wanted: readonly ReplicatedFile[],
@@ -122,7 +124,10 @@ export class ReplicaMaintainer {
     }
   }
 
-  /** Polls the holders of all verified replicas. If `signal` aborts first, it resolves with some holders still unpolled. */
+  /**
+   * Polls the holders of all verified replicas. If `signal` aborts first, it resolves with some holders still
+   * unpolled.
+   */
   async pollVerifiedHolders(wanted: readonly ReplicatedFile[], signal: AbortSignal): Promise<void> {
     for (const { holders } of wanted)
       for (const holder of holders) if (isVerified(holder)) holder.polledAt = undefined

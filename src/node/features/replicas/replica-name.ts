@@ -1,7 +1,7 @@
 /**
- * The names of replicas. The name on disk includes the author, to distinguish the replica from a share with the same name. Peers
- * find the replica under `replica of AUTHOR/NAME`, so that it is never mistaken for the holder's own share, even when an older
- * p2pnode version lists it.
+ * The names of replicas. The name on disk includes the author, to distinguish the replica from a share with
+ * the same name. Peers find the replica under `replica of AUTHOR/NAME`, so that it is never mistaken for the
+ * holder's own share, even when an older p2pnode version lists it.
  */
 import type { PeerKey } from '../../../base/ports.ts'
 import type { EntryKey } from '../../../wire/entry.ts'
@@ -18,7 +18,10 @@ export function announcedPath({ author, name }: ReplicaOrder, inside: string): s
   return `replica of ${author}/${name}${inside === '' ? '' : `/${inside}`}`
 }
 
-/** Returns the author if the entry belongs to a replica, or undefined if it belongs to one of its provider's own shares. */
+/**
+ * Returns the author if the entry belongs to a replica, or undefined if it belongs to one of its provider's
+ * own shares.
+ */
 export function authorOf({ path }: Pick<EntryKey, 'path'>): PeerKey | undefined {
   return ANNOUNCED.exec(path)?.[1]
 }

@@ -1,6 +1,7 @@
 /**
- * Both sides of the `list` request, with which an author fetches its own signed replica orders and revocations from holders. This
- * rebuilds a lost replica list from the node's key alone, and discovers holders that were added while the author was offline.
+ * Both sides of the `list` request, with which an author fetches its own signed replica orders and
+ * revocations from holders. This rebuilds a lost replica list from the node's key alone, and discovers
+ * holders that were added while the author was offline.
  */
 import type { PeerKey } from '../../../base/ports.ts'
 import { setMostRecent } from '../../../base/set-most-recent.ts'
@@ -13,7 +14,10 @@ import type { ReplicaContext } from './replica-context.ts'
 import { authorOf } from './replica-name.ts'
 import type { Tombstones } from './tombstones.ts'
 
-/** The maximum encoded size of one item in a `list` response, excluding the signed replica order or revocation in it. */
+/**
+ * The maximum encoded size of one item in a `list` response, excluding the signed replica order or revocation
+ * in it.
+ */
 const ITEM_BYTES = 64
 /** A holder has at most this many replicas and tombstones. */
 const MAX_LISTED = 2 * MAX_REPLICAS_HELD
@@ -21,8 +25,8 @@ const MAX_LISTED = 2 * MAX_REPLICAS_HELD
 const MAX_HOLDERS = 2 * MAX_REPLICAS
 
 /**
- * A catalog entry that claims to be a replica of a file that this node has `put`. Any peer can forge such an entry, unlike a
- * signed replica order.
+ * A catalog entry that claims to be a replica of a file that this node has `put`. Any peer can forge such an
+ * entry, unlike a signed replica order.
  */
 export interface AnnouncedReplica {
   provider: PeerKey
@@ -90,7 +94,10 @@ export class ReplicaOrderLists {
     )
   }
 
-  /** Reads the replica order lists of all connected or announced holders. @returns the peers whose list did not arrive */
+  /**
+   * Reads the replica order lists of all connected or announced holders.
+   * @returns the peers whose list did not arrive
+   */
   async readAll(): Promise<PeerKey[]> {
     const connected = (await this.#ports.links.holderCandidates()).map(({ peer }) => peer)
     const peers = [...new Set([...connected, ...this.replicasWithoutOrder().map(({ provider }) => provider)])]

@@ -18,7 +18,10 @@ const CONCURRENT_FILES = 4
 /** How long a peer that did not respond to an offer is sent no further offers, in ms. */
 const UNRESPONSIVE_BACKOFF_MS = 10_000
 
-/** The command that a user is running while waiting for a file's replicas. For `leave`, this node's own replica does not count. */
+/**
+ * The command that a user is running while waiting for a file's replicas. For `leave`, this node's own
+ * replica does not count.
+ */
 export type PlacementTrigger = 'put' | 'leave'
 
 export class ReplicaPlacer {
@@ -63,8 +66,8 @@ export class ReplicaPlacer {
   }
 
   /**
-   * Prioritises a file until the result is disposed: an unresponsive holder is replaced immediately. Peers that refused earlier
-   * are tried again.
+   * Prioritises a file until the result is disposed: an unresponsive holder is replaced immediately. Peers
+   * that refused earlier are tried again.
    */
   prioritise(file: ReplicatedFile, urgency: PlacementTrigger): Disposable {
     const urgencies = this.#urgent.get(file) ?? []
@@ -76,7 +79,9 @@ export class ReplicaPlacer {
     return { [Symbol.dispose]: () => void urgencies.splice(urgencies.indexOf(urgency), 1) }
   }
 
-  /** Requests the missing replicas in the background, if this node is responsible for replicating the file. */
+  /**
+   * Requests the missing replicas in the background, if this node is responsible for replicating the file.
+   */
   requestReplicas(file: ReplicatedFile): void {
     if (!this.#needsHolder(file)) return
     const isQueued = this.#queued.has(file)
@@ -140,8 +145,8 @@ export class ReplicaPlacer {
   #isEligible(file: ReplicatedFile, { peer, group }: HolderCandidate): boolean {
     const { order, copy, holders } = file
     return (
-      // A replica that was accepted from an untrusted peer is not offered to a trusted peer, which would treat it as this node's
-      // own.
+      // A replica that was accepted from an untrusted peer is not offered to a trusted peer, which would
+      // treat it as this node's own.
       (copy?.group === undefined || group !== undefined) &&
       peer !== order.author &&
       !holders.some(holder => holder.peer === peer) &&
@@ -153,8 +158,8 @@ export class ReplicaPlacer {
 
   async #offer(file: ReplicatedFile, { peer, group }: HolderCandidate): Promise<void> {
     const { links, client, files, tombstones, clock, uptime, options } = this.#ports
-    // The recipient of the offer fetches from the last replica holder listed: one with a complete replica, or else the most
-    // recently added. The file's author therefore uploads only once.
+    // The recipient of the offer fetches from the last replica holder listed: one with a complete replica, or
+    // else the most recently added. The file's author therefore uploads only once.
     const others = file.holders
       .filter(({ awayMs, verdict }) => awayMs === 0 && verdict !== 'failed')
       .sort((a, b) => Number(a.hasAll) - Number(b.hasAll))

@@ -1,5 +1,6 @@
 /**
- * The replica service. It manages the replicas that other nodes store for this node, and those that this node stores for them.
+ * The replica service. It manages the replicas that other nodes store for this node, and those that this node
+ * stores for them.
  */
 
 import { abortable } from '../../../base/abort.ts'
@@ -45,9 +46,15 @@ import { type Tombstone, Tombstones } from './tombstones.ts'
 /** The intervals of the replica maintenance loop while idle and while busy, in ms. */
 const IDLE_TICK_MS = 1_000
 const BUSY_TICK_MS = 50
-/** The interval without any replicated file, in ms. The loop then only retries revocations and reads the holders' lists. */
+/**
+ * The interval without any replicated file, in ms. The loop then only retries revocations and reads the
+ * holders' lists.
+ */
 const EMPTY_TICK_MS = 60_000
-/** With many replicated files, the delay after a maintenance tick, which visits them all, is this multiple of its duration. */
+/**
+ * With many replicated files, the delay after a maintenance tick, which visits them all, is this multiple of
+ * its duration.
+ */
 const TICK_DELAY_FACTOR = 50
 /** The request rate limit per peer. Each `put` sends a separate replica offer. */
 const REQUEST_RATE = { perSecond: 100, burst: 1_000 }
@@ -133,8 +140,8 @@ export class ReplicaService implements ReplicaServer {
   }
 
   /**
-   * Loads the stored state and, if this node stores replicas, serves the replica protocol. Call it before the host starts, so
-   * that libp2p's identify reports the protocol.
+   * Loads the stored state and, if this node stores replicas, serves the replica protocol. Call it before the
+   * host starts, so that libp2p's identify reports the protocol.
    */
   async serve(): Promise<void> {
     await this.files.load()
@@ -195,12 +202,17 @@ export class ReplicaService implements ReplicaServer {
     }
   }
 
-  /** Discovers replica holders from catalog entries, including holders that this node neither knows nor is connected to. */
+  /**
+   * Discovers replica holders from catalog entries, including holders that this node neither knows nor is
+   * connected to.
+   */
   onEntries(provider: PeerKey, entries: readonly Entry[]): void {
     if (this.lists.recordAnnouncedReplicas(provider, entries)) this.#onCandidate(provider)
   }
 
-  /** Called when access rules change, since peers may have become eligible to store replicas or been excluded. */
+  /**
+   * Called when access rules change, since peers may have become eligible to store replicas or been excluded.
+   */
   onAccessChanged(): void {
     this.maintainer.markExcludedHoldersUnresponsive()
     this.#held.cancelExcludedFetches()
@@ -257,7 +269,10 @@ export class ReplicaService implements ReplicaServer {
     return views
   }
 
-  /** Serves the replica protocol if this node offers storage with `--pledge`, or still stores replicas from when it did. */
+  /**
+   * Serves the replica protocol if this node offers storage with `--pledge`, or still stores replicas from
+   * when it did.
+   */
   async #serveIfHolder(): Promise<void> {
     if (this.#ports.pledge !== undefined || this.files.heldReplicas().length > 0)
       await this.#ports.links.serve(this)

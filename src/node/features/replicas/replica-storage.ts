@@ -1,5 +1,6 @@
 /**
- * Replicas on disk. They are fetched through the download queue, and served like the rest of this node's local content.
+ * Replicas on disk. They are fetched through the download queue, and served like the rest of this node's
+ * local content.
  */
 
 import type { PeerKey } from '../../../base/ports.ts'
@@ -25,13 +26,13 @@ import {
 } from './stored-replica.ts'
 
 /**
- * How long the preferred sources have to deliver data before others are tried, in ms. Without this delay, every holder would
- * fetch from the author.
+ * How long the preferred sources have to deliver data before others are tried, in ms. Without this delay,
+ * every holder would fetch from the author.
  */
 const PREFERRED_SOURCE_TIMEOUT_MS = 30_000
 /**
- * The maximum fraction of `reserveMs` spent waiting for the preferred sources, so that the replica's disk space reservation does
- * not expire before other sources are tried.
+ * The maximum fraction of `reserveMs` spent waiting for the preferred sources, so that the replica's disk
+ * space reservation does not expire before other sources are tried.
  */
 const PREFERRED_SOURCE_MAX_FRACTION = 0.1
 const CONCURRENT_READS = 16

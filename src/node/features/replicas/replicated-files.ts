@@ -1,6 +1,6 @@
 /**
- * The files that this node has replicated with `put`, stores for other nodes, or refuses to store again. This module stores and
- * reports every change to them.
+ * The files that this node has replicated with `put`, stores for other nodes, or refuses to store again. This
+ * module stores and reports every change to them.
  */
 import type { Clock, PeerKey } from '../../../base/ports.ts'
 import {
@@ -15,7 +15,10 @@ import { ChangeSignal } from '../../timing/change-signal.ts'
 import { DelayedTask } from '../../timing/delayed-task.ts'
 import type { ErrorReporter, ReplicatedFileStore } from './ports.ts'
 
-/** The delay before saving changes that could be recovered after a crash by polling the replica holders, in ms. */
+/**
+ * The delay before saving changes that could be recovered after a crash by polling the replica holders, in
+ * ms.
+ */
 const SAVE_MS = 2_000
 /** Changes to one file within this interval are merged into one event, in ms. */
 const REPORT_MS = 250

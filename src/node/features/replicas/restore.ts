@@ -1,5 +1,6 @@
 /**
- * Downloads everything that this node has replicated with `put` into one folder, without overwriting existing files.
+ * Downloads everything that this node has replicated with `put` into one folder, without overwriting existing
+ * files.
  */
 import { basename, dirname, extname, isAbsolute, join } from 'node:path'
 import { abortable } from '../../../base/abort.ts'

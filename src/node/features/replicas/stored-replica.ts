@@ -1,6 +1,6 @@
 /**
- * Works out which parts of a replica are on disk. Files are matched by cid, so their names on this disk do not matter and no list
- * of them has to be stored.
+ * Works out which parts of a replica are on disk. Files are matched by cid, so their names on this disk do
+ * not matter and no list of them has to be stored.
  */
 import { buildManifest, ContentError } from '../../../content/index.ts'
 import type { ServedFile } from '../../../swarm/index.ts'
@@ -15,11 +15,17 @@ import { runInSlices } from '../../timing/run-in-slices.ts'
 
 const CONCURRENT_HASHES = 16
 
-/** The folders that contain replicas, and the signed replica order of each. All methods may throw NodeError `disk`. */
+/**
+ * The folders that contain replicas, and the signed replica order of each. All methods may throw NodeError
+ * `disk`.
+ */
 export interface ReplicaFolders {
   /** Returns the folder that contains one replica and nothing else. */
   pathOf(key: ReplicaOrderKey): string
-  /** Lists a replica's finished files. `path` is relative to the replica, and empty if the replica is a single file. */
+  /**
+   * Lists a replica's finished files. `path` is relative to the replica, and empty if the replica is a single
+   * file.
+   */
   files(key: ReplicaOrderKey): Promise<Array<{ path: string; absolute: string }>>
   /** Saves a signed replica order durably. */
   saveReplicaOrder(key: ReplicaOrderKey, envelope: Uint8Array): Promise<void>
@@ -118,7 +124,10 @@ async function storedFolder(
   }
 }
 
-/** Recovers directory nodes that are damaged, or that data folder format 2 did not store. Works if no file had to be renamed. */
+/**
+ * Recovers directory nodes that are damaged, or that data folder format 2 did not store. Works if no file had
+ * to be renamed.
+ */
 async function rebuiltFolder(
   order: ReplicaOrder,
   files: readonly ReplicaFile[],

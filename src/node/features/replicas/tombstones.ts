@@ -1,7 +1,7 @@
 /**
- * Tombstones: the signed revocations with which an author ends the replication of a file. The author and each replica holder
- * store them and forward them to the holders that they know, so a holder that was offline can neither keep a revoked file nor
- * bring it back.
+ * Tombstones: the signed revocations with which an author ends the replication of a file. The author and each
+ * replica holder store them and forward them to the holders that they know, so a holder that was offline can
+ * neither keep a revoked file nor bring it back.
  */
 import type { PeerKey } from '../../../base/ports.ts'
 import { MAX_REPLICAS_HELD, type ReplicatedFile, replicaOrderKeyOf } from '../../../replicas/index.ts'
@@ -54,7 +54,9 @@ export class Tombstones {
     return (order.issuedAt ?? 0) <= (this.get(order)?.issuedAt ?? -1)
   }
 
-  /** Revokes one of this node's replica orders. @returns the holders that have not confirmed the revocation */
+  /**
+   * Revokes one of this node's replica orders. @returns the holders that have not confirmed the revocation
+   */
   async revoke({ order, holders }: ReplicatedFile): Promise<PeerKey[]> {
     const { signers, clock } = this.#ports
     const { cid, author, issuedAt = 0 } = order
@@ -96,7 +98,10 @@ export class Tombstones {
       if (!this.#deliveries.isBusy(peer)) this.#deliverTo(peer).catch(this.#ports.onError)
   }
 
-  /** Returns the holders with pending revocations. After `keepMs` a replica has expired, so its holder is no longer dialled. */
+  /**
+   * Returns the holders with pending revocations. After `keepMs` a replica has expired, so its holder is no
+   * longer dialled.
+   */
   #pendingPeers(): Set<PeerKey> {
     const { clock, options } = this.#ports
     return new Set(

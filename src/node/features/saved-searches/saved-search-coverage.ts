@@ -1,6 +1,6 @@
 /**
- * Keeps saved searches up to date with the providers that the catalog cache does not cover, and reports the providers
- * that a saved search has not been matched against.
+ * Keeps saved searches up to date with the providers that the catalog cache does not cover, and reports the
+ * providers that a saved search has not been matched against.
  */
 import type { Clock, PeerKey } from '../../../base/ports.ts'
 import type { KnownProvider } from '../../../catalog/index.ts'
@@ -32,8 +32,8 @@ export interface SavedSearchCoveragePorts {
 export class SavedSearchCoverage {
   readonly #ports: SavedSearchCoveragePorts
   /**
-   * The providers whose catalogs were not cached at the last check. If a provider is uncached at only one check, its catalog is
-   * probably being pulled.
+   * The providers whose catalogs were not cached at the last check. If a provider is uncached at only one
+   * check, its catalog is probably being pulled.
    */
   #uncached = new Set<PeerKey>()
   readonly #checks: OnDemandInterval

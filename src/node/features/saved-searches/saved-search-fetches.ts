@@ -8,17 +8,20 @@ import type { Download, NodeApi } from '../../api/api.ts'
 import { NodeError } from '../../api/errors.ts'
 
 /**
- * The maximum number of concurrent downloads, which bounds the work that a peer can cause with fake matches. The value is a
- * guess.
+ * The maximum number of concurrent downloads, which bounds the work that a peer can cause with fake matches.
+ * The value is a guess.
  */
 export const MAX_FETCHES = 16
 /** The queue length at which cids that no saved search lists any more are dropped. */
 const PRUNE_FROM = 2_000
-/** The delay before a failed download is retried, in ms. It is retried sooner if another provider announces the cid. */
+/**
+ * The delay before a failed download is retried, in ms. It is retried sooner if another provider announces
+ * the cid.
+ */
 export const FETCH_RETRY_MS = 60 * 60_000
 /**
- * How long to look for sources of a saved search's match before moving on to the next, in ms. A provider has just announced the
- * file.
+ * How long to look for sources of a saved search's match before moving on to the next, in ms. A provider has
+ * just announced the file.
  */
 const WANTED_TIMEOUT_MS = 10 * 60_000
 
@@ -98,9 +101,9 @@ export class SavedSearchFetches {
 }
 
 /**
- * Downloads a cid that a saved search has matched. Also resolves if the download is cancelled, since the user then does not want
- * it. A download without a usable source is paused until its retry, or removed if it has no data, so that fake matches cannot
- * accumulate active downloads.
+ * Downloads a cid that a saved search has matched. Also resolves if the download is cancelled, since the user
+ * then does not want it. A download without a usable source is paused until its retry, or removed if it has
+ * no data, so that fake matches cannot accumulate active downloads.
  */
 export async function fetchMatchedFile(
   node: Pick<NodeApi, 'get' | 'cancel' | 'pause'>,

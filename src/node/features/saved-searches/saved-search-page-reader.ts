@@ -1,7 +1,7 @@
 /**
- * Matches saved searches against providers whose catalogs are not cached, without revealing the queries. It reads the catalog
- * pages of uncached neighbours, retaining only the page hashes, and has other providers confirm the entries that their
- * announcements hint at.
+ * Matches saved searches against providers whose catalogs are not cached, without revealing the queries. It
+ * reads the catalog pages of uncached neighbours, retaining only the page hashes, and has other providers
+ * confirm the entries that their announcements hint at.
  */
 import type { Clock, PeerKey } from '../../../base/ports.ts'
 import type { KnownProvider } from '../../../catalog/index.ts'
@@ -11,11 +11,14 @@ import type { CatalogSync } from '../../network/announce/catalog-sync.ts'
 import { PeerTasks } from '../../network/restricted/peer-tasks.ts'
 import type { ProviderQueries } from '../../network/search/provider-queries.ts'
 
-/** The maximum delay between two reads of one provider's catalog, in ms. A large provider announces no more often than this. */
+/**
+ * The maximum delay between two reads of one provider's catalog, in ms. A large provider announces no more
+ * often than this.
+ */
 const MAX_READ_DELAY_MS = 10_000
 /**
- * The maximum number of announced cids that await their providers' confirmation. Further cids are ignored, because saved searches
- * already report incomplete coverage for those providers.
+ * The maximum number of announced cids that await their providers' confirmation. Further cids are ignored,
+ * because saved searches already report incomplete coverage for those providers.
  */
 const MAX_HINTS = 1_000
 
@@ -31,8 +34,8 @@ export interface SavedSearchPageReaderPorts {
 export class SavedSearchPageReader {
   readonly #ports: SavedSearchPageReaderPorts
   /**
-   * The hashes of the catalog pages read from each provider. `seq` is the sequence number of the last catalog head whose pages
-   * were all read.
+   * The hashes of the catalog pages read from each provider. `seq` is the sequence number of the last catalog
+   * head whose pages were all read.
    */
   #read = new Map<PeerKey, { hashes: Set<string>; seq?: number }>()
   readonly #hints = new Map<string, { provider: PeerKey; cid: string }>()
@@ -67,7 +70,10 @@ export class SavedSearchPageReader {
     return (this.#read.get(peer)?.seq ?? -1) >= seq
   }
 
-  /** @param uncached - all providers whose catalog pages must be fetched; the state of any other provider is discarded */
+  /**
+   * @param uncached - all providers whose catalog pages must be fetched; the state of any other provider is
+   * discarded
+   */
   update(uncached: readonly KnownProvider[]): void {
     const peers = new Set(uncached.map(({ peer }) => peer))
     for (const peer of this.#read.keys()) if (!peers.has(peer)) this.#read.delete(peer)
@@ -75,12 +81,18 @@ export class SavedSearchPageReader {
       if (this.canRead(provider) && !this.hasRead(provider)) this.#reading.schedule(provider.peer)
   }
 
-  /** Forgets which catalog pages were read, because a new saved search has not been matched against any of them. */
+  /**
+   * Forgets which catalog pages were read, because a new saved search has not been matched against any of
+   * them.
+   */
   reset(): void {
     this.#read = new Map()
   }
 
-  /** Queues unverified entries from announcements for confirmation by their provider, because any peer could have forged them. */
+  /**
+   * Queues unverified entries from announcements for confirmation by their provider, because any peer could
+   * have forged them.
+   */
   onUnverifiedEntries(provider: PeerKey, entries: readonly Entry[]): void {
     if (this.#ports.isNeighbour(provider) && this.#read.has(provider)) return
     for (const { cid } of entries) {

@@ -1,6 +1,6 @@
 /**
- * Runs the saved searches that may use the network: once network-wide, and then at each new or changed provider whose catalog is
- * not cached.
+ * Runs the saved searches that may use the network: once network-wide, and then at each new or changed
+ * provider whose catalog is not cached.
  */
 
 import type { Clock, PeerKey } from '../../../base/ports.ts'
@@ -33,7 +33,10 @@ interface LastQuery {
 
 export class SavedSearchRunner {
   readonly #ports: SavedSearchRunnerPorts
-  /** For each saved search id, its last query to each provider, and a promise for its network search if one is in progress. */
+  /**
+   * For each saved search id, its last query to each provider, and a promise for its network search if one is
+   * in progress.
+   */
   readonly #wants = new Map<string, { asked: Map<PeerKey, LastQuery>; running: Promise<void> | undefined }>()
   readonly #lanes = new KeyedTaskQueue<'all'>(MAX_RUNNING)
   readonly #stopping = new AbortController()
@@ -48,8 +51,8 @@ export class SavedSearchRunner {
   }
 
   /**
-   * Returns undefined if the saved search has been matched against the provider's current files. A provider that is still queued
-   * counts as `busy`.
+   * Returns undefined if the saved search has been matched against the provider's current files. A provider
+   * that is still queued counts as `busy`.
    */
   coverageGapOf({ id }: SavedSearchRecord, { peer, seq }: KnownProvider): GapReason | undefined {
     const asked = this.#wants.get(id)?.asked.get(peer)
@@ -121,8 +124,8 @@ export class SavedSearchRunner {
     })) {
       if (event.type !== 'done') onHit(want, event)
       else {
-        // Ignore coverage gaps once MAX_MATCHES is reached: a saved search retains no more matches, and reports that limit
-        // itself.
+        // Ignore coverage gaps once MAX_MATCHES is reached: a saved search retains no more matches, and
+        // reports that limit itself.
         const gaps = event.hits === MAX_MATCHES ? [] : event.gaps
         // A coverage gap lists only its first few providers, so any unlisted provider may be affected too.
         const gapOf = (peer: PeerKey) =>

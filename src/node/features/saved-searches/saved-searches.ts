@@ -1,6 +1,6 @@
 /**
- * The saved searches: queries that are matched against other nodes' entries as they arrive. A query leaves this node only if its
- * saved search has `network`.
+ * The saved searches: queries that are matched against other nodes' entries as they arrive. A query leaves
+ * this node only if its saved search has `network`.
  */
 import type { Clock, PeerKey, Random } from '../../../base/ports.ts'
 import {
@@ -40,8 +40,8 @@ export interface SavedSearchPorts {
   random: Random
   emit(event: NodeEvent): void
   /**
-   * Downloads a cid, with the rights of `account` if given. Resolves when the download completes or is cancelled; rejects if it
-   * should be retried.
+   * Downloads a cid, with the rights of `account` if given. Resolves when the download completes or is
+   * cancelled; rejects if it should be retried.
    */
   fetch(cid: string, account?: string): Promise<void>
   /** Called whenever a saved search enters the list, also when a failed removal is undone. */
@@ -62,11 +62,14 @@ interface Item {
 export class SavedSearches {
   readonly #ports: SavedSearchPorts
   readonly #items = new Map<string, Item>()
-  /** The saved searches whose queries this p2pnode version cannot parse. They are preserved for the version that saved them. */
+  /**
+   * The saved searches whose queries this p2pnode version cannot parse. They are preserved for the version
+   * that saved them.
+   */
   readonly #unparsed: SavedSearchRecord[] = []
   /**
-   * The saved searches, indexed by a word that a match must contain, so that most entries need no comparison. Those without such a
-   * word are under ''.
+   * The saved searches, indexed by a word that a match must contain, so that most entries need no comparison.
+   * Those without such a word are under ''.
    */
   readonly #byWord = new Map<string, Set<Item>>()
   readonly #fetches: SavedSearchFetches
@@ -122,7 +125,10 @@ export class SavedSearches {
     return [...this.#items.values()].map(({ saved }) => saved)
   }
 
-  /** @throws NodeError `bad-input` for an invalid query; `conflict` for a duplicate or too many saved searches; `disk` */
+  /**
+   * @throws NodeError `bad-input` for an invalid query; `conflict` for a duplicate or too many saved
+   * searches; `disk`
+   */
   async add(text: string, options: WantOptions = {}, account?: string): Promise<Want> {
     checkQueryText('text', text)
     if (withoutTextFilter(text) !== text)
@@ -312,8 +318,8 @@ export class SavedSearches {
 }
 
 /**
- * Whether the shared folder that contains a file also matches the saved search. A folder is announced only after all its files are
- * hashed, so it is matched by name, assuming the largest size and the latest date.
+ * Whether the shared folder that contains a file also matches the saved search. A folder is announced only
+ * after all its files are hashed, so it is matched by name, assuming the largest size and the latest date.
  */
 function isInWantedFolder({ path }: WantMatch, query: ParsedQuery): boolean {
   const share = path.split('/', 1)[0] as string

@@ -45,7 +45,10 @@ export class AcceptedSenders {
     if (this.#peers.delete(peer)) await this.#store.save(this.list())
   }
 
-  /** Decides whether an offer is accepted automatically. An accepted offer counts against the device's daily limit. */
+  /**
+   * Decides whether an offer is accepted automatically. An accepted offer counts against the device's daily
+   * limit.
+   */
   admit(peer: PeerKey, size: number): 'accept' | 'ask' | 'over-limit' {
     if (!this.#peers.has(peer)) return 'ask'
     const now = this.#clock.steadyNow()

@@ -9,7 +9,10 @@ import { sleep } from '../../timing/timers.ts'
 import type { SendScanner } from './send-ports.ts'
 
 const CONCURRENT_FILES = 32
-/** Programs save a file by truncating or deleting it first, so a version counts only once it has lasted this long. */
+/**
+ * Programs save a file by truncating or deleting it first, so a version counts only once it has lasted this
+ * long.
+ */
 const SETTLE_MS = 250
 const MAX_SETTLE_ROUNDS = 20
 

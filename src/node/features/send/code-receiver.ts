@@ -26,7 +26,10 @@ import { type LinkLease, SenderLinks, type SenderLinksPorts } from './sender-lin
 import { CODE_LIFETIME_MS, holdsInvitation } from './sends.ts'
 import { withWaitingReason } from './waiting-reason.ts'
 
-/** The default time to wait for a sender that has stopped responding, in ms. It covers a laptop that is briefly suspended. */
+/**
+ * The default time to wait for a sender that has stopped responding, in ms. It covers a laptop that is
+ * briefly suspended.
+ */
 const DEFAULT_TIMEOUT_MS = 5 * 60_000
 /** How long to wait after a failure for the sender to report a changed file as the cause, in ms. */
 const FAILURE_CAUSE_TIMEOUT_MS = 2_000
@@ -59,7 +62,10 @@ export interface CodeReceiverPorts extends SenderLinksPorts {
 }
 
 export interface SentContent extends Content {
-  /** Notifies the sender that the file has arrived. @throws NodeError `incomplete` if the sender's file has changed */
+  /**
+   * Notifies the sender that the file has arrived.
+   * @throws NodeError `incomplete` if the sender's file has changed
+   */
   confirm(): Promise<void>
 }
 
@@ -67,7 +73,10 @@ export function isSentContent(content: Content): content is SentContent {
   return 'confirm' in content
 }
 
-/** Whether a request is for an invitation that is sent in the open network, which a node in a group does not reach. */
+/**
+ * Whether a request is for an invitation that is sent in the open network, which a node in a group does not
+ * reach.
+ */
 export function needsOpenNetwork({ invitation, target }: ReadRequest): boolean {
   return invitation === true && !isInternetCode(target)
 }
@@ -83,7 +92,10 @@ export class CodeReceiver {
     this.#receipts = new Receipts(ports)
   }
 
-  /** Clears the folder of buffered files, and resumes sending delivery receipts for the downloads from before the restart. */
+  /**
+   * Clears the folder of buffered files, and resumes sending delivery receipts for the downloads from before
+   * the restart.
+   */
   async start(): Promise<void> {
     await this.#discard(this.#ports.spool)
     for (const record of this.#ports.downloads.recordsWithSendCode())
@@ -119,13 +131,19 @@ export class CodeReceiver {
     await this.#discard(this.#ports.spool)
   }
 
-  /** @throws NodeError as a download does; `no-source` if no peer is sending with this code; `incomplete` if a file changes */
+  /**
+   * @throws NodeError as a download does; `no-source` if no peer is sending with this code; `incomplete` if a
+   * file changes
+   */
   async *get(request: GetRequest, { signal }: { signal: AbortSignal }): AsyncGenerator<GetEvent> {
     using lease = await this.#links.open(request.target, request, signal)
     yield* this.#receive(request, lease, signal)
   }
 
-  /** Downloads exactly the item in a transfer offer, even if the sender later names a different one. @throws as `get` */
+  /**
+   * Downloads exactly the item in a transfer offer, even if the sender later names a different one.
+   * @throws as `get`
+   */
   async *downloadOffer(
     from: PeerKey,
     proposal: OfferProposal,
@@ -166,7 +184,8 @@ export class CodeReceiver {
   }
 
   /**
-   * Opens a sent file without saving it. Reading the whole file confirms its arrival, unless `request.confirm` is false.
+   * Opens a sent file without saving it. Reading the whole file confirms its arrival, unless
+   * `request.confirm` is false.
    *
    * @throws as `get`
    */
@@ -176,7 +195,8 @@ export class CodeReceiver {
     const { link } = opening
     const item = await link.waitForOffer(timeoutMs, signal)
     const { cid, name, size } = item
-    // An older sender does not refuse a request for an invitation, and must not be told that its file has arrived.
+    // An older sender does not refuse a request for an invitation, and must not be told that its file has
+    // arrived.
     if (request.invitation && size > MAX_INVITATION_BYTES) throw fileCodeError()
 
     const lease = opening.renew()
@@ -253,12 +273,14 @@ export class CodeReceiver {
         }
         return
       } catch (error) {
-        // The download continues after the caller aborts, so its sender needs delivery receipts even if nothing has arrived yet.
+        // The download continues after the caller aborts, so its sender needs delivery receipts even if
+        // nothing has arrived yet.
         if (signal.aborted && bytesDone < 0)
           for (const each of downloads.recordsWithSendCode())
             if (each.code === code) this.#receipts.track(each.id, lease)
         const remainingMs = progressedAt + timeoutMs - clock.steadyNow()
-        // Retrying helps only a sender that was asleep, so it is futile if the sender stayed reachable and delivered nothing.
+        // Retrying helps only a sender that was asleep, so it is futile if the sender stayed reachable and
+        // delivered nothing.
         const isFutile = bytesDone === before.bytesDone && link.outageCount === before.outages
         if (signal.aborted || !hasErrorCode(error, 'no-source') || isFutile || remainingMs <= 0) throw error
         await link.reconnect(remainingMs, signal)

@@ -1,5 +1,6 @@
 /**
- * The transfer offers from other devices. An offer is held in memory for as long as its sender repeats it or its download runs.
+ * The transfer offers from other devices. An offer is held in memory for as long as its sender repeats it or
+ * its download runs.
  */
 
 import type { Clock, PeerKey, Random } from '../../../base/ports.ts'
@@ -119,7 +120,10 @@ export class IncomingOffers implements OffersApi {
     return entry.reply
   }
 
-  /** Drops the offers, unfinished downloads and "always accept" setting of devices that were removed or blocked. */
+  /**
+   * Drops the offers, unfinished downloads and "always accept" setting of devices that were removed or
+   * blocked.
+   */
   dropExcludedDevices(): void {
     if (!this.#isRunning) return
     const { senders, downloads, mayOffer, onChange, onError } = this.#ports
@@ -153,7 +157,10 @@ export class IncomingOffers implements OffersApi {
     return entry
   }
 
-  /** Downloads an offer, and resolves when the download has begun. @param resumed - the id of a download from before a restart */
+  /**
+   * Downloads an offer, and resolves when the download has begun.
+   * @param resumed - the id of a download from before a restart
+   */
   #receive(entry: Entry, resumed?: string): Promise<Download> {
     const { receiving, downloads, onChange, onFailure } = this.#ports
     const { signal } = this.#stopping
@@ -210,8 +217,8 @@ export class IncomingOffers implements OffersApi {
 }
 
 /**
- * Waits until a download is saved. Throws if it pauses with an error, so that the sender does not wait indefinitely for this
- * node's disk to recover.
+ * Waits until a download is saved. Throws if it pauses with an error, so that the sender does not wait
+ * indefinitely for this node's disk to recover.
  */
 async function untilSaved(
   events: AsyncIterable<GetEvent>,

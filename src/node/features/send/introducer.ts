@@ -1,5 +1,6 @@
 /**
- * The sender's side of a room: introduces the receivers of one code to each other. Rules: ../../wire/SPEC.md, "Introductions".
+ * The sender's side of a room: introduces the receivers of one code to each other. Rules: ../../wire/SPEC.md,
+ * "Introductions".
  */
 import type { PeerKey } from '../../../base/ports.ts'
 import { MAX_INTRODUCED_PEERS } from '../../../wire/limits.ts'
@@ -28,7 +29,10 @@ export class Introducer {
     this.#ports = ports
   }
 
-  /** Introduces a receiver to the latest others, and them to it, until the result is disposed or the receiver joins again. */
+  /**
+   * Introduces a receiver to the latest others, and them to it, until the result is disposed or the receiver
+   * joins again.
+   */
   join(peer: PeerKey, stream: Member['stream']): Disposable {
     const earlier = this.#members.get(peer)
     if (earlier !== undefined) this.#withdraw(earlier)

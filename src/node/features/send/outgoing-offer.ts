@@ -1,6 +1,6 @@
 /**
- * Offers a file transfer to one device. The offer is repeated until the transfer ends, so the receiver need not store it and can
- * restart.
+ * Offers a file transfer to one device. The offer is repeated until the transfer ends, so the receiver need
+ * not store it and can restart.
  */
 import { posix } from 'node:path'
 import { abortable } from '../../../base/abort.ts'
@@ -24,7 +24,9 @@ const WITHDRAW_TIMEOUT_MS = 1_000
 
 export interface OutgoingOfferPorts {
   clock: Clock
-  /** Sends an offer message to a peer. Resolves to `needs-code` if the peer's version does not support offers. */
+  /**
+   * Sends an offer message to a peer. Resolves to `needs-code` if the peer's version does not support offers.
+   */
   request(
     peer: PeerKey,
     message: OfferMessage,
@@ -42,7 +44,10 @@ export function checkRecipient(to: RecipientDevice, ports: OutgoingOfferPorts): 
     throw forbiddenError(`cannot send to ${peerName(to)}: ${obstacle}`, 'recipient-excluded')
 }
 
-/** Repeats a transfer offer for as long as the transfer lasts. Always rejects, with the reason why it has ended or must end. */
+/**
+ * Repeats a transfer offer for as long as the transfer lasts. Always rejects, with the reason why it has
+ * ended or must end.
+ */
 export async function repeatOffer(
   sending: SendSession,
   to: RecipientDevice,

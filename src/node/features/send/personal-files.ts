@@ -6,7 +6,10 @@ import type { SentItem } from '../../../wire/send-message.ts'
 import { type SelectionPorts, selectSendItems } from './selection.ts'
 import { SentFiles, type SentFilesPorts } from './sent-files.ts'
 
-/** Returns the path of the file for a peer that has proved the code, or undefined if the code has ended for that peer. */
+/**
+ * Returns the path of the file for a peer that has proved the code, or undefined if the code has ended for
+ * that peer.
+ */
 export type PersonalFileSource = (peer: PeerKey, nickname: string | undefined) => Promise<string | undefined>
 
 export interface PersonalFilesPorts extends SelectionPorts, SentFilesPorts {
@@ -24,7 +27,10 @@ export class PersonalFiles {
     this.#ports = ports
   }
 
-  /** Serves the peer's file to that peer alone, until `ended` aborts. Undefined if the code has ended for the peer. */
+  /**
+   * Serves the peer's file to that peer alone, until `ended` aborts. Undefined if the code has ended for the
+   * peer.
+   */
   async itemFor(peer: PeerKey, ended: AbortSignal): Promise<SentItem | undefined> {
     const path = await this.#source(peer, await this.#ports.findNickname(peer, ended))
     if (path === undefined) return undefined

@@ -1,5 +1,6 @@
 /**
- * Reports the progress and the outcome of downloads to their senders, whether or not a caller still waits for them.
+ * Reports the progress and the outcome of downloads to their senders, whether or not a caller still waits for
+ * them.
  */
 import type { DeliveryReceipt } from '../../../wire/send-message.ts'
 import type { Download } from '../../api/api.ts'
@@ -31,7 +32,8 @@ export class Receipts {
   /**
    * Starts reporting a download to its sender.
    *
-   * @param isSpool - whether the download only buffers the file for a reader, so that its completion does not prove delivery
+   * @param isSpool - whether the download only buffers the file for a reader, so that its completion does not
+   * prove delivery
    */
   track(id: string, { code, renew }: LinkLease, isSpool = false): void {
     const key = `${code} ${id}`
@@ -44,8 +46,8 @@ export class Receipts {
   }
 
   /**
-   * Marks a finished download's transfer as ended once the sender needs no further delivery receipt. Until then the download
-   * keeps its transfer code, so that this node can resend the receipt after restarting.
+   * Marks a finished download's transfer as ended once the sender needs no further delivery receipt. Until
+   * then the download keeps its transfer code, so that this node can resend the receipt after restarting.
    */
   async endSendIfNoReceiptDue(id: string, { link, code }: LinkLease): Promise<void> {
     if (link.isAcknowledgedOrEnded) await this.#ports.downloads.onSendEnded(id, code, senderStoppedError())

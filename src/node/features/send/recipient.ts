@@ -17,8 +17,8 @@ export interface RecipientCandidate extends RecipientDevice {
 }
 
 /**
- * Returns the device with the given name. Labels are matched as well as nicknames, so a device cannot intercept a send by taking
- * another member's name.
+ * Returns the device with the given name. Labels are matched as well as nicknames, so a device cannot
+ * intercept a send by taking another member's name.
  *
  * @throws NodeError `bad-input`
  */

@@ -57,7 +57,10 @@ export class RoomInvitations {
     this.#removals = ports.membership.removedInvitations.size
   }
 
-  /** Returns the file with the device's invitation, which its first attempt creates. Undefined if the code has ended for it. */
+  /**
+   * Returns the file with the device's invitation, which its first attempt creates. Undefined if the code has
+   * ended for it.
+   */
   fileFor(peer: PeerKey, nickname: string | undefined): Promise<string | undefined> {
     return this.#queue.run('all', async () => {
       if (this.#ended.signal.aborted || this.#ending() !== undefined) return undefined
@@ -162,7 +165,9 @@ export class RoomInvitations {
   }
 }
 
-/** Returns a label such as `ana~7f3k` that is valid whatever name the device has chosen, and is not `taken`. */
+/**
+ * Returns a label such as `ana~7f3k` that is valid whatever name the device has chosen, and is not `taken`.
+ */
 export function roomLabel(peerId: PeerKey, nickname: string | undefined, taken: ReadonlySet<string>): string {
   const line = (nickname ?? '').replace(/\p{Cc}/gu, ' ').trim()
   const short = line.slice(0, MAX_NAME_LENGTH - LABEL_SUFFIX_LENGTH).replace(/\p{Cs}/gu, '')

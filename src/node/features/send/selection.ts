@@ -128,7 +128,10 @@ function cannotSendError(path: string, problem: string, reason?: Reason): NodeEr
   return badInputError('path', `cannot send: ${path} ${problem}`, reason)
 }
 
-/** Gives each argument a unique name. The second `a.jpg` becomes `a (2).jpg`, unless another argument has that name. */
+/**
+ * Gives each argument a unique name. The second `a.jpg` becomes `a (2).jpg`, unless another argument has that
+ * name.
+ */
 function withUniqueNames(paths: readonly string[]): SendSelection['renamed'] {
   const taken = new Set(paths.map(nameOf))
   const lastNumbers = new Map<string, number>()

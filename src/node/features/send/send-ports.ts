@@ -1,4 +1,6 @@
-/** The interfaces to the disk, the network and browsers that are needed to send files with a transfer code. */
+/**
+ * The interfaces to the disk, the network and browsers that are needed to send files with a transfer code.
+ */
 
 import type { PeerKey } from '../../../base/ports.ts'
 import type { Problem } from '../../../base/reasons.ts'
@@ -25,8 +27,8 @@ export interface SendScanner extends Pick<ShareScanner, 'inspect' | 'metadata'> 
 
 export interface SendStream {
   /**
-   * Returns the next message, or undefined if the peer has ended the stream. Rejects if the stream breaks or is idle for
-   * `timeoutMs`.
+   * Returns the next message, or undefined if the peer has ended the stream. Rejects if the stream breaks or
+   * is idle for `timeoutMs`.
    */
   read(options: { signal: AbortSignal; timeoutMs?: number }): Promise<SendMessage | undefined>
   write(message: SendMessage): Promise<void>
@@ -48,12 +50,16 @@ export interface CodeAnnouncer {
   /**
    * Keeps the topic announced until the node stops.
    *
-   * @param onProblem - called with the reason why a receiver could not connect, and with undefined once receivers can connect
+   * @param onProblem - called with the reason why a receiver could not connect, and with undefined once
+   * receivers can connect
    */
   announce(topic: Uint8Array, onProblem: (obstacle: Problem | undefined) => void): void
 }
 
-/** Connects a receiver to the sender of one Internet code, under an identity that the receiver uses for nothing else. */
+/**
+ * Connects a receiver to the sender of one Internet code, under an identity that the receiver uses for
+ * nothing else.
+ */
 export interface CodeRendezvous extends AsyncDisposable {
   self: PeerKey
   links: Pick<SendLinks, 'open'>

@@ -1,6 +1,6 @@
 /**
- * The state of one outgoing transfer: which peers have proved that they know its code, how much each receiver has saved, and when
- * the transfer ends.
+ * The state of one outgoing transfer: which peers have proved that they know its code, how much each receiver
+ * has saved, and when the transfer ends.
  */
 
 import type { Clock, PeerKey } from '../../../base/ports.ts'
@@ -25,11 +25,14 @@ import { emptyFolders } from './selection.ts'
 import type { SentFiles } from './sent-files.ts'
 
 /**
- * How long an idle transfer stays open after a download that did not confirm that every file arrived, in ms. Phones request a
- * file again after prompting their user, and a receiver that skipped files may request the rest.
+ * How long an idle transfer stays open after a download that did not confirm that every file arrived, in ms.
+ * Phones request a file again after prompting their user, and a receiver that skipped files may request the
+ * rest.
  */
 export const SEND_IDLE_TIMEOUT_MS = 30_000
-/** The maximum number of excluded paths in each progress event. The first and the last event list all of them. */
+/**
+ * The maximum number of excluded paths in each progress event. The first and the last event list all of them.
+ */
 const MAX_REPEATED_ERRORS = 100
 const MODES_IGNORED =
   "the receiver's older version of p2pnode ignores private file permissions, so other users of that machine may be able to read the files"
@@ -41,8 +44,9 @@ interface Receiver {
   nickname: string | null
   bytes: number
   /**
-   * Undefined until the receiver's first receipt. For a browser, `arrived` only means that every byte was sent. `changed`: the
-   * receiver has finished, but files have changed. `stopped-by-change`: it cannot continue without them.
+   * Undefined until the receiver's first receipt. For a browser, `arrived` only means that every byte was
+   * sent. `changed`: the receiver has finished, but files have changed. `stopped-by-change`: it cannot
+   * continue without them.
    */
   verdict: DeliveryVerdict | 'changed' | 'stopped-by-change' | undefined
   hasStarted: boolean
@@ -134,8 +138,8 @@ export class SendSession {
   }
 
   /**
-   * Called when a peer has proved that it knows the code, or a browser has requested the file. Dispose of the result when the
-   * receiver disconnects.
+   * Called when a peer has proved that it knows the code, or a browser has requested the file. Dispose of the
+   * result when the receiver disconnects.
    */
   onReceiverConnected(peer: PeerKey, isBrowser = false): Disposable {
     const { nicknameOf, clock } = this.#options
@@ -276,7 +280,8 @@ export class SendSession {
   #problemOf({ verdict }: Receiver): string | undefined {
     switch (verdict) {
       case 'failed':
-        // A device that was sent a transfer offer reports why its download failed in its reply, so it needs no generic message.
+        // A device that was sent a transfer offer reports why its download failed in its reply, so it needs
+        // no generic message.
         if (this.#options.to !== undefined && this.#offerState !== 'needs-code') return undefined
         return 'the download failed; the receiver can retry with the same code'
       case 'changed':

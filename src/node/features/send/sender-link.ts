@@ -1,6 +1,6 @@
 /**
- * A receiver's connection to a sender that has proved that it knows the transfer code. It reconnects until the transfer ends, so
- * a sender that sleeps or changes networks still gets its delivery receipt.
+ * A receiver's connection to a sender that has proved that it knows the transfer code. It reconnects until
+ * the transfer ends, so a sender that sleeps or changes networks still gets its delivery receipt.
  */
 import { backoffMs } from '../../../base/backoff.ts'
 import type { Clock, PeerKey } from '../../../base/ports.ts'
@@ -68,13 +68,19 @@ export class SenderLink {
     return this.#receipt?.all === true
   }
 
-  /** Whether the sender has stopped or the transfer code has expired. Stopping this node does not end the transfer. */
+  /**
+   * Whether the sender has stopped or the transfer code has expired. Stopping this node does not end the
+   * transfer.
+   */
   get hasEnded(): boolean {
     const { aborted, reason } = this.#ended.signal
     return aborted && !hasErrorCode(reason, 'stopping')
   }
 
-  /** Whether the sender needs no further delivery receipt, because it has acknowledged the last one or the transfer has ended. */
+  /**
+   * Whether the sender needs no further delivery receipt, because it has acknowledged the last one or the
+   * transfer has ended.
+   */
   get isAcknowledgedOrEnded(): boolean {
     return this.#isAcknowledged || this.hasEnded
   }
@@ -126,7 +132,8 @@ export class SenderLink {
   }
 
   /**
-   * Opens a new stream to the sender, because the old one can appear open long after the sender's machine has gone to sleep.
+   * Opens a new stream to the sender, because the old one can appear open long after the sender's machine has
+   * gone to sleep.
    * @throws as `waitForOffer`
    */
   async reconnect(timeoutMs: number, signal: AbortSignal): Promise<void> {
@@ -135,7 +142,9 @@ export class SenderLink {
     await this.#waitForConnection(timeoutMs, signal)
   }
 
-  /** Asks to be introduced to the other receivers, now and after each reconnection, if both sides allow it. */
+  /**
+   * Asks to be introduced to the other receivers, now and after each reconnection, if both sides allow it.
+   */
   joinRoom(): void {
     this.#wantsRoom = true
     if (this.#offer === undefined || !this.#isRoomOffered || this.#room !== undefined) return
@@ -161,7 +170,9 @@ export class SenderLink {
     this.report({ bytes: this.#receipt?.bytes ?? 0, all: false, outcome })
   }
 
-  /** Waits until the sender has the final receipt, has stopped, or `signal` aborts. @throws FilesChangedError */
+  /**
+   * Waits until the sender has the final receipt, has stopped, or `signal` aborts. @throws FilesChangedError
+   */
   async waitForAcknowledgement(signal: AbortSignal): Promise<void> {
     try {
       await this.#waitUntil(() => this.#isAcknowledged, signal)

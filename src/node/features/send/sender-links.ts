@@ -1,6 +1,6 @@
 /**
- * Maintains one connection to the sender of each transfer code, shared by callers and by downloads that continue without a
- * caller.
+ * Maintains one connection to the sender of each transfer code, shared by callers and by downloads that
+ * continue without a caller.
  */
 import type { PeerKey } from '../../../base/ports.ts'
 import { CodeError, dhtTopicOf, formatCode, parseSendCode, type SendCode } from '../../../send/index.ts'
@@ -15,15 +15,17 @@ import { CODE_LIFETIME_MS } from './sends.ts'
 /** The default timeout for finding a sender, in ms. */
 const DEFAULT_TIMEOUT_MS = 30_000
 /**
- * How long an unused connection to a sender stays open, in ms, because a client that streams a file makes several requests in a
- * row.
+ * How long an unused connection to a sender stays open, in ms, because a client that streams a file makes
+ * several requests in a row.
  */
 const LINGER_MS = 1_000
 
 export interface SenderLinksPorts extends SenderSearchPorts {
   rooms: Pick<Rooms, 'open'>
   mayJoinRoomOf(sender: PeerKey): boolean
-  /** Opens a DHT rendezvous for an Internet code. @throws NodeError `unreachable` if the DHT cannot be used */
+  /**
+   * Opens a DHT rendezvous for an Internet code. @throws NodeError `unreachable` if the DHT cannot be used
+   */
   openRendezvous(topic: Uint8Array, rendezvous: readonly string[] | undefined): Promise<CodeRendezvous>
 }
 
@@ -51,8 +53,8 @@ interface Entry {
   leases: Set<LinkLease>
   cancelLinger?: () => void
   /**
-   * Keeps the connection to the sender open for a download that resumed when this node restarted, until the user runs `get CODE`
-   * again. The user may do so only after the download has finished.
+   * Keeps the connection to the sender open for a download that resumed when this node restarted, until the
+   * user runs `get CODE` again. The user may do so only after the download has finished.
    */
   reserved?: LinkLease
 }
@@ -130,7 +132,10 @@ export class SenderLinks {
     return topic && (await this.#ports.openRendezvous(topic, rendezvous))
   }
 
-  /** Creates the search for a sender. An Internet code is looked up only through its rendezvous, never among this node's peers. */
+  /**
+   * Creates the search for a sender. An Internet code is looked up only through its rendezvous, never among
+   * this node's peers.
+   */
   #createSearch(codeRendezvous: CodeRendezvous | undefined, wantsInvitation = false): SenderSearch {
     const ports = { ...this.#ports, wantsInvitation }
     if (codeRendezvous === undefined) return new SenderSearch(ports)
@@ -189,7 +194,8 @@ export class SenderLinks {
       renew: () => this.#lease(entry),
       [Symbol.dispose]: () => {
         if (!leases.delete(lease)) return
-        // Release the reserved lease too, because the sender ends an incomplete transfer only after this node has disconnected.
+        // Release the reserved lease too, because the sender ends an incomplete transfer only after this node
+        // has disconnected.
         if (link.isAcknowledgedOrEnded && !link.isComplete && entry.reserved) leases.delete(entry.reserved)
         if (leases.size > 0) return
         if (link.isComplete) this.#close(entry)

@@ -14,16 +14,23 @@ import { fileCodeError } from './errors.ts'
 import type { SendLinks, SendStream } from './send-ports.ts'
 import { expectMessage, type Sends } from './sends.ts'
 
-/** The maximum number of peers to try, because each peer that claims a code's address can test one guess at the secret. */
+/**
+ * The maximum number of peers to try, because each peer that claims a code's address can test one guess at
+ * the secret.
+ */
 export const MAX_RESPONDERS = 5
 /** The timeout for each handshake response, in ms. */
 const RESPONSE_TIMEOUT_MS = 5_000
 /**
- * The minimum duration of a search for a sender in which a peer has refused the transfer code, in ms. A node that has just
- * started is still connecting to its neighbours, and may find another sender whose code has the same public part.
+ * The minimum duration of a search for a sender in which a peer has refused the transfer code, in ms. A node
+ * that has just started is still connecting to its neighbours, and may find another sender whose code has the
+ * same public part.
  */
 const SETTLE_MS = 3_000
-/** The maximum duration of one round of queries to the neighbours and the DHT, in ms. The next round includes new neighbours. */
+/**
+ * The maximum duration of one round of queries to the neighbours and the DHT, in ms. The next round includes
+ * new neighbours.
+ */
 const ROUND_MS = 6_000
 /** The initial and the maximum backoff between two searches among the same neighbours, in ms. */
 const MIN_BACKOFF_MS = 500
@@ -61,7 +68,9 @@ export class SenderSearch {
     this.#ports = ports
   }
 
-  /** @throws NodeError `no-source` if no peer is sending with this code, or if the sender refuses this node */
+  /**
+   * @throws NodeError `no-source` if no peer is sending with this code, or if the sender refuses this node
+   */
   async find(
     code: SendCode,
     timeoutMs: number,
@@ -78,7 +87,8 @@ export class SenderSearch {
     const remainingMs = (): number =>
       refusal === undefined || refusal === 'busy' ? Number.POSITIVE_INFINITY : settlesAt - clock.steadyNow()
     try {
-      // The search continues even if no neighbour joins during this wait, because the node can still query the DHT.
+      // The search continues even if no neighbour joins during this wait, because the node can still query
+      // the DHT.
       if (neighbourCount() === 0) await this.#nextJoin(joins.count, SETTLE_MS, searchSignal)
       for (let attempt = 0; remainingMs() > 0; attempt++) {
         const seen = joins.count
@@ -160,7 +170,10 @@ export class SenderSearch {
     signal.throwIfAborted()
   }
 
-  /** Yields the peers that are reported to be sending with a code that has this public address, for one search round. */
+  /**
+   * Yields the peers that are reported to be sending with a code that has this public address, for one search
+   * round.
+   */
   async *#findClaimedSenders(address: string, signal: AbortSignal): AsyncGenerator<PeerKey> {
     const finished = new AbortController()
     using round = timeLimit(this.#ports.clock, ROUND_MS, signal, finished.signal)

@@ -1,6 +1,6 @@
 /**
- * Manages the outgoing transfers that a receiver claims with a code. It responds to lookups of a code, and serves the files to
- * peers that prove that they know the code.
+ * Manages the outgoing transfers that a receiver claims with a code. It responds to lookups of a code, and
+ * serves the files to peers that prove that they know the code.
  */
 
 import { abortable } from '../../../base/abort.ts'
@@ -47,7 +47,10 @@ const MAX_SENDS = 64
 const HANDSHAKE_TIMEOUT_MS = 10_000
 /** Shortest interval between two progress events, ms. */
 const PROGRESS_MS = 100
-/** The interval at which a transfer's progress is refreshed, in ms, because its rates and deadlines change with time alone. */
+/**
+ * The interval at which a transfer's progress is refreshed, in ms, because its rates and deadlines change
+ * with time alone.
+ */
 const REFRESH_MS = 1_000
 
 export interface SendsPorts extends PersonalFilesPorts, OutgoingOfferPorts, IntroducerPorts {
@@ -60,7 +63,10 @@ export interface SendsPorts extends PersonalFilesPorts, OutgoingOfferPorts, Intr
   nicknameOf(peer: PeerKey): string | undefined
   links: SendLinks
   web: WebSendServer
-  /** Opens a DHT announcer for an Internet code. @throws NodeError `unreachable`, with the reason why the DHT cannot be used */
+  /**
+   * Opens a DHT announcer for an Internet code.
+   * @throws NodeError `unreachable`, with the reason why the DHT cannot be used
+   */
   openAnnouncer(nodes: readonly string[] | undefined, signal: AbortSignal): Promise<CodeAnnouncer>
   /** Whether only receivers on this node's network can look up a code. */
   isLocalOnly(): boolean
@@ -99,7 +105,10 @@ export class Sends {
     await Promise.allSettled(this.#exchanges)
   }
 
-  /** The cids derived from the public parts of the active transfer codes. Receivers search for them to find this node. */
+  /**
+   * The cids derived from the public parts of the active transfer codes. Receivers search for them to find
+   * this node.
+   */
   get addresses(): string[] {
     return [...this.#open.keys()]
   }
@@ -107,8 +116,8 @@ export class Sends {
   /**
    * Sends until one receiver has saved everything or, with `keep`, until `signal` aborts.
    *
-   * @throws NodeError `bad-input` for an invalid path; `unreachable` if the code expired or too many wrong codes were tried;
-   *   `incomplete` if a file changed, or the receiver did not save everything
+   * @throws NodeError `bad-input` for an invalid path; `unreachable` if the code expired or too many wrong
+   *   codes were tried; `incomplete` if a file changed, or the receiver did not save everything
    */
   async *send(request: SendRequest, { signal }: { signal: AbortSignal }): AsyncGenerator<SendEvent> {
     await using closing = new AsyncDisposableStack()
@@ -247,7 +256,10 @@ export class Sends {
     }
   }
 
-  /** Returns the hit for a query that looks up an active transfer code by its public part. It reveals nothing about the files. */
+  /**
+   * Returns the hit for a query that looks up an active transfer code by its public part. It reveals nothing
+   * about the files.
+   */
   hitFor(text: string): WireHit | undefined {
     const cid = text.replace(/^cid:/, '')
     if (!this.#open.has(cid)) return undefined
@@ -257,8 +269,8 @@ export class Sends {
   }
 
   /**
-   * Opens an in-memory stream over which this node receives its own transfer, without a handshake. Undefined if no outgoing
-   * transfer with this code is open to this node.
+   * Opens an in-memory stream over which this node receives its own transfer, without a handshake. Undefined
+   * if no outgoing transfer with this code is open to this node.
    */
   openLocalStream(code: SendCode): SendStream | undefined {
     const { self, onError } = this.#ports
@@ -295,7 +307,10 @@ export class Sends {
     await exchange.finally(() => this.#exchanges.delete(exchange))
   }
 
-  /** Sends a receiver the `offer` message, acknowledges each final delivery receipt, and notifies it when the transfer ends. */
+  /**
+   * Sends a receiver the `offer` message, acknowledges each final delivery receipt, and notifies it when the
+   * transfer ends.
+   */
   async #handleReceipts(sending: SendSession, receiver: Requester, stream: SendStream): Promise<void> {
     const { peer } = receiver
     const stopped = new AbortController()
@@ -343,8 +358,8 @@ export class Sends {
   }
 
   /**
-   * Returns a function that reports the changed files which a receiver does not know yet. If the receiver cannot skip them, the
-   * function aborts `stopped` and rejects.
+   * Returns a function that reports the changed files which a receiver does not know yet. If the receiver
+   * cannot skip them, the function aborts `stopped` and rejects.
    */
   #changeReporter(
     sending: SendSession,

@@ -1,4 +1,7 @@
-/** Hashes and serves the files of one outgoing transfer, except those that have changed since the user selected them. */
+/**
+ * Hashes and serves the files of one outgoing transfer, except those that have changed since the user
+ * selected them.
+ */
 import { basename } from 'node:path'
 import type { Clock, PeerKey, Random } from '../../../base/ports.ts'
 import {
@@ -70,7 +73,10 @@ export class SentFiles {
   #hashedBytes = 0
   #rehashing: Promise<void> | undefined
 
-  /** @param ended - the files are served until it aborts; it is aborted with `FilesChangedError` once all have changed */
+  /**
+   * @param ended - the files are served until it aborts; it is aborted with `FilesChangedError` once all have
+   * changed
+   */
   constructor(selection: SendSelection, ports: SentFilesPorts, ended: AbortController) {
     this.selection = selection
     this.#ports = ports
@@ -157,7 +163,10 @@ export class SentFiles {
     return new FilesChangedError(this.changed.map(({ path }) => path).sort(), { hasRestArrived })
   }
 
-  /** Returns the items for a browser: all files, and the folders that are empty or private. Call it after `serve`. */
+  /**
+   * Returns the items for a browser: all files, and the folders that are empty or private. Call it after
+   * `serve`.
+   */
   webItems(): WebSendItem[] {
     const { items } = this.selection
     const empty = new Set(emptyFolders(items))
@@ -258,7 +267,10 @@ export class SentFiles {
     return now?.size === file.size ? await this.#hash(now) : undefined
   }
 
-  /** Keeps a file that was never hashed in its folder, so that a receiver's update does not take it for deleted. */
+  /**
+   * Keeps a file that was never hashed in its folder, so that a receiver's update does not take it for
+   * deleted.
+   */
   #placeholderFor({ file }: SelectedFile): HashedFile {
     const digests = this.#ports.random.bytes(blockCount(file.size) * HASH_BYTES)
     return { file, digests, root: buildManifest(digests, file.size).root }
@@ -285,8 +297,8 @@ export class SentFiles {
   }
 
   /**
-   * Uses the hash cache for a file that is large enough. A cache error, e.g. on a full disk, is only logged, because it only
-   * costs time.
+   * Uses the hash cache for a file that is large enough. A cache error, e.g. on a full disk, is only logged,
+   * because it only costs time.
    */
   #withCache<T>(sizeBytes: number, use: (cache: SentFilesPorts['cache']) => T): T | undefined {
     try {
@@ -321,8 +333,8 @@ function isPrivate({ mode }: InventoryItem): boolean {
 }
 
 /**
- * Returns the file attributes for each cid. Content is requested by cid, so identical items share their attributes: one private item
- * makes all of them private.
+ * Returns the file attributes for each cid. Content is requested by cid, so identical items share their
+ * attributes: one private item makes all of them private.
  */
 function attributesByCid(
   items: readonly InventoryItem[],

@@ -9,7 +9,10 @@ import { disposableTimer, KEEP_ALIVE } from '../../timing/timers.ts'
 /** How long a download must receive nothing before its progress events explain why it is waiting, in ms. */
 const STALL_MS = 8_000
 
-/** Sets `waiting` on a stalled download's progress events, and repeats the last event while no new one arrives. */
+/**
+ * Sets `waiting` on a stalled download's progress events, and repeats the last event while no new one
+ * arrives.
+ */
 export async function* withWaitingReason(
   clock: Clock,
   events: AsyncIterator<GetEvent>
@@ -32,7 +35,10 @@ export async function* withWaitingReason(
   }
 }
 
-/** Whether the download has progressed. On a slow connection, only the rate reflects the bytes of an unfinished block. */
+/**
+ * Whether the download has progressed. On a slow connection, only the rate reflects the bytes of an
+ * unfinished block.
+ */
 function hasProgressed(before: GetEvent | undefined, now: GetEvent): boolean {
   return now.bytesDone !== before?.bytesDone || now.rate > before.rate
 }

@@ -13,8 +13,8 @@ export interface ThumbnailDecoder {
   /** False once the decoder has failed to load. */
   readonly isAvailable: boolean
   /**
-   * Returns a JPEG thumbnail of a picture, or of a track's embedded cover. The result is empty if there is no cover, or if the
-   * picture is damaged or too large.
+   * Returns a JPEG thumbnail of a picture, or of a track's embedded cover. The result is empty if there is no
+   * cover, or if the picture is damaged or too large.
    *
    * @throws if the file cannot be read, the decoder fails, or `signal` aborts
    */

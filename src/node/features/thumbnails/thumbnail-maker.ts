@@ -1,5 +1,6 @@
 /**
- * Makes thumbnails of this node's files. The caller's `RequesterView` decides which files exist, so the cache needs no access rules.
+ * Makes thumbnails of this node's files. The caller's `RequesterView` decides which files exist, so the cache
+ * needs no access rules.
  */
 import { coverArtCandidates, type FolderChild, folderKind } from '../../../base/covers.ts'
 import { isAudio } from '../../../base/hit-folders.ts'

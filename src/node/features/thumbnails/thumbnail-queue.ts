@@ -1,5 +1,6 @@
 /**
- * Runs thumbnail work one step at a time, round-robin across requesters, and limits it to a fraction of one core.
+ * Runs thumbnail work one step at a time, round-robin across requesters, and limits it to a fraction of one
+ * core.
  */
 import { abortable } from '../../../base/abort.ts'
 import type { Clock } from '../../../base/ports.ts'
@@ -8,8 +9,8 @@ import { timeLimit } from '../../timing/time-limit.ts'
 import { sleep } from '../../timing/timers.ts'
 
 /**
- * The token bucket for time spent making thumbnails, in ms. The burst covers two screens of photos; burst and rate together allow
- * less than 30 s in any minute.
+ * The token bucket for time spent making thumbnails, in ms. The burst covers two screens of photos; burst and
+ * rate together allow less than 30 s in any minute.
  */
 const WORK_RATE = { perSecond: 250, burst: 12_000 }
 const STEP_TIMEOUT_MS = 10_000
@@ -30,7 +31,10 @@ export class ThumbnailQueue {
     this.#budget = new TokenBucket(WORK_RATE, clock.steadyNow())
   }
 
-  /** Queues `work` as one step. A step that has started continues when `signal` aborts, so that its result can be cached. */
+  /**
+   * Queues `work` as one step. A step that has started continues when `signal` aborts, so that its result can
+   * be cached.
+   */
   async run<T>(requester: string, work: (limit: AbortSignal) => Promise<T>, signal: AbortSignal): Promise<T> {
     signal.throwIfAborted()
     const { promise, resolve, reject } = Promise.withResolvers<T>()
@@ -52,7 +56,8 @@ export class ThumbnailQueue {
     if (this.#isRunning) return
     this.#isRunning = true
     const clock = this.#clock
-    // A requester's queue stays in `#queues` while its task runs. It is then moved to the end, so this loop visits it again.
+    // A requester's queue stays in `#queues` while its task runs. It is then moved to the end, so this loop
+    // visits it again.
     for (const [requester, queue] of this.#queues) {
       const waitMs = this.#budget.waitMs(0, clock.steadyNow())
       if (waitMs > 0) await Promise.allSettled([sleep(clock, waitMs, { signal: this.#stopped })])

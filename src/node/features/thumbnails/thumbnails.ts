@@ -1,6 +1,6 @@
 /**
- * Serves thumbnails to this node's users and to peers. Checks access, and requests thumbnails of remote files from their
- * provider.
+ * Serves thumbnails to this node's users and to peers. Checks access, and requests thumbnails of remote files
+ * from their provider.
  */
 import { jpegSize } from '../../../base/exif.ts'
 import { PeerTokenBuckets } from '../../../base/peer-token-buckets.ts'
@@ -23,7 +23,10 @@ import { sleep } from '../../timing/timers.ts'
 import type { PictureFile } from './ports.ts'
 import type { RequesterView, ThumbnailMaker } from './thumbnail-maker.ts'
 
-/** Limits on concurrent requests, per peer and for all peers. This node's users have a separate limit of `MAX_OPEN`. */
+/**
+ * Limits on concurrent requests, per peer and for all peers. This node's users have a separate limit of
+ * `MAX_OPEN`.
+ */
 const MAX_OPEN_PER_PEER = 4
 const MAX_OPEN = 64
 const REQUEST_RATE = { perSecond: 50, burst: 200 }
@@ -73,8 +76,8 @@ export class Thumbnails {
   }
 
   /**
-   * Responds to a peer's thumbnail request. Access is checked as for the file itself, and the response counts towards the upload
-   * limits.
+   * Responds to a peer's thumbnail request. Access is checked as for the file itself, and the response counts
+   * towards the upload limits.
    */
   async respond(
     peer: PeerKey,
@@ -141,7 +144,10 @@ export class Thumbnails {
     return received
   }
 
-  /** Returns a view of this node's shares, a download or a stored member catalog. Only files that exist locally can be opened. */
+  /**
+   * Returns a view of this node's shares, a download or a stored member catalog. Only files that exist
+   * locally can be opened.
+   */
   #localView(location: string, { signal, publicOnly }: AskOptions): RequesterView {
     const { self, listings, peerFolders, downloaded, localContent } = this.#ports
     return {
@@ -170,7 +176,8 @@ export class Thumbnails {
           const held = isCid(content.cid) ? await this.#openLocalContent(content.cid, undefined) : undefined
           return held ?? toPictureFile(content)
         }
-        // A user account may read every share of this node, but nothing that the node sends or has received privately.
+        // A user account may read every share of this node, but nothing that the node sends or has received
+        // privately.
         return publicOnly && !localContent.isShared(id) ? undefined : await this.#openLocalContent(id, self)
       }
     }
@@ -203,7 +210,10 @@ function toPictureFile(content: Content): PictureFile {
   return { ...content, isPublic: false, read }
 }
 
-/** Returns the cid in `target`, or `target` itself if it refers to a downloaded file. @throws NodeError `bad-input` */
+/**
+ * Returns the cid in `target`, or `target` itself if it refers to a downloaded file.
+ * @throws NodeError `bad-input`
+ */
 function idOf(target: string): string {
   const { kind, text } = parseTargetOrThrow(target)
   if (kind === 'download') return text
@@ -211,7 +221,10 @@ function idOf(target: string): string {
   throw badInputError('target', 'target must be a cid, a p2p: link, or the target of a file in a listing')
 }
 
-/** Returns the direct children of `path`. The root, which lists all shares, is not treated as a folder and has none. */
+/**
+ * Returns the direct children of `path`. The root, which lists all shares, is not treated as a folder and has
+ * none.
+ */
 function childrenIn(path: string, { items }: FolderPage): Awaited<ReturnType<RequesterView['childrenOf']>> {
   const depth = path.split('/').length + 1
   return items.flatMap(item =>
@@ -219,7 +232,10 @@ function childrenIn(path: string, { items }: FolderPage): Awaited<ReturnType<Req
   )
 }
 
-/** Whether the JPEG is within the limits. Dimensions are checked too, because a few bytes can decode to gigabytes. */
+/**
+ * Whether the JPEG is within the limits. Dimensions are checked too, because a few bytes can decode to
+ * gigabytes.
+ */
 function isWithinLimits(jpeg: Uint8Array, { pixels, bytes }: { pixels: number; bytes: number }): boolean {
   const size = jpegSize(jpeg)
   return size !== undefined && Math.max(size.width, size.height) <= pixels && jpeg.length <= bytes

@@ -1,6 +1,6 @@
 /**
- * Runs this node's network-wide aggregate queries and responds to those of peers, by driving the aggregation engine (an echo
- * algorithm) in real time.
+ * Runs this node's network-wide aggregate queries and responds to those of peers, by driving the aggregation
+ * engine (an echo algorithm) in real time.
  */
 
 import {
@@ -130,9 +130,10 @@ export class Aggregates {
   }
 
   /**
-   * Aggregates a named value over every reachable node. Concurrent identical requests share one query. If this node has reached
-   * its query limit, a complete answer from the last ANSWER_CACHE_MS is reused.
-   * @throws NodeError `bad-input`, or `conflict` if this node has aggregate queries turned off or has sent too many
+   * Aggregates a named value over every reachable node. Concurrent identical requests share one query. If
+   * this node has reached its query limit, a complete answer from the last ANSWER_CACHE_MS is reused.
+   * @throws NodeError `bad-input`, or `conflict` if this node has aggregate queries turned off or has sent
+   * too many
    */
   async aggregate(request: AggregateRequest, { signal }: { signal: AbortSignal }): Promise<AggregateAnswer> {
     const checked = checkAggregate(request)
@@ -160,7 +161,9 @@ export class Aggregates {
     return undefined
   }
 
-  /** Joins a matching query that is in flight or about to be sent, or else adds the name to the next batch. */
+  /**
+   * Joins a matching query that is in flight or about to be sent, or else adds the name to the next batch.
+   */
   #query({ name, timeoutMs }: CheckedAggregate): Promise<ValueNameOutcome> {
     const all = [...this.#running.values(), ...this.#batched]
     const same = all.find(
@@ -287,7 +290,10 @@ export class Aggregates {
   }
 }
 
-/** Returns the summary of a built-in value, of which every node has exactly one. Undefined if `name` is not built in. */
+/**
+ * Returns the summary of a built-in value, of which every node has exactly one. Undefined if `name` is not
+ * built in.
+ */
 export function builtInSummary(
   name: string,
   totals: () => { files: number; bytes: number }

@@ -80,7 +80,8 @@ export class NamedValues {
   /**
    * Removes one occurrence of each of `texts`, or all values under the name. Returns the removed values.
    *
-   * @throws NodeError `bad-input`, `disk`, or `not-found` if a value does not exist, in which case none is removed
+   * @throws NodeError `bad-input`, `disk`, or `not-found` if a value does not exist, in which case none is
+   * removed
    */
   async remove(name: string | undefined, texts: readonly string[] | 'all'): Promise<NamedValue[]> {
     const checked = checkOwnName(name)

@@ -19,7 +19,9 @@ export interface AggregateLinks {
   /** Returns false if the peer is not a neighbour, or the link is closed or its queue is full. */
   send(peer: PeerKey, message: AggregateMessage): boolean
   onMessage(handler: (peer: PeerKey, message: AggregateMessage) => void): void
-  /** Registers a handler for broken links to neighbours. The peer will not respond to any outstanding message. */
+  /**
+   * Registers a handler for broken links to neighbours. The peer will not respond to any outstanding message.
+   */
   onLinkBroken(handler: (peer: PeerKey) => void): void
 }
 

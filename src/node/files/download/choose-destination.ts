@@ -69,8 +69,8 @@ export async function chooseDestination(request: DownloadRequest, ports: Ports):
 }
 
 /**
- * Gives an update the name and `parents` setting of its origin's placements. A share's name changes when its owner moves it, and
- * gains or loses a suffix as other shares with that name come and go.
+ * Gives an update the name and `parents` setting of its origin's placements. A share's name changes when its
+ * owner moves it, and gains or loses a suffix as other shares with that name come and go.
  */
 export function continuingPlacement(
   request: DownloadRequest,
@@ -139,7 +139,8 @@ async function siblingCopy(
     const { occupants } = await facts.directory(each.path)
     if (!occupants.some(({ placement }) => placement.copy === each.copy)) continue
 
-    // Another origin's directory counts only if the user has merged this folder into it, and not just because they were equal.
+    // Another origin's directory counts only if the user has merged this folder into it, and not just because
+    // they were equal.
     const isFirst = compareLocations(occupants[0]?.origin ?? {}, origin) === 'same'
     const hasOwnFile = (): boolean =>
       Iterator.from(downloadedFiles.rows(each.copy)).some(
@@ -173,8 +174,9 @@ async function inCopy(
 }
 
 /**
- * Returns the nearest saved folder that a request with `inPlace` belongs in. For an update or a selection of files, that may be the
- * target itself. Anyone can forge a link, so only a path that its owner has listed counts.
+ * Returns the nearest saved folder that a request with `inPlace` belongs in. For an update or a selection of
+ * files, that may be the target itself. Anyone can forge a link, so only a path that its owner has listed
+ * counts.
  */
 async function savedAncestorOf(
   request: DownloadRequest,
@@ -247,7 +249,10 @@ async function belowParents(
     : { ...destination, tree }
 }
 
-/** The sender of an offer picks the name, so it must not add files to an existing folder. The same content resumes at its path. */
+/**
+ * The sender of an offer picks the name, so it must not add files to an existing folder. The same content
+ * resumes at its path.
+ */
 async function forOffer(
   { target: { cid } }: DownloadRequest,
   named: Destination,

@@ -9,7 +9,10 @@ import type { DownloadsOptions } from './download-ports.ts'
 import type { Destination, DownloadRequest } from './download-record.ts'
 import { nativePath } from './native-path.ts'
 
-/** Returns a request's destination. If `output` is a folder or ends with a slash, the result keeps its own name inside it. */
+/**
+ * Returns a request's destination. If `output` is a folder or ends with a slash, the result keeps its own
+ * name inside it.
+ */
 export async function destinationOf(
   { target, output }: DownloadRequest,
   { folder, files }: Pick<DownloadsOptions, 'folder' | 'files'>

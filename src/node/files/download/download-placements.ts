@@ -1,5 +1,6 @@
 /**
- * Derives placements from download records, so that a queued download or a follow restores a placement that was lost.
+ * Derives placements from download records, so that a queued download or a follow restores a placement that
+ * was lost.
  */
 import { basename, resolve } from 'node:path'
 import { withoutShareIdSuffix } from '../../../wire/list-message.ts'
@@ -84,7 +85,10 @@ export function recordPlacement(
   })
 }
 
-/** An update by cid or link knows less about its origin than the placement does, and a record less than its request. */
+/**
+ * An update by cid or link knows less about its origin than the placement does, and a record less than its
+ * request.
+ */
 function bestSource(
   record: DownloadRecord,
   earlier: Source | undefined,
@@ -99,7 +103,9 @@ function bestSource(
   return isKnown ? earlier : source
 }
 
-/** Gives a download's directory to the original, when a request for the original finds the same content there. */
+/**
+ * Gives a download's directory to the original, when a request for the original finds the same content there.
+ */
 export function claimPlacement(record: DownloadRecord, target: DownloadTarget, placements: Placements): void {
   const placement = placements.get(localCopyIdOf(record))
   const hasOwner = placement?.origin.peer !== undefined && !placement.isDownload && !placement.isByCid
@@ -113,7 +119,8 @@ export function releasePlacement(record: DownloadRecord, placements: Placements)
   const placement = placements.get(copy)
   placements.setPending(copy, record.id, false)
 
-  // Any folder may reuse an empty directory of its plain name, but `Hits (Owls)` is reused only if its origin is known.
+  // Any folder may reuse an empty directory of its plain name, but `Hits (Owls)` is reused only if its origin
+  // is known.
   const isEmpty =
     record.state !== 'done' &&
     record.bytesDone === 0 &&

@@ -65,7 +65,10 @@ export async function createLocalJobPorts(
   }
 }
 
-/** Brings the local copy of an update up to date with what other downloads and the user have done. A follow does so itself. */
+/**
+ * Brings the local copy of an update up to date with what other downloads and the user have done. A follow
+ * does so itself.
+ */
 async function prepareCopy(
   record: DownloadRecord,
   options: DownloadsOptions & Pick<JobPorts, 'progress'>,

@@ -1,5 +1,6 @@
 /**
- * One reader of a running download. Waits for the blocks that it reads, and has them fetched before all others.
+ * One reader of a running download. Waits for the blocks that it reads, and has them fetched before all
+ * others.
  */
 import type { Clock } from '../../../base/ports.ts'
 import { buildManifest, type Manifest } from '../../../content/index.ts'
@@ -14,7 +15,10 @@ import { loadSavedManifest } from './jobs/verified-blocks.ts'
 import type { FetchedFile } from './sources/fetched-file.ts'
 import { diskErrorOf, failureOf } from './wait-for-download.ts'
 
-/** The interval between checks for a missing block, in ms. Changes are signalled, but a stall can only be detected by polling. */
+/**
+ * The interval between checks for a missing block, in ms. Changes are signalled, but a stall can only be
+ * detected by polling.
+ */
 const STALL_CHECK_MS = 500
 
 export interface DownloadReaderPorts {
@@ -58,7 +62,8 @@ export class DownloadReader implements BlockReader {
    *
    * @param cid - the cid of the file that `item` fetches, or of a file in its folder
    * @param options.timeoutMs - how long to wait for a source, both now and in later reads
-   * @throws NodeError the download's own error, `busy` if the download stays queued for that long, or `bad-input` for a folder
+   * @throws NodeError the download's own error, `busy` if the download stays queued for that long, or
+   * `bad-input` for a folder
    */
   static async open(
     item: DownloadItem,
@@ -160,8 +165,8 @@ export class DownloadReader implements BlockReader {
   }
 
   /**
-   * Returns the file handle of the current job. Each attempt at a folder download has its own handles; a handle from an ended
-   * attempt still knows the file's path.
+   * Returns the file handle of the current job. Each attempt at a folder download has its own handles; a
+   * handle from an ended attempt still knows the file's path.
    */
   #resolveFileHandle(): FetchedFile | undefined {
     const { job } = this.#item

@@ -92,7 +92,10 @@ export interface FileTask {
   onExists: OnExists
   sequential: boolean
   sourcePolicy?: SourcePolicy | undefined
-  /** Peers known to have the content when it was requested. Stored because a share link names its source only once. */
+  /**
+   * Peers known to have the content when it was requested. Stored because a share link names its source only
+   * once.
+   */
   peers?: PeerKey[]
   /** Decryption key, kept until the download is done. */
   key?: Uint8Array | undefined
@@ -110,17 +113,23 @@ export type DownloadRecord = Readonly<RecordFields>
 /** The mutable form of a record. Only `DownloadItem` changes these fields. */
 export interface RecordFields extends FileTask {
   owner: DownloadOwner
-  /** How the result is handled. Only with `hold` is the content served to other peers, during and after the download. */
+  /**
+   * How the result is handled. Only with `hold` is the content served to other peers, during and after the
+   * download.
+   */
   finish: 'hold' | 'keep-private' | 'decrypt'
   /** The actual path of the result. Differs from `target` if that name was taken. */
   path: string | null
   isFolder?: boolean
   /**
-   * The id of the download's local copy in the downloaded-file index. An update reuses the local copy of the download that it
-   * replaces. Absent in legacy records.
+   * The id of the download's local copy in the downloaded-file index. An update reuses the local copy of the
+   * download that it replaces. Absent in legacy records.
    */
   copy?: string | undefined
-  /** A key that identifies a folder across versions: its author, share and path. Set if the share link names them. */
+  /**
+   * A key that identifies a folder across versions: its author, share and path. Set if the share link names
+   * them.
+   */
   identity?: string | undefined
   places?: DownloadTarget['places']
   place?: RemotePath | undefined
@@ -129,7 +138,9 @@ export interface RecordFields extends FileTask {
   /** The directory below which the download's parent folders are recreated. */
   tree?: string | undefined
   inPlace?: boolean | undefined
-  /** The id of the local copy in which `inPlace` has placed the download. Its audience limits the download's. */
+  /**
+   * The id of the local copy in which `inPlace` has placed the download. Its audience limits the download's.
+   */
   ancestor?: string | undefined
   waitingFiles?: DownloadTarget['waitingFiles']
   /** The download created its directory. */
@@ -142,25 +153,39 @@ export interface RecordFields extends FileTask {
   replaces?: string[] | undefined
   /** The account that requested the download. Absent for the node's owner and administrators. */
   account?: string | undefined
-  /** Local names, by source path, for the subfolders that would otherwise merge with an unrelated download. */
+  /**
+   * Local names, by source path, for the subfolders that would otherwise merge with an unrelated download.
+   */
   apart?: Record<string, string> | undefined
   /** The source paths of the only files to fetch. Only an update selects files in subfolders. */
   names?: string[] | undefined
-  /** The folder that holds the files that a newer version of the remote folder replaced during the download. */
+  /**
+   * The folder that holds the files that a newer version of the remote folder replaced during the download.
+   */
   trash?: string | undefined
   /** Patterns that select files of a folder. */
   only?: string[]
-  /** Set if the download recovers a share's files from its followers. The files count as received privately only with `isPrivate`. */
+  /**
+   * Set if the download recovers a share's files from its followers. The files count as received privately
+   * only with `isPrivate`.
+   */
   recovery?: { share: string; isPrivate: boolean } | undefined
-  /** The cids of the only files and subfolders to fetch. Not saved, because a recovery repeats its request. */
+  /**
+   * The cids of the only files and subfolders to fetch. Not saved, because a recovery repeats its request.
+   */
   selection?: ReadonlySet<string> | undefined
   /** The `only` patterns exclude part of the folder. */
   filtered?: boolean
   /** The `only` patterns that match nothing. */
   unmatched?: string[] | undefined
-  /** The send code, retained until the sender has received this node's delivery confirmation or has stopped. */
+  /**
+   * The send code, retained until the sender has received this node's delivery confirmation or has stopped.
+   */
   code?: string | undefined
-  /** The group member's transfer offer that this node accepted. The download is cancelled if it exceeds the offered size. */
+  /**
+   * The group member's transfer offer that this node accepted. The download is cancelled if it exceeds the
+   * offered size.
+   */
   offer?: { from: PeerKey; size: number } | undefined
   /** The time at which the send code was entered, if later than `createdAt`. */
   codeAt?: number | undefined
@@ -218,8 +243,8 @@ export function newRecord(
     ...(request.offer && { offer: request.offer }),
     ...(request.code !== undefined && request.rendezvous && { rendezvous: request.rendezvous }),
     path: null,
-    // Only followed folders set `copy`. Without `isFolder`, the download would request all of the root's directory nodes just to
-    // learn that it is a folder.
+    // Only followed folders set `copy`. Without `isFolder`, the download would request all of the root's
+    // directory nodes just to learn that it is a folder.
     ...(request.copy !== undefined && { isFolder: true }),
     onExists,
     sequential: sequential ?? (owner === 'reader' || owner === 'preview'),
@@ -255,14 +280,16 @@ export function isSameRemotePath(a: RemotePath | undefined, b: RemotePath | unde
 }
 
 /**
- * Whether a download is larger than its accepted offer. A folder's size is only an estimate, so its received bytes are compared
- * instead.
+ * Whether a download is larger than its accepted offer. A folder's size is only an estimate, so its received
+ * bytes are compared instead.
  */
 export function exceedsOffer({ offer, isFolder, size }: DownloadRecord, bytesDone = 0): boolean {
   return offer !== undefined && Math.max(bytesDone, isFolder ? 0 : (size ?? 0)) > offer.size
 }
 
-/** Whether the download's files must be recorded as received privately, so that shares do not publish them. */
+/**
+ * Whether the download's files must be recorded as received privately, so that shares do not publish them.
+ */
 export function isReceivedPrivately({ finish, recovery }: DownloadRecord): boolean {
   return finish !== 'hold' && recovery?.isPrivate !== false
 }
@@ -295,7 +322,10 @@ export function updateOptionsOf({
     : undefined
 }
 
-/** Whether the finished update `latest` supersedes an earlier update's record. Repeated updates would otherwise fill the list. */
+/**
+ * Whether the finished update `latest` supersedes an earlier update's record. Repeated updates would
+ * otherwise fill the list.
+ */
 export function isOutdatedBy(earlier: DownloadRecord, latest: DownloadRecord): boolean {
   if (earlier === latest || earlier.updated === undefined || latest.updated === undefined) return false
   return earlier.target === latest.target && earlier.copy === latest.copy

@@ -19,7 +19,10 @@ import { RootNodeJob } from './jobs/root-node-job.ts'
 import { checkpointsOf } from './jobs/verified-blocks.ts'
 import { SourcePool } from './sources/source-pool.ts'
 
-/** The time without a source after which a run releases its slots and disk space, in ms. Most sources respond within a second. */
+/**
+ * The time without a source after which a run releases its slots and disk space, in ms. Most sources respond
+ * within a second.
+ */
 const STALL_MS = 3_000
 /** The shorter stall timeout that applies when a source has refused and no other source remains, in ms. */
 const REFUSED_STALL_MS = 500
@@ -112,8 +115,8 @@ export class DownloadRun {
   /**
    * Sets the peers that are expected to have the content.
    *
-   * @returns whether restarting the download would use one of these peers sooner than the current attempt, which may be in
-   * backoff
+   * @returns whether restarting the download would use one of these peers sooner than the current attempt,
+   * which may be in backoff
    */
   setExpectedPeers(peers: readonly PeerKey[], now: number): boolean {
     const added = peers.filter(peer => !this.#expected.includes(peer))

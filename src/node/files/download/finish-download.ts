@@ -22,7 +22,8 @@ export async function finishDownload(
   const [{ record }, { result, updater }] = [item, finished]
 
   if (!('files' in result) && result.outcome === 'written') await files.syncFolder(dirname(result.path))
-  // The files are recorded as private before they enter the downloaded-file index, because a retry's result omits indexed files.
+  // The files are recorded as private before they enter the downloaded-file index, because a retry's result
+  // omits indexed files.
   if (isReceivedPrivately(record))
     await ports.ledger.finishDownload(record, await savedFilesOf(record, result, files, halted))
   await updater.saveToIndex()

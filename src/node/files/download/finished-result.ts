@@ -1,4 +1,7 @@
-/** Converts the result of a finished download into the data needed by its record, the downloaded-file index and the shares. */
+/**
+ * Converts the result of a finished download into the data needed by its record, the downloaded-file index
+ * and the shares.
+ */
 
 import { basename, join } from 'node:path'
 import type { RenamedFile } from '../../api/api.ts'
@@ -50,7 +53,10 @@ function skippedPathsOf(result: DownloadResult): string[] {
 
 type SavedFiles = Array<{ path: string; cid: string }>
 
-/** Returns the saved files with the cids of their content on disk. A decrypted file is hashed to obtain its cid. */
+/**
+ * Returns the saved files with the cids of their content on disk. A decrypted file is hashed to obtain its
+ * cid.
+ */
 export async function savedFilesOf(
   record: DownloadRecord,
   result: DownloadResult,
@@ -82,7 +88,10 @@ export function filesSavedSoFar(
     )
 }
 
-/** Returns the entries that were given a portable name. The contents of a renamed folder are not listed separately. */
+/**
+ * Returns the entries that were given a portable name. The contents of a renamed folder are not listed
+ * separately.
+ */
 export function renamedFilesIn(
   { id, root }: LocalCopy,
   downloadedFiles: DownloadedFileIndex,
@@ -98,7 +107,10 @@ export function renamedFilesIn(
     }))
 }
 
-/** @param isNamedByNode - the copy has its owner's name, with at most a label that tells it from an equally named one */
+/**
+ * @param isNamedByNode - the copy has its owner's name, with at most a label that tells it from an equally
+ * named one
+ */
 export function resharedDownloadOf(
   record: DownloadRecord,
   { path }: DownloadResult,

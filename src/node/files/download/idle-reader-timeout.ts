@@ -1,17 +1,20 @@
 /**
- * Stops downloads whose last reader has left. Fetching stops first and the run ends later, because a player reconnects when it
- * seeks.
+ * Stops downloads whose last reader has left. Fetching stops first and the run ends later, because a player
+ * reconnects when it seeks.
  */
 
 import type { Clock } from '../../../base/ports.ts'
 import type { DownloadItem } from './download-item.ts'
 
 /**
- * The delay before a download without readers stops fetching, in ms. Short, because on a slow connection a skipped track delays
- * the next one.
+ * The delay before a download without readers stops fetching, in ms. Short, because on a slow connection a
+ * skipped track delays the next one.
  */
 const STOP_FETCHING_MS = 300
-/** The delay before the run of a readerless download ends, in ms. Long, because a new run would verify the part file again. */
+/**
+ * The delay before the run of a readerless download ends, in ms. Long, because a new run would verify the
+ * part file again.
+ */
 const IDLE_READER_MS = 10_000
 
 export class IdleReaderTimeout {

@@ -2,12 +2,15 @@
  * Summarises which parts of a file have been downloaded, at a resolution that can be displayed.
  */
 const SECTIONS = 60
-/** The approximate number of blocks sampled per section of the progress map, because a large file has a million blocks. */
+/**
+ * The approximate number of blocks sampled per section of the progress map, because a large file has a
+ * million blocks.
+ */
 const SAMPLES_PER_SECTION = 64
 
 /**
- * Returns one digit per section of the file, in order: `2` if complete, `1` if partial, `0` if missing. Returns undefined if the
- * length of `flags` does not match `blocks`.
+ * Returns one digit per section of the file, in order: `2` if complete, `1` if partial, `0` if missing.
+ * Returns undefined if the length of `flags` does not match `blocks`.
  */
 export function progressMapOf(flags: Uint8Array, blocks: number): string | undefined {
   if (flags.length !== Math.ceil(blocks / 8)) return undefined

@@ -1,6 +1,6 @@
 /**
- * The average rate over the last minute. Downloads alternate on a slow connection, so the instantaneous rate gives no useful
- * estimate. Pure.
+ * The average rate over the last minute. Downloads alternate on a slow connection, so the instantaneous rate
+ * gives no useful estimate. Pure.
  */
 
 const WINDOW_MS = 60_000

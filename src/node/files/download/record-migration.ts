@@ -1,4 +1,7 @@
-/** Migrates the file lists that older p2pnode versions stored with each download into the downloaded-file index. */
+/**
+ * Migrates the file lists that older p2pnode versions stored with each download into the downloaded-file
+ * index.
+ */
 import { basename, dirname, join, relative, resolve, sep } from 'node:path'
 import {
   type DownloadedFileRow,
@@ -11,8 +14,8 @@ import type { DownloadsOptions } from './download-ports.ts'
 import type { DownloadRecord } from './download-record.ts'
 
 /**
- * An element of `ID.files`. The path of an empty folder ends in a slash. The cid is null if no download wrote the file, and
- * absent in version 0.1.0. `isForeign` means that the file existed before this download.
+ * An element of `ID.files`. The path of an empty folder ends in a slash. The cid is null if no download wrote
+ * the file, and absent in version 0.1.0. `isForeign` means that the file existed before this download.
  */
 type ListedFile = [
   path: string,
@@ -26,7 +29,10 @@ type ListedFile = [
 
 type Ports = Pick<DownloadsOptions, 'files' | 'store' | 'downloadedFiles' | 'onError'>
 
-/** Migrates a legacy record, and returns it with the id of its local copy. Safe to repeat after a crash. @throws NodeError `disk` */
+/**
+ * Migrates a legacy record, and returns it with the id of its local copy. Safe to repeat after a crash.
+ * @throws NodeError `disk`
+ */
 export async function migrateRecord(record: DownloadRecord, ports: Ports): Promise<DownloadRecord> {
   const { id, target, path, state, cid, only } = record
   const isFolder = record.isFolder === true
@@ -136,7 +142,9 @@ function namesOf(
   return { source, path: isBeside ? savedPath.replace(/ \(\d+\)(?=(\.[^./]*)*$)/, '') : savedPath }
 }
 
-/** Returns the files that unfinished downloads had already saved. A partially written line matches no file. */
+/**
+ * Returns the files that unfinished downloads had already saved. A partially written line matches no file.
+ */
 async function fetchedBy(
   { id, isFolder }: DownloadRecord,
   { store }: Ports

@@ -1,5 +1,6 @@
 /**
- * Records the user's statement that a directory is a copy of a remote folder, where neither its origin nor its file stamps show that.
+ * Records the user's statement that a directory is a copy of a remote folder, where neither its origin nor
+ * its file stamps show that.
  */
 import { basename, join, resolve } from 'node:path'
 import type { Random } from '../../../base/ports.ts'
@@ -28,7 +29,10 @@ export async function sameFolderPath(
   return resolve(output)
 }
 
-/** Gives the target the files that were saved at `path` for another origin, or elsewhere for its own. @throws NodeError `disk` */
+/**
+ * Gives the target the files that were saved at `path` for another origin, or elsewhere for its own.
+ * @throws NodeError `disk`
+ */
 export async function declareSameFolder(
   target: DownloadTarget,
   path: string,

@@ -1,5 +1,6 @@
 /**
- * Reports a download's progress to a caller, which may time out while the download has no source. The download itself continues.
+ * Reports a download's progress to a caller, which may time out while the download has no source. The
+ * download itself continues.
  */
 import type { Clock } from '../../../base/ports.ts'
 import { withReason } from '../../../base/reasons.ts'
@@ -72,8 +73,8 @@ export function diskErrorOf({ problem }: DownloadItem): NodeError {
 }
 
 /**
- * Returns the time since which a download has been stalled, or Infinity. Time in the queue does not count, nor does waiting for
- * the first search unless the known sources are offline.
+ * Returns the time since which a download has been stalled, or Infinity. Time in the queue does not count,
+ * nor does waiting for the first search unless the known sources are offline.
  */
 function stalledSince({
   isCidUnresolved,
@@ -91,8 +92,8 @@ function stalledSince({
 }
 
 /**
- * Returns the error to report for a stalled download, if any. A full disk is reported immediately only before the first byte;
- * later, the download waits for free space.
+ * Returns the error to report for a stalled download, if any. A full disk is reported immediately only before
+ * the first byte; later, the download waits for free space.
  */
 function stallError(item: DownloadItem, view: DownloadView, hasTimedOut: boolean): NodeError | undefined {
   const { job, state, record } = item

@@ -1,6 +1,6 @@
 /**
- * The authoritative record of the files that downloads and follows have written to disk. It determines which files may be
- * replaced, removed, reused and reshared.
+ * The authoritative record of the files that downloads and follows have written to disk. It determines which
+ * files may be replaced, removed, reused and reshared.
  */
 import type { PeerKey } from '../../../base/ports.ts'
 import type { FolderNodes } from '../../network/local-content/ports.ts'
@@ -22,15 +22,16 @@ export interface LocalCopy {
   /** The `--only` patterns, as the user typed them and relative to the folder. */
   only?: { typed: string[]; inside: string[] } | undefined
   /**
-   * Whether the last download attempt listed only selected files, so that the index rows and directory nodes do not describe the
-   * complete folder.
+   * Whether the last download attempt listed only selected files, so that the index rows and directory nodes
+   * do not describe the complete folder.
    */
   isSelection?: boolean | undefined
   /** Identifies the source by author, share and path, if they are known. */
   identity?: string | undefined
   /**
-   * The cid and remote path by which a download was requested. They identify it after the download record is removed,
-   * for requests that have no `identity`: those by cid, and those resolved from an offline member's catalog.
+   * The cid and remote path by which a download was requested. They identify it after the download record is
+   * removed, for requests that have no `identity`: those by cid, and those resolved from an offline member's
+   * catalog.
    */
   requested?: RequestedFolder | undefined
   /** Set if this local copy belongs, or once belonged, to a follow. */
@@ -39,8 +40,8 @@ export interface LocalCopy {
   /** The files that the current follow has moved to the trash. */
   removed?: Removals | undefined
   /**
-   * The share or reshare that serves these files, and the real path of `root`. If that share is no longer listed, the files are
-   * not served.
+   * The share or reshare that serves these files, and the real path of `root`. If that share is no longer
+   * listed, the files are not served.
    */
   share?: ShareLink | undefined
 }
@@ -61,26 +62,34 @@ export interface ShareLink {
 }
 
 /**
- * The share id of a local copy whose record was lost. The user may have unshared the local copy, so it is served only by a
- * reshare that is still in the share list.
+ * The share id of a local copy whose record was lost. The user may have unshared the local copy, so it is
+ * served only by a reshare that is still in the share list.
  */
 export const UNKNOWN_SHARE = 'unknown'
 
-/** A series of updates that remove files from a followed folder. One deletion by its author may arrive as many versions. */
+/**
+ * A series of updates that remove files from a followed folder. One deletion by its author may arrive as many
+ * versions.
+ */
 export interface DeletionSeries {
-  /** The largest number of files that the followed folder has had since the author's recent deletions began. */
+  /**
+   * The largest number of files that the followed folder has had since the author's recent deletions began.
+   */
   from: number
   /**
-   * The time at which the count of recent deletions resets unless more files are removed, in ms since the epoch. Null while
-   * deletions await the user's confirmation.
+   * The time at which the count of recent deletions resets unless more files are removed, in ms since the
+   * epoch. Null while deletions await the user's confirmation.
    */
   until: number | null
   /**
-   * The number of files that recent updates removed before further deletions needed the user's confirmation. Set only while that
-   * confirmation is pending.
+   * The number of files that recent updates removed before further deletions needed the user's confirmation.
+   * Set only while that confirmation is pending.
    */
   lost?: number | undefined
-  /** Whether the user has declined some of the author's recent deletions, so that every further deletion needs confirmation. */
+  /**
+   * Whether the user has declined some of the author's recent deletions, so that every further deletion needs
+   * confirmation.
+   */
   isDeclined?: boolean | undefined
 }
 
@@ -101,8 +110,8 @@ export interface FollowSettings {
   marks: string[]
   keepsDeleted: boolean
   /**
-   * Whether the author's node was restored from a backup. Files that the new folder version lacks or replaces are then retained,
-   * with the note RESTORED.
+   * Whether the author's node was restored from a backup. Files that the new folder version lacks or replaces
+   * are then retained, with the note RESTORED.
    */
   isDiverged?: boolean | undefined
   /** Whether the follow adopts existing files that are identical to the author's. */
@@ -112,7 +121,8 @@ export interface FollowSettings {
 }
 
 /**
- * Marks a file of the user's that a follow has adopted. It moves with the author's renames, and stays if the author deletes it.
+ * Marks a file of the user's that a follow has adopted. It moves with the author's renames, and stays if the
+ * author deletes it.
  *
  * - `copy`: the directory had only the author's files, so a new version replaces the file
  * - `original`: the directory had other files too, so the file stays beside a new version
@@ -132,11 +142,13 @@ export type FileOrigin = 'public' | 'local' | 'changed' | `from ${string}`
 /**
  * The reason why a local file differs from the author's version.
  *
- * - `pending`: the next run will process the file; `waiting`: the last run could not, and `note` gives the reason
- * - `edited`: changed locally only; `conflict`: changed on both sides; `orphan`: changed locally, and deleted by the author
+ * - `pending`: the next run will process the file; `waiting`: the last run could not, and `note` gives the
+ *   reason
+ * - `edited`: changed locally only; `conflict`: changed on both sides; `orphan`: changed locally, and deleted
+ *   by the author
  * - `skipped`: updates never write to this path
- * - `unavailable`: the author cannot currently serve the file; `kept`: the author deleted it, but this local copy retains deleted
- *   files
+ * - `unavailable`: the author cannot currently serve the file; `kept`: the author deleted it, but this local
+ *   copy retains deleted files
  */
 export type RowState =
   | 'pending'
@@ -168,7 +180,9 @@ export interface DownloadedFileRow {
   isRenamed: boolean
   /** The path at which the author's file was saved, if another file occupies `path`. */
   savedAs: string | null
-  /** The file's content in the folder version being downloaded. Null if that version does not have the file. */
+  /**
+   * The file's content in the folder version being downloaded. Null if that version does not have the file.
+   */
   wanted: { cid: string; size: number } | null
   /** The content that was last written to disk. */
   written: WrittenContent | null
@@ -182,7 +196,11 @@ export interface DownloadedFileRow {
   note: string | null
 }
 
-/** A directory node. @param slots - the names of the shard links that lead to it, joined with `/`; empty for a folder's root node */
+/**
+ * A directory node.
+ * @param slots - the names of the shard links that lead to it, joined with `/`; empty for a folder's root
+ * node
+ */
 export interface StoredNode {
   folder: string
   slots: string
@@ -264,7 +282,10 @@ export const SINGLE_FILE_SOURCE = '.'
 /** Separates a source path from a suffix that makes it unique. */
 export const SOURCE_SUFFIX = '\u0002'
 
-/** Returns the row of a file that is another version of the author's file, under a numbered name. The next update removes it. */
+/**
+ * Returns the row of a file that is another version of the author's file, under a numbered name. The next
+ * update removes it.
+ */
 export function spareVersionRow(row: DownloadedFileRow): DownloadedFileRow {
   const path = savedPathOf(row)
   const source = `${row.source}${SOURCE_SUFFIX} ${path.slice(path.lastIndexOf('/') + 1)}`
@@ -278,7 +299,9 @@ export function isSpareVersion({ source }: DownloadedFileRow): boolean {
 /** The note of a `waiting` row whose change needs the user's confirmation. */
 export const AWAITING_CONFIRMATION = 'held'
 export const LOST_IN_RESTORE_NOTE = 'restored'
-/** The note of a row whose stamp describes an equal file that the user has put in place of the downloaded one. */
+/**
+ * The note of a row whose stamp describes an equal file that the user has put in place of the downloaded one.
+ */
 export const RECREATED_NOTE = 'recreated'
 
 /** Whether the author lost the file when restoring a backup, so that it may exist only on this node. */
@@ -296,7 +319,9 @@ export function isPublicFile(row: DownloadedFileRow): boolean {
   return isPublic && row.written !== null && row.wanted !== null && !isFolderRow(row)
 }
 
-/** Whether the latest version of a local copy is not public. Some of its files may have been public earlier. */
+/**
+ * Whether the latest version of a local copy is not public. Some of its files may have been public earlier.
+ */
 export function isPrivateCopy({ origin = 'public' }: LocalCopy): boolean {
   return origin !== 'public'
 }
@@ -311,7 +336,9 @@ export function pathKey(path: string): string {
   return path.normalize().toLowerCase()
 }
 
-/** A range of rows of one local copy. The object is replaced whenever a row in the range is added or changed. */
+/**
+ * A range of rows of one local copy. The object is replaced whenever a row in the range is added or changed.
+ */
 export interface RowRange {
   first: number
   last: number

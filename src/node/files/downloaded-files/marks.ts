@@ -1,12 +1,16 @@
 /**
- * Unavailable-path marks, which identify the paths that an author has published but cannot currently serve. Pure.
+ * Unavailable-path marks, which identify the paths that an author has published but cannot currently serve.
+ * Pure.
  */
 
 import { sha256 } from '../../../content/index.ts'
 import { bytesToHex } from '../../../wire/fields.ts'
 import { UNREADABLE_PATH_HASH_BYTES } from '../../../wire/limits.ts'
 
-/** Returns a hash that is the same for the author's spelling of a path and for its portable form on a follower's disk. */
+/**
+ * Returns a hash that is the same for the author's spelling of a path and for its portable form on a
+ * follower's disk.
+ */
 export function pathHash(parts: readonly string[], safeName: (name: string) => string): string {
   const portable = parts.map(part =>
     safeName(part)
@@ -18,8 +22,9 @@ export function pathHash(parts: readonly string[], safeName: (name: string) => s
 }
 
 /**
- * Returns at most `limit` unavailable-path marks that cover all of `paths`. The deepest paths are replaced by their parent folder
- * first, starting with the folders that contain the most marks. Returns undefined if even the top level has too many.
+ * Returns at most `limit` unavailable-path marks that cover all of `paths`. The deepest paths are replaced by
+ * their parent folder first, starting with the folders that contain the most marks. Returns undefined if even
+ * the top level has too many.
  */
 export function collapseUnreadablePaths(paths: readonly string[], limit: number): string[] | undefined {
   const marks = new Set(paths)
@@ -41,7 +46,10 @@ export function collapseUnreadablePaths(paths: readonly string[], limit: number)
   return [...marks]
 }
 
-/** Whether the author cannot currently serve a path or one of its ancestors. @param marks - the version's `unreadable` list */
+/**
+ * Whether the author cannot currently serve a path or one of its ancestors.
+ * @param marks - the version's `unreadable` list
+ */
 export function isMarkedUnreadable(
   marks: ReadonlySet<string>,
   parts: readonly string[],

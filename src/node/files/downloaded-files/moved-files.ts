@@ -1,5 +1,6 @@
 /**
- * Detects that the user has moved downloaded files. The evidence is their file stamps, which survive a move within one disk.
+ * Detects that the user has moved downloaded files. The evidence is their file stamps, which survive a move
+ * within one disk.
  */
 import { join, relative } from 'node:path'
 import { pathInside } from '../../paths.ts'

@@ -1,6 +1,6 @@
 /**
- * Derives the cid of an item from a file list that has no cids for subfolders: the list of a replica, or of a peer that runs
- * version 0.3.0 or earlier.
+ * Derives the cid of an item from a file list that has no cids for subfolders: the list of a replica, or of a
+ * peer that runs version 0.3.0 or earlier.
  */
 import { formatBytes } from '../../../base/format-bytes.ts'
 import type { ListedEntry } from '../../../wire/entry.ts'
@@ -10,7 +10,8 @@ import { TreeFolder, type TreeItem } from './listed-tree.ts'
 import { ambiguousPathError } from './listing-errors.ts'
 
 /**
- * Returns the cid that a peer's or a replica's file list gives for a file or top-level folder. Undefined for a subfolder.
+ * Returns the cid that a peer's or a replica's file list gives for a file or top-level folder. Undefined for
+ * a subfolder.
  *
  * @throws NodeError `conflict` if the path is ambiguous
  */

@@ -1,5 +1,6 @@
 /**
- * The files that finished downloads wrote, whether or not they are shared. Their targets have the form `download:ID/PATH`.
+ * The files that finished downloads wrote, whether or not they are shared. Their targets have the form
+ * `download:ID/PATH`.
  */
 
 import { basename, join } from 'node:path'
@@ -112,7 +113,10 @@ export class DownloadedFiles {
     }
   }
 
-  /** Returns a file's current cid, size and date. An edited file has no known cid, so its size and date stand in for the cid. */
+  /**
+   * Returns a file's current cid, size and date. An edited file has no known cid, so its size and date stand
+   * in for the cid.
+   */
   async #inspectFile(
     { path, row }: DownloadedFile,
     uneditedOnly: boolean

@@ -15,8 +15,8 @@ export const MAX_COMPARED_FILES = 20_000
 /** The capacity of the cache. A file takes about 250 bytes. */
 const MAX_CACHED_FILES = 50_000
 /**
- * A folder is listed one subfolder at a time, skipping cached ones, if its subfolders have this many files on average. For smaller
- * ones, the additional requests would cost more than they save.
+ * A folder is listed one subfolder at a time, skipping cached ones, if its subfolders have this many files on
+ * average. For smaller ones, the additional requests would cost more than they save.
  */
 const FILES_PER_REQUEST = 200
 
@@ -24,7 +24,10 @@ type FolderAddress = Pick<KnownFolder, 'peerId' | 'path' | 'cid' | 'files' | 'si
 
 export class FolderContents {
   readonly #folders: Pick<PeerFolders, 'pages'>
-  /** Least recently used first. A list that does not hash to its folder's cid is valid only for the peer that sent it. */
+  /**
+   * Least recently used first. A list that does not hash to its folder's cid is valid only for the peer that
+   * sent it.
+   */
   readonly #cache = new Map<string, readonly SizedFile[]>()
   #cachedFiles = 0
 
@@ -33,7 +36,8 @@ export class FolderContents {
   }
 
   /**
-   * Returns a folder's content without a request: from the cache, or from `candidate` if those files hash to the folder's cid.
+   * Returns a folder's content without a request: from the cache, or from `candidate` if those files hash to
+   * the folder's cid.
    *
    * @param candidate - returns files from a source that may be outdated, such as a cached catalog
    */
@@ -96,7 +100,10 @@ export class FolderContents {
     return files
   }
 
-  /** Returns items with relative paths; at depth `all`, only files. Undefined unless they are all the items of this version. */
+  /**
+   * Returns items with relative paths; at depth `all`, only files. Undefined unless they are all the items of
+   * this version.
+   */
   async #itemsBelow(
     { peerId, path, cid, files = 0 }: FolderAddress,
     depth: 'children' | 'all',

@@ -1,6 +1,7 @@
 /**
- * Decides which folders share a row, in search results and on Home, and which of them the row downloads. Only equal cids or
- * complete listings combine folders: unknown counts as different. Pure. Rules: docs/reference/search.md, "Folders".
+ * Decides which folders share a row, in search results and on Home, and which of them the row downloads. Only
+ * equal cids or complete listings combine folders: unknown counts as different. Pure. Rules:
+ * docs/reference/search.md, "Folders".
  */
 import { baseNameOf, compareNames, folderOf, remoteFolderPath } from '../../../base/hit-folders.ts'
 import { type FolderContent, haveSwappedFiles } from '../../../content/index.ts'
@@ -148,7 +149,10 @@ function equalSets<Folder extends KnownFolder>(folders: readonly Folder[]): Fold
   )
 }
 
-/** Splits equal folders, so that each of one peer's originals has a row. Other folders join the row with the most similar path. */
+/**
+ * Splits equal folders, so that each of one peer's originals has a row. Other folders join the row with the
+ * most similar path.
+ */
 function separateOriginals<Folder extends KnownFolder>(equal: Folder[]): FolderGroup<Folder>[] {
   const originals = equal.filter(({ isCopy }) => !isCopy)
   const [firsts = equal.slice(0, 1)] = [...Map.groupBy(originals, ({ peerId }) => peerId).values()].sort(

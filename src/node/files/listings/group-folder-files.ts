@@ -1,5 +1,6 @@
 /**
- * The files of all members of a group folder, as they are on this disk. Their targets have the form `group-folder:ID/MEMBER/PATH`.
+ * The files of all members of a group folder, as they are on this disk. Their targets have the form
+ * `group-folder:ID/MEMBER/PATH`.
  */
 
 import { basename, join } from 'node:path'
@@ -59,7 +60,8 @@ export class GroupFolderFiles {
   }
 
   /**
-   * Lists the members' files. A stray file in a member's subfolder is omitted, because that member is not its author.
+   * Lists the members' files. A stray file in a member's subfolder is omitted, because that member is not its
+   * author.
    *
    * @throws NodeError `not-found`, `forbidden`
    */
@@ -140,7 +142,10 @@ export class GroupFolderFiles {
     })
   }
 
-  /** Returns each member's subfolder and author. If two members have the same nickname, the subfolder's name is used instead. */
+  /**
+   * Returns each member's subfolder and author. If two members have the same nickname, the subfolder's name
+   * is used instead.
+   */
   #subfoldersOf({ own, members }: GroupFolder): Subfolder[] {
     const { peerId, name } = this.#ports.self
     const all = [{ peerId, nickname: name, path: own?.path ?? null }, ...members]
@@ -152,7 +157,10 @@ export class GroupFolderFiles {
     })
   }
 
-  /** Returns the files in a subfolder. Scans it only if it is in no index, e.g. for a former member whose downloads were cleared. */
+  /**
+   * Returns the files in a subfolder. Scans it only if it is in no index, e.g. for a former member whose
+   * downloads were cleared.
+   */
   async #filesIn(root: string): Promise<MemberFile[]> {
     const { downloadedFiles, shared, scanner } = this.#ports
     const copies = downloadedFiles.copies().filter(copy => copy.isFolder && copy.root === root)
@@ -184,7 +192,9 @@ export class GroupFolderFiles {
     return [...files].flatMap(([path, { file, content }]) => (file ? { path, file, content } : []))
   }
 
-  /** Scans a subfolder. Like the scan of a share, it skips hidden files, the trash and unfinished downloads. */
+  /**
+   * Scans a subfolder. Like the scan of a share, it skips hidden files, the trash and unfinished downloads.
+   */
   async #scan(root: string, inside = ''): Promise<FoundFile[]> {
     const { scanner, stopped, onError } = this.#ports
     const files: FoundFile[] = []

@@ -13,7 +13,8 @@ const KINDS = ['image', 'audio', 'video'] as const
 export type TreeEntry = ListedEntry &
   Pick<ListingItem, 'author' | 'tags'> & {
     /**
-     * Set if another member of the group folder has the same content, in which case the album view shows only that member's file.
+     * Set if another member of the group folder has the same content, in which case the album view shows only
+     * that member's file.
      */
     isRepeat?: true
   }

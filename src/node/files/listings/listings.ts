@@ -42,12 +42,17 @@ import type { SavedFolders } from './saved-folders.ts'
 const OWN_SOURCE = 'shares'
 const DEFAULT_LIMIT = 100
 const MAX_CACHED = 8
-/** A listing is cached for this multiple of its loading time, so that reloading it does not saturate a slow connection. */
+/**
+ * A listing is cached for this multiple of its loading time, so that reloading it does not saturate a slow
+ * connection.
+ */
 const REUSE_FACTOR = 20
 const MIN_REUSE_MS = 2_000
 const MAX_REUSE_MS = 5 * 60_000
 const LOAD_MS = 10 * 60_000
-/** How long to wait for a peer to finish scanning a folder, and the backoff between listing attempts, in ms. */
+/**
+ * How long to wait for a peer to finish scanning a folder, and the backoff between listing attempts, in ms.
+ */
 const SETTLE_MS = 30_000
 const FIRST_RELIST_MS = 500
 const MAX_RELIST_MS = 4_000
@@ -90,7 +95,10 @@ export class Listings {
     this.#invalidateAll('group-folder:')
   }
 
-  /** Cancels all loading as soon as `signal` aborts, because services that stop earlier may be waiting for a listing. */
+  /**
+   * Cancels all loading as soon as `signal` aborts, because services that stop earlier may be waiting for a
+   * listing.
+   */
   start(signal: AbortSignal): void {
     signal.addEventListener('abort', () => this.#stopped.abort(stoppingError()), { once: true })
   }
@@ -168,12 +176,12 @@ export class Listings {
   }
 
   /**
-   * Resolves `PEER/PATH`. A download waits for a folder that is being scanned, whereas a request to follow the folder gets its
-   * version from the author.
+   * Resolves `PEER/PATH`. A download waits for a folder that is being scanned, whereas a request to follow
+   * the folder gets its version from the author.
    *
    * @param given.item - the item at the path, if the peer has just listed it
-   * @throws the same errors as `list`; NodeError `no-source` if the scan does not finish in time, or `conflict` for an ambiguous
-   * path
+   * @throws the same errors as `list`; NodeError `no-source` if the scan does not finish in time, or
+   * `conflict` for an ambiguous path
    */
   async resolve(
     peer: PeerKey,
@@ -198,7 +206,8 @@ export class Listings {
       const mayWait = this.#ports.clock.steadyNow() < giveUpAt
       const isUnscanned = reading.listing === 'scanning' && reading.heads.length === 0
       if (isUnscanned && mayWait) continue
-      // A path that the peer has not scanned yet is not reported as missing, so that a queued download retries it.
+      // A path that the peer has not scanned yet is not reported as missing, so that a queued download
+      // retries it.
       if (isUnscanned && given.isQueued) throw stillScanningError(path)
       const item = itemIn(reading, path)
       if (isFollow && !(item instanceof TreeFolder))
@@ -231,8 +240,8 @@ export class Listings {
   }
 
   /**
-   * Computes a folder's cid from its files. Undefined if the peer does not serve that cid, because an incomplete list yields a
-   * cid that no peer has.
+   * Computes a folder's cid from its files. Undefined if the peer does not serve that cid, because an
+   * incomplete list yields a cid that no peer has.
    */
   async #deriveCid(
     source: string,
@@ -289,7 +298,10 @@ export class Listings {
     }
   }
 
-  /** Returns a cached listing, or loads it. Loading continues if `signal` aborts, because other callers share it. */
+  /**
+   * Returns a cached listing, or loads it. Loading continues if `signal` aborts, because other callers share
+   * it.
+   */
   #getOrLoadListing(
     key: string,
     { signal }: AskOptions,
@@ -313,7 +325,10 @@ export class Listings {
   }
 }
 
-/** Returns the share and path of a folder. Undefined unless the item is a folder in exactly one of the peer's own shares. */
+/**
+ * Returns the share and path of a folder. Undefined unless the item is a folder in exactly one of the peer's
+ * own shares.
+ */
 function folderIdOf({ heads }: LoadedFolder, isFollow: boolean): DownloadTarget['folder'] {
   const originals = heads.filter(({ isCopy }) => !isCopy)
   const [first, second] = originals

@@ -20,7 +20,10 @@ import { entryOf, pathWithin } from './peer-folders.ts'
 export interface LoadedFolder {
   root: TreeFolder
   listing: ListingState
-  /** The item at the requested path, once for each share that has it. Empty if the tree was built from a complete file list. */
+  /**
+   * The item at the requested path, once for each share that has it. Empty if the tree was built from a
+   * complete file list.
+   */
   heads: FolderPageItem[]
   /** Whether the provider is still scanning one of the listed folders. */
   isUnfinished?: boolean
@@ -58,8 +61,8 @@ export async function readFolder(
 }
 
 /**
- * Sets `hasAudio` for a folder and its subfolders if their provider does not report it, as p2pnode 0.6.0 does not. Reads only one page,
- * so it may stay unknown in a large folder.
+ * Sets `hasAudio` for a folder and its subfolders if their provider does not report it, as p2pnode 0.6.0 does
+ * not. Reads only one page, so it may stay unknown in a large folder.
  *
  * @param listAll - lists everything below the folder
  */

@@ -1,6 +1,6 @@
 /**
- * Finds the user's downloaded files and folders that no share lists, whatever their audience. Only an administrator may learn the
- * results.
+ * Finds the user's downloaded files and folders that no share lists, whatever their audience. Only an
+ * administrator may learn the results.
  */
 import { basename, join } from 'node:path'
 import { abortable } from '../../../base/abort.ts'
@@ -33,7 +33,10 @@ import type { DownloadedFilesPorts } from './downloaded-files.ts'
 /** After waiting this long for a disk, a search uses the recorded state of the files. */
 export const DISK_TIMEOUT_MS = 2_000
 const CONCURRENT_FILES = 16
-/** The number of files that one request checks to find complete folders, so that a listing is not delayed. A guess. */
+/**
+ * The number of files that one request checks to find complete folders, so that a listing is not delayed. A
+ * guess.
+ */
 const MAX_FOLDER_FILES = 5_000
 
 /** A possible match. The entry's date is not known yet, and the size of a new file is an estimate. */
@@ -51,7 +54,10 @@ interface IntactItem {
 
 export class LocalCopySearch {
   readonly #ports: DownloadedFilesPorts
-  /** The word filter of each range of index rows. It is valid for one root folder, because it includes the root's name. */
+  /**
+   * The word filter of each range of index rows. It is valid for one root folder, because it includes the
+   * root's name.
+   */
   readonly #filters = new WeakMap<RowRange, { root: string; filter: WordFilter }>()
 
   constructor(ports: DownloadedFilesPorts) {
@@ -200,7 +206,10 @@ export class LocalCopySearch {
     })
   }
 
-  /** Returns the candidates that are unchanged on disk, with their actual size and date. Undefined if the disk times out. */
+  /**
+   * Returns the candidates that are unchanged on disk, with their actual size and date. Undefined if the disk
+   * times out.
+   */
   async #statCandidates(
     { root }: LocalCopy,
     candidates: readonly Candidate[]
@@ -224,7 +233,10 @@ function listedPathOf({ isFolder, root }: LocalCopy, row: DownloadedFileRow): st
   return `${isFolder ? `${basename(root)}/` : ''}${savedPathOf(row)}`.replace(/\/$/, '').normalize()
 }
 
-/** Returns the cid of a folder that has exactly these rows. It differs from the owner's if only some files were selected. */
+/**
+ * Returns the cid of a folder that has exactly these rows. It differs from the owner's if only some files
+ * were selected.
+ */
 function* folderCidOf(
   folder: string,
   rows: readonly DownloadedFileRow[]

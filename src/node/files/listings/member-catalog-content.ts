@@ -15,15 +15,16 @@ export interface MemberCatalogContent {
 }
 
 /**
- * Returns the content at a path. Undefined if the member catalog is incomplete, lacks the path, or has conflicting content at it,
- * because only the owner can resolve it then.
+ * Returns the content at a path. Undefined if the member catalog is incomplete, lacks the path, or has
+ * conflicting content at it, because only the owner can resolve it then.
  */
 export async function memberCatalogContentAt(
   library: OfflineMemberLibrary | undefined,
   { peer, path }: { peer: PeerKey; path: string }
 ): Promise<MemberCatalogContent | undefined> {
   if (library?.catalogStateOf(peer) !== 'whole') return undefined
-  // A stored member catalog has no share ids, so it cannot distinguish the files of shares with the same name.
+  // A stored member catalog has no share ids, so it cannot distinguish the files of shares with the same
+  // name.
   if (library.countSharesNamed(peer, path.split('/')[0] as string) > 1) return undefined
   const [item, conflicting] = library.list(peer, { path, depth: 'item' }).items
   if (item === undefined || conflicting !== undefined) return undefined

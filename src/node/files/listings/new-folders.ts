@@ -1,5 +1,6 @@
 /**
- * Collects the newest folders of the connected peers. A slow peer does not block a call: its response is cached for the next one.
+ * Collects the newest folders of the connected peers. A slow peer does not block a call: its response is
+ * cached for the next one.
  */
 
 import { abortable } from '../../../base/abort.ts'
@@ -32,8 +33,9 @@ import type { SavedStateOf } from './saved-folders.ts'
 
 const WAIT_MS = 1_000
 /**
- * How long a response is cached. It must expire, because the catalog does not report changes to restricted shares. It grows with
- * the number of peers and with the peer's response time, which bounds the load that a polling client causes.
+ * How long a response is cached. It must expire, because the catalog does not report changes to restricted
+ * shares. It grows with the number of peers and with the peer's response time, which bounds the load that a
+ * polling client causes.
  */
 const REUSE = { minMs: 1_500, maxMs: 30_000, perPeerMs: 100, perResponseMs: 5 }
 /** The minimum clock skew that is corrected, in ms. A smaller difference may be due to response latency. */
@@ -233,8 +235,8 @@ export class NewFolders {
   }
 
   /**
-   * Returns an item's date by this node's clock. A future date is replaced by the time when it was first seen, so that it ages
-   * normally.
+   * Returns an item's date by this node's clock. A future date is replaced by the time when it was first
+   * seen, so that it ages normally.
    */
   #dateOf(peer: PeerKey, { since = 0 }: FolderPageItem, skew: number): number {
     const now = this.#ports.clock.now()

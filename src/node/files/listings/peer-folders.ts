@@ -32,26 +32,37 @@ import { timeLimit } from '../../timing/time-limit.ts'
 import { sleep } from '../../timing/timers.ts'
 import { pathMissingError, tooManyItemsError } from './listing-errors.ts'
 
-/** The timeout for one listing page, including retries while the peer is busy. A page takes 8 s at 128 kbit/s. */
+/**
+ * The timeout for one listing page, including retries while the peer is busy. A page takes 8 s at 128 kbit/s.
+ */
 const PAGE_MS = 30_000
 const MIN_RETRY_MS = 10
 /** The maximum number of items in one listing. A peer could otherwise fill the disk with restricted cids. */
 const MAX_ITEMS = 3_000_000
 /**
- * The timeout for an optional request for a share's unique name. It is short, because the download can start from other sources
- * without the response.
+ * The timeout for an optional request for a share's unique name. It is short, because the download can start
+ * from other sources without the response.
  */
 const OPTIONAL_NAME_TIMEOUT_MS = 2_000
-/** The timeout for a required request for a share's unique name. `get` with several row numbers shows no progress meanwhile. */
+/**
+ * The timeout for a required request for a share's unique name. `get` with several row numbers shows no
+ * progress meanwhile.
+ */
 const REQUIRED_NAME_TIMEOUT_MS = 8_000
-/** The `after` position of a `newest` request. It sorts last, so a peer that ignores `newest` returns an empty page. */
+/**
+ * The `after` position of a `newest` request. It sorts last, so a peer that ignores `newest` returns an empty
+ * page.
+ */
 const END = { path: '\uffff', share: 'z' }
 
 export interface PeerFoldersPorts {
   clock: Clock
   self: PeerKey
   localFolderPage(request: FolderRequest): FolderPage
-  /** Returns a peer's member catalog. Undefined unless the peer is an offline member of the group and this node stores its catalog. */
+  /**
+   * Returns a peer's member catalog. Undefined unless the peer is an offline member of the group and this
+   * node stores its catalog.
+   */
   memberCatalogOf?(
     peer: PeerKey
   ): { owner: OfflineMember; page(request: FolderRequest): FolderPage } | undefined
@@ -76,12 +87,17 @@ export class PeerFolders {
     this.#ports = ports
   }
 
-  /** Returns the offline member if a request with these options is served from its stored member catalog, and otherwise undefined. */
+  /**
+   * Returns the offline member if a request with these options is served from its stored member catalog, and
+   * otherwise undefined.
+   */
   offlineOwner(peer: PeerKey, options: AskOptions): OfflineMember | undefined {
     return options.offline ? this.#ports.memberCatalogOf?.(peer)?.owner : undefined
   }
 
-  /** Returns a function that reads the peer's listing pages locally, or undefined if the network is needed. */
+  /**
+   * Returns a function that reads the peer's listing pages locally, or undefined if the network is needed.
+   */
   #localPages(peer: PeerKey, { offline }: AskOptions): PeerFoldersPorts['localFolderPage'] | undefined {
     const { self, localFolderPage, memberCatalogOf } = this.#ports
     return peer === self ? localFolderPage : offline ? memberCatalogOf?.(peer)?.page : undefined
@@ -113,7 +129,8 @@ export class PeerFolders {
       const page = await pageOf({ path, depth, after })
       if (page.more)
         tops ??= path === '' ? await readTops() : page.items.filter(item => pathWithin(path, item) === path)
-      // If the folder changed between page requests, the listing is marked as unfinished, because a moved file may be on no page.
+      // If the folder changed between page requests, the listing is marked as unfinished, because a moved
+      // file may be on no page.
       else if (tops !== undefined && !isDeepStrictEqual(tops, await readTops())) page.listing = 'scanning'
       selectedShare ??= page.items.find(item => item.keepsName && item.path === path)?.share
       const shown = { ...page, items: page.items.filter(({ share }) => share === (selectedShare ?? share)) }
@@ -126,7 +143,8 @@ export class PeerFolders {
   }
 
   /**
-   * Yields the items at each path, one for each share that has the path. p2pnode 0.4.0 responds for only one path per request.
+   * Yields the items at each path, one for each share that has the path. p2pnode 0.4.0 responds for only one
+   * path per request.
    *
    * @throws the same errors as `pages`
    */
@@ -228,12 +246,12 @@ export class PeerFolders {
   }
 
   /**
-   * Returns the folder that a row or a name stands for: the one at its path with its cid, or else the only one there. Undefined
-   * if there is none, or if the peer does not respond soon.
+   * Returns the folder that a row or a name stands for: the one at its path with its cid, or else the only
+   * one there. Undefined if there is none, or if the peer does not respond soon.
    *
    * @param options.unanswered - see `ResolveOptions`
-   * @throws NodeError `unreachable`, only with `hasNamesake`, because without a response two shares could be saved into one
-   *   folder
+   * @throws NodeError `unreachable`, only with `hasNamesake`, because without a response two shares could be
+   *   saved into one folder
    */
   async findFolder(
     peer: PeerKey,
@@ -266,7 +284,8 @@ export class PeerFolders {
   }
 
   /**
-   * Returns the top item of a share, which its owner may have renamed. Undefined if this node may not see such a share.
+   * Returns the top item of a share, which its owner may have renamed. Undefined if this node may not see
+   * such a share.
    *
    * @param name - the name to try before all shares are listed
    * @throws the same errors as `pages`
@@ -328,7 +347,10 @@ export class PeerFolders {
     throw new NodeError({ code: 'bad-content', message: `${nameOf(peer)} sent an invalid file list` })
   }
 
-  /** Removes blocked items, and records restricted cids before the caller sees them, so that they are never sent in a flooded query. */
+  /**
+   * Removes blocked items, and records restricted cids before the caller sees them, so that they are never
+   * sent in a flooded query.
+   */
   async #admit(peer: PeerKey, page: FolderPage): Promise<FolderPage> {
     const { restrictedCids, isBlocked } = this.#ports
     const items = page.items.filter(({ cid }) => cid === undefined || !isBlocked(cid))
@@ -352,7 +374,10 @@ export function entryOf(item: FolderPageItem): ListedEntry {
   }
 }
 
-/** Returns the item's path, in the same form as `requested`. Undefined if the item is not at or below `requested`. */
+/**
+ * Returns the item's path, in the same form as `requested`. Undefined if the item is not at or below
+ * `requested`.
+ */
 export function pathWithin(requested: string, item: FolderPageItem): string | undefined {
   if (requested === '') return needsUniquePath(item) ? uniquePath(item) : item.path
   return [item.path, uniquePath(item)].find(path => `${path}/`.startsWith(`${requested}/`))

@@ -68,7 +68,10 @@ export class SavedFolders {
     }
   }
 
-  /** Returns the latest saved version, on its own or inside a saved folder, unless some saved version is current. */
+  /**
+   * Returns the latest saved version, on its own or inside a saved folder, unless some saved version is
+   * current.
+   */
   async #findOutdated(folder: PeerFolder, followedPaths: readonly string[]): Promise<Placement | undefined> {
     if (!folder.cid) return undefined
 

@@ -1,5 +1,6 @@
 /**
- * Reads single blocks of a peer's file without downloading it, e.g. for the thumbnail at the start of a photo.
+ * Reads single blocks of a peer's file without downloading it, e.g. for the thumbnail at the start of a
+ * photo.
  */
 
 import type { Clock } from '../../../base/ports.ts'
@@ -28,7 +29,8 @@ export interface SparseReadPorts {
 }
 
 /**
- * Opens a block reader on a peer that is known to have the file. Searching, queueing and retrying are left to a download.
+ * Opens a block reader on a peer that is known to have the file. Searching, queueing and retrying are left to
+ * a download.
  *
  * @param download - starts a download; the fallback if a peer fails, or if the file has only one block
  * @throws the same errors as `download`

@@ -1,6 +1,7 @@
 /**
- * Chooses where a download or a follow is saved: an earlier placement of its origin, else the plain name, else a label or number.
- * It has no state and does no I/O; all facts come from `ChooserFacts`. Rules: docs/reference/saving.md.
+ * Chooses where a download or a follow is saved: an earlier placement of its origin, else the plain name,
+ * else a label or number. It has no state and does no I/O; all facts come from `ChooserFacts`. Rules:
+ * docs/reference/saving.md.
  */
 import { basename, dirname, join } from 'node:path'
 import type { PeerKey } from '../../../base/ports.ts'
@@ -21,7 +22,10 @@ export interface SourceFolder extends Pick<Placement, 'origin' | 'isDownload'> {
 }
 
 export interface WantedFolder extends SourceFolder {
-  /** A link is not evidence of its origin and cannot be listed, so it gets an earlier directory or the plain name. */
+  /**
+   * A link is not evidence of its origin and cannot be listed, so it gets an earlier directory or the plain
+   * name.
+   */
   isLink?: boolean | undefined
   isUpdate?: boolean | undefined
 }
@@ -85,7 +89,8 @@ export async function chooseDirectory(choice: Choice, facts: ChooserFacts): Prom
   const { wanted, plain } = choice
   const first = await facts.directory(plain)
   const known = [first]
-  // A queued download of another origin is compared only at the plain name, because each one would need a remote listing.
+  // A queued download of another origin is compared only at the plain name, because each one would need a
+  // remote listing.
   const { inspected = [], skipped = [] } = Object.groupBy(facts.variantsOf(plain), ({ queued }) =>
     queued && compareLocations(queued, wanted.origin) === 'different' ? 'skipped' : 'inspected'
   )
@@ -113,7 +118,10 @@ export async function chooseDirectory(choice: Choice, facts: ChooserFacts): Prom
   }
 }
 
-/** Returns the subfolders, at any depth, that need a label in a directory, as pairs of their source path and their local name. */
+/**
+ * Returns the subfolders, at any depth, that need a label in a directory, as pairs of their source path and
+ * their local name.
+ */
 export async function labelSubfolders(
   wanted: WantedFolder,
   directory: Directory,
@@ -195,7 +203,10 @@ async function isUsable(directory: Directory, choice: Choice, facts: ChooserFact
     : fitsAround(directory, wanted, facts))
 }
 
-/** A recreated parent belongs to its first original. Only music of several origins is filed under one parent, such as an artist. */
+/**
+ * A recreated parent belongs to its first original. Only music of several origins is filed under one parent,
+ * such as an artist.
+ */
 async function mayShareParent(directory: Directory, choice: Choice, facts: ChooserFacts): Promise<boolean> {
   const { wanted, isForMusic } = choice
   const hasRecreatedIt = ({ tree, isDownload, origin }: Placement): boolean =>
@@ -209,7 +220,10 @@ async function mayShareParent(directory: Directory, choice: Choice, facts: Choos
   return (await occupants.find(({ placement }) => placement.copy === first.copy)?.files())?.isMusic === true
 }
 
-/** A directory belongs to its first origin, or to the original of a download. Any other origin is compared every time. */
+/**
+ * A directory belongs to its first origin, or to the original of a download. Any other origin is compared
+ * every time.
+ */
 async function mayJoin(occupants: readonly Occupant[], { wanted, role }: Choice): Promise<boolean> {
   const claimants = claimantsAmong(occupants)
   if (isSameSource(wanted, claimants[0] as Occupant)) return true
@@ -240,7 +254,9 @@ function claimantsAmong(occupants: readonly Occupant[]): readonly Occupant[] {
   return originals.length > 0 ? originals : occupants
 }
 
-/** Whether a folder may use a directory that so far is only the parent of other downloads, or the user's own. */
+/**
+ * Whether a folder may use a directory that so far is only the parent of other downloads, or the user's own.
+ */
 async function fitsAround(directory: Directory, wanted: WantedFolder, facts: ChooserFacts): Promise<boolean> {
   const foreign = [...directory.below().filter(each => isForeign(wanted, each))]
   if (foreign.length === 0) return true
@@ -260,7 +276,8 @@ async function fitsAround(directory: Directory, wanted: WantedFolder, facts: Cho
 
 /** Whether an occupant is some version of the wanted folder. */
 function isSameSource({ origin, isUpdate }: WantedFolder, other: Occupant): boolean {
-  // An update itself decides whether it continues a download by cid, or one from another share of the same name.
+  // An update itself decides whether it continues a download by cid, or one from another share of the same
+  // name.
   if (other.origin.peer === undefined) return cameFrom(other.placement, origin) && isUpdate === true
   if (isUpdate && compareLocations({ ...origin, shareId: undefined }, other.origin) === 'same') return true
   return compareLocations(origin, other.origin) === 'same'
@@ -282,7 +299,10 @@ function hasPartsOf({ origin }: WantedFolder, directory: Directory): boolean {
     .some(each => each.tree !== undefined && compareLocations(each.origin, origin) === 'inside')
 }
 
-/** Returns what tells a folder apart from others of its name: its parent, its peer, or else a further ancestor. */
+/**
+ * Returns what tells a folder apart from others of its name: its parent, its peer, or else a further
+ * ancestor.
+ */
 function labelOf(
   { wanted: { origin }, role }: Choice,
   others: readonly Origin[],

@@ -1,6 +1,6 @@
 /**
- * Tracks the owner of each local path: a share, a followed folder, a group folder or a running download. Each component registers
- * its own paths here, so that the components need not query each other.
+ * Tracks the owner of each local path: a share, a followed folder, a group folder or a running download. Each
+ * component registers its own paths here, so that the components need not query each other.
  */
 import { shellSafeName } from '../../../base/shell-safe-name.ts'
 import { containsRealPath, realPathsOverlap } from '../../paths.ts'
@@ -55,8 +55,8 @@ export class Destinations {
   }
 
   /**
-   * Returns the group folders, then the shared folders. No download or upload may recreate them, because the user may have moved
-   * them.
+   * Returns the group folders, then the shared folders. No download or upload may recreate them, because the
+   * user may have moved them.
    */
   sharedRoots(): SharedRoot[] {
     return [
@@ -101,7 +101,10 @@ export class Destinations {
     return undefined
   }
 
-  /** Records that a download is writing to the downloaded files with the id `copy`, until the returned value is disposed. */
+  /**
+   * Records that a download is writing to the downloaded files with the id `copy`, until the returned value
+   * is disposed.
+   */
   markAsWriting(copy: string | undefined): Disposable {
     const update = { copy }
     this.#updates.add(update)

@@ -1,6 +1,6 @@
 /**
- * Gathers what the chooser needs to know about directories, from the placements, the disk and peers' listings. An instance serves
- * one request, and lists each remote folder at most once.
+ * Gathers what the chooser needs to know about directories, from the placements, the disk and peers'
+ * listings. An instance serves one request, and lists each remote folder at most once.
  */
 import { basename, dirname, join, posix, sep } from 'node:path'
 import { isAudio } from '../../../base/hit-folders.ts'
@@ -184,7 +184,10 @@ export class DirectoryFacts implements ChooserFacts {
     return row?.source.split('/').slice(0, inside.split('/').length)
   }
 
-  /** Like `savedSource`, for a placement without records of its files. One that cannot be listed may have any subfolder. */
+  /**
+   * Like `savedSource`, for a placement without records of its files. One that cannot be listed may have any
+   * subfolder.
+   */
   async #expectedSource(
     placement: Placement,
     remote: RemoteFolder | undefined,

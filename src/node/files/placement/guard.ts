@@ -1,5 +1,6 @@
 /**
- * Keeps received files out of the data folder, where they could replace the node's key or change its settings.
+ * Keeps received files out of the data folder, where they could replace the node's key or change its
+ * settings.
  */
 import { badInputError, type NodeError } from '../../api/errors.ts'
 import { containsRealPath } from '../../paths.ts'
@@ -27,7 +28,8 @@ export class DataFolderGuard {
   }
 
   /**
-   * Whether received files must not be saved at a path. The paths below an allowed folder need their own checks.
+   * Whether received files must not be saved at a path. The paths below an allowed folder need their own
+   * checks.
    *
    * @param owner - the owner of the download; the node stores its replicas and previews in the data folder
    */
@@ -52,8 +54,8 @@ export class DataFolderGuard {
   }
 
   /**
-   * Checks the directory of a follow or a group folder. These manage everything below it, so it must not contain a data folder
-   * either.
+   * Checks the directory of a follow or a group folder. These manage everything below it, so it must not
+   * contain a data folder either.
    *
    * @throws NodeError `bad-input`
    */

@@ -40,13 +40,19 @@ export function originFrom({ cid, identity, place }: StoredOrigin): Origin {
   }
 }
 
-/** Returns the origin of a file or subfolder. @param inside - its path relative to the folder, as the author names it */
+/**
+ * Returns the origin of a file or subfolder.
+ * @param inside - its path relative to the folder, as the author names it
+ */
 export function originInside(folder: Origin, inside: string, cid?: string): Origin {
   const path = folder.path === undefined ? undefined : [folder.path, inside].filter(Boolean).join('/')
   return { ...folder, path, cid }
 }
 
-/** Returns the relative path at which a download saves a remote path. @param labels - the names of labelled folders, by remote path */
+/**
+ * Returns the relative path at which a download saves a remote path.
+ * @param labels - the names of labelled folders, by remote path
+ */
 export function localPathOf(source: string, labels: Readonly<Record<string, string>> = {}): string {
   const localName = (name: string, i: number, names: string[]): string => {
     const path = names.slice(0, i + 1).join('/')
@@ -71,7 +77,9 @@ export function compareOrigins(a: Origin, b: Origin): OriginRelation {
   return a.cid !== undefined && a.cid === b.cid ? 'same' : compareLocations(a, b)
 }
 
-/** Like `compareOrigins`, but ignores content: two people's folders may be equal today and differ tomorrow. */
+/**
+ * Like `compareOrigins`, but ignores content: two people's folders may be equal today and differ tomorrow.
+ */
 export function compareLocations(a: Origin, b: Origin): OriginRelation {
   if (a.peer === undefined || b.peer === undefined) return 'unknown'
   if (a.peer !== b.peer) return 'different'

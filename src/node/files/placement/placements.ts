@@ -1,6 +1,6 @@
 /**
- * The record of where each download is saved, and where it came from. A placement outlives its entry in the download list, until
- * its path is gone from a mounted disk.
+ * The record of where each download is saved, and where it came from. A placement outlives its entry in the
+ * download list, until its path is gone from a mounted disk.
  */
 import { basename, dirname, join } from 'node:path'
 import { MultiMap } from '../../../base/multi-map.ts'
@@ -27,7 +27,10 @@ export interface Placement {
   isByCid?: boolean | undefined
   /** For an origin without a peer, the peers that shared the content. */
   sources?: PeerKey[] | undefined
-  /** `part` is a folder of which only some files were requested, and `selection` one of which only direct files were. */
+  /**
+   * `part` is a folder of which only some files were requested, and `selection` one of which only direct
+   * files were.
+   */
   kind: 'file' | 'folder' | 'part' | 'selection'
   chosenBy: 'node' | 'user'
   /** The directory below which its parent folders were recreated. */
@@ -36,11 +39,16 @@ export interface Placement {
   renamed?: Record<string, string> | undefined
   /** Set once its download has created the directory, which therefore has nothing of earlier placements. */
   madeFolder?: boolean | undefined
-  /** Set if the path is gone. Such a placement is stored only so that a finished download does not restore it. */
+  /**
+   * Set if the path is gone. Such a placement is stored only so that a finished download does not restore it.
+   */
   isGone?: boolean | undefined
 }
 
-/** Whether a copy has the name that this node chose for it, such as `Hits` or `Hits (Owls)`, rather than one from the user. */
+/**
+ * Whether a copy has the name that this node chose for it, such as `Hits` or `Hits (Owls)`, rather than one
+ * from the user.
+ */
 export function hasChosenName({ copy, path, name, chosenBy }: Placement): boolean {
   const isRenamed = copy.endsWith(RENAMED_SUFFIX)
   return (
@@ -62,11 +70,17 @@ export class Placements {
   readonly #byCopy = new Map<string, { placement: Placement; order: number }>()
   /** The ids of the unfinished downloads of each local copy. */
   readonly #pending = new MultiMap<string, string>()
-  /** The placements that are not gone, under the keys of `keysOf` and then by copy. A change keeps their order. */
+  /**
+   * The placements that are not gone, under the keys of `keysOf` and then by copy. A change keeps their
+   * order.
+   */
   readonly #index = new Map<string, Map<string, Placement>>()
   #lastOrder = 0
 
-  /** @param onError - called if the store fails. The placement then lasts until the node stops, or as long as its download. */
+  /**
+   * @param onError - called if the store fails. The placement then lasts until the node stops, or as long as
+   * its download.
+   */
   constructor(store: PlacementStore, onError: (error: unknown) => void) {
     this.#store = store
     this.#onError = onError
@@ -101,7 +115,9 @@ export class Placements {
     return this.#find(`below ${pathKey(path)}`)
   }
 
-  /** Returns the placements at or below the directories that are named like `plain`, plus a label or number. */
+  /**
+   * Returns the placements at or below the directories that are named like `plain`, plus a label or number.
+   */
   inVariantsOf(plain: string): IteratorObject<Placement> {
     return this.#find(`variant ${pathKey(plain)}`)
   }

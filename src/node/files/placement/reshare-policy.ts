@@ -1,5 +1,6 @@
 /**
- * Applies the reshare rules to downloads. Running and finished downloads, and followed folders, all get their decision here.
+ * Applies the reshare rules to downloads. Running and finished downloads, and followed folders, all get their
+ * decision here.
  */
 import { basename, join } from 'node:path'
 import type { Audience } from '../../api/api.ts'
@@ -106,7 +107,9 @@ export class ResharePolicy {
     return { isWhole, paths: paths.map(path => path.normalize()), sources }
   }
 
-  /** Records the user's decision for some downloads. It applies at once, and is durable after `rules.save`. */
+  /**
+   * Records the user's decision for some downloads. It applies at once, and is durable after `rules.save`.
+   */
   decide(subjects: readonly RuleSubject[], to: RuleAudience): void {
     for (const subject of subjects) this.rules.set({ ...subject, to })
 
@@ -119,7 +122,10 @@ export class ResharePolicy {
     this.#matches = new WeakMap()
   }
 
-  /** Gives a restricted download its own rule, which still matches after an update has changed its cid. @throws NodeError `disk` */
+  /**
+   * Gives a restricted download its own rule, which still matches after an update has changed its cid.
+   * @throws NodeError `disk`
+   */
   async inherit(subject: RuleSubject, to: RuleAudience): Promise<void> {
     const isRecorded = this.rules
       .withOrigin(subject.origin)
@@ -147,7 +153,9 @@ export class ResharePolicy {
     if (!rules.isSaved) await rules.save()
   }
 
-  /** Limits a real path to an audience, unless it is limited already. The rule is durable after `rules.save`. */
+  /**
+   * Limits a real path to an audience, unless it is limited already. The rule is durable after `rules.save`.
+   */
   narrow(path: string, to: RuleAudience): void {
     const current = this.audienceOf({ path })
     if (admits(to, current)) return
@@ -162,7 +170,10 @@ export class ResharePolicy {
     if (copy !== undefined) this.#matches.delete(copy)
   }
 
-  /** Returns what a decision on a real path applies to: the downloads and rules at or below it, and that part of any download above it. */
+  /**
+   * Returns what a decision on a real path applies to: the downloads and rules at or below it, and that part
+   * of any download above it.
+   */
   async subjectsAt(real: string): Promise<DownloadSubject[]> {
     const { downloadedFiles, destinations } = this.#ports
     const downloads: DownloadSubject[] = []
@@ -258,7 +269,9 @@ export class ResharePolicy {
     return matches
   }
 
-  /** Returns the rows that may have the cid of a rule, by reading the rows or the rules, whichever are fewer. */
+  /**
+   * Returns the rows that may have the cid of a rule, by reading the rows or the rules, whichever are fewer.
+   */
   #rowsToMatch({ id, isFolder }: LocalCopy): Iterable<DownloadedFileRow> {
     const { downloadedFiles } = this.#ports
     if (!isFolder) return []
@@ -272,7 +285,10 @@ export class ResharePolicy {
   }
 }
 
-/** Returns a test for the withheld files of a download. @param root - the real path that its rows are relative to */
+/**
+ * Returns a test for the withheld files of a download.
+ * @param root - the real path that its rows are relative to
+ */
 export function withheldFileMatcher(
   withheld: Withheld | undefined,
   root: string

@@ -13,8 +13,8 @@ export interface RuleSubject {
 }
 
 /**
- * Limits the audience of every download at or below its path or origin. Sharing lifts a rule by setting `to` to `all`, which
- * retains the origin for a later `unshare`.
+ * Limits the audience of every download at or below its path or origin. Sharing lifts a rule by setting `to`
+ * to `all`, which retains the origin for a later `unshare`.
  */
 export interface ReshareRule extends RuleSubject {
   to: RuleAudience
@@ -156,7 +156,10 @@ export class ReshareRules {
   }
 }
 
-/** If the shares cannot be compared, the owner and the path decide, except for a root, which would match all its owner's shares. */
+/**
+ * If the shares cannot be compared, the owner and the path decide, except for a root, which would match all
+ * its owner's shares.
+ */
 function mayContain(folder: Origin | undefined, other: Origin): boolean {
   const relation = compareLocations(other, folder ?? {})
   return relation === 'unknown' ? Boolean(folder?.path) : relation !== 'different'

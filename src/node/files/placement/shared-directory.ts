@@ -36,7 +36,10 @@ export class FolderFiles {
     return this.content.isAlbum || this.isCollection
   }
 
-  /** Whether some subfolder, artwork aside, has several pictures and no audio, as an event in a year of photos does. */
+  /**
+   * Whether some subfolder, artwork aside, has several pictures and no audio, as an event in a year of photos
+   * does.
+   */
   get hasPhotoFolder(): boolean {
     const isPhoto = ({ path, mime }: FolderFile): boolean =>
       mime.startsWith('image/') && !path.split('/').slice(0, -1).some(isArtworkName)

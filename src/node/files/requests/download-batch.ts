@@ -1,6 +1,6 @@
 /**
- * Queues many downloads for one request. The node's owner and each account supply their own `get`, so a batch passes the same
- * checks as a single download.
+ * Queues many downloads for one request. The node's owner and each account supply their own `get`, so a batch
+ * passes the same checks as a single download.
  */
 
 import { posix } from 'node:path'
@@ -18,7 +18,10 @@ import type { ListedRows } from '../../network/search/listed-rows.ts'
 import { timeLimit } from '../../timing/time-limit.ts'
 import type { ResolveOptions } from '../targets.ts'
 
-/** The timeout for listing a folder and queuing its files as one download, in ms. After it, the files are queued one by one. */
+/**
+ * The timeout for listing a folder and queuing its files as one download, in ms. After it, the files are
+ * queued one by one.
+ */
 const COMBINE_MS = 10_000
 
 export interface BatchPorts {
@@ -55,8 +58,8 @@ export class DownloadBatch {
   }
 
   /**
-   * @throws NodeError `bad-input`, before anything is queued, if the highest row number is not in the results of the last search
-   *   or browse; `stopping` if the node stops
+   * @throws NodeError `bad-input`, before anything is queued, if the highest row number is not in the results
+   *   of the last search or browse; `stopping` if the node stops
    */
   async queue(items: readonly BatchItem[]): Promise<Batch> {
     const replacements = await this.#pinRows(items)
@@ -102,7 +105,10 @@ export class DownloadBatch {
     return new Map(replaced.entries().map(([row, other]) => [byRow.get(row), byRow.get(other)]))
   }
 
-  /** Queues sibling files as one download. Includes only files that the peer's folder still lists publicly with the requested cid. */
+  /**
+   * Queues sibling files as one download. Includes only files that the peer's folder still lists publicly
+   * with the requested cid.
+   */
   async #combine(siblings: Siblings | undefined): Promise<void> {
     if (siblings === undefined) return
     const { peer, path, items } = siblings
@@ -155,8 +161,8 @@ function siblingsByFirstItem(items: readonly BatchItem[]): Map<BatchItem | undef
 }
 
 /**
- * Whether an item can be combined with its siblings into one download of their folder. That download must report the same path as
- * the one under which the item was selected.
+ * Whether an item can be combined with its siblings into one download of their folder. That download must
+ * report the same path as the one under which the item was selected.
  */
 function mayCombine({ target, parents, inPlace, listedBy, listedAt = '', ...options }: BatchItem): boolean {
   const [share = ''] = folderOf(listedAt).split('/')

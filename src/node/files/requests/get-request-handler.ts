@@ -20,7 +20,10 @@ import type { BatchPorts } from './download-batch.ts'
 import { EncryptedFiles } from './encrypted-files.ts'
 import { isSavedPath, type ResolvedRequest, type UpdateResolver } from './update-resolver.ts'
 
-/** The timeout for asking a link's owner about its folder, and the part of it for which a finished download waits, in ms. */
+/**
+ * The timeout for asking a link's owner about its folder, and the part of it for which a finished download
+ * waits, in ms.
+ */
 const OWNER_TIMEOUT_MS = 10_000
 const OWNER_GRACE_MS = 2_000
 
@@ -191,7 +194,10 @@ export class GetRequestHandler {
   }
 }
 
-/** Whether a target may be a folder. While a path's owner is offline, its cid is empty and its type is unknown. */
+/**
+ * Whether a target may be a folder. While a path's owner is offline, its cid is empty and its type is
+ * unknown.
+ */
 function mayBeFolder({ cid, place }: DownloadTarget): boolean {
   return cid === '' || place?.isFolder === true
 }

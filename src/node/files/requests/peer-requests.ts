@@ -42,7 +42,8 @@ export class PeerRequests {
   }
 
   async connect(typed: string, { signal }: { signal: AbortSignal }): Promise<Contact> {
-    // Text that is neither a multiaddr nor a URL may be resolved as a host name, which would leak a secret to the DNS server.
+    // Text that is neither a multiaddr nor a URL may be resolved as a host name, which would leak a secret to
+    // the DNS server.
     if (!/^\s*(\/|\w+:\/\/)/.test(typed)) refuseSecrets('address', typed)
     const address = parseMultiaddr('address', typed, EXAMPLE_ADDRESS)
     this.#checkAddress(address)

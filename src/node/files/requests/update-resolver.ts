@@ -1,5 +1,6 @@
 /**
- * Resolves the target of an update, however it is named, to its owner's current version. Rules: docs/reference/saving.md.
+ * Resolves the target of an update, however it is named, to its owner's current version. Rules:
+ * docs/reference/saving.md.
  */
 import { isAbsolute } from 'node:path'
 import { remoteFolderPath } from '../../../base/hit-folders.ts'
@@ -129,7 +130,10 @@ export class UpdateResolver {
     return folder !== undefined || (parseCid(cid).codec !== 'raw' && !isFile)
   }
 
-  /** Returns the folder that a target claims to be a version of: the one that it names, or the saved one that has its content. */
+  /**
+   * Returns the folder that a target claims to be a version of: the one that it names, or the saved one that
+   * has its content.
+   */
   #originOf(target: ResolvedTarget, output: string | undefined): OwnedOrigin | undefined {
     const { self, savedCopies } = this.#ports
     const { cid, from, folder, place, places = [] } = target

@@ -1,6 +1,6 @@
 /**
- * Detects edits to downloaded files. A follow and the reshare of its folder share one monitor, and therefore one file system
- * watch.
+ * Detects edits to downloaded files. A follow and the reshare of its folder share one monitor, and therefore
+ * one file system watch.
  */
 import { setImmediate as yieldTurn } from 'node:timers/promises'
 import { stoppingError } from '../../api/errors.ts'
@@ -22,16 +22,21 @@ export type InspectResult = Awaited<ReturnType<ShareScanner['inspect']>>
 
 export interface CopyObserver {
   /**
-   * Whether the monitored folder collects several downloads. The observer's local copies are then paths inside that folder, which
-   * may also contain any number of unrelated files.
+   * Whether the monitored folder collects several downloads. The observer's local copies are then paths
+   * inside that folder, which may also contain any number of unrelated files.
    */
   readonly isTree?: boolean
   /** Returns the observer's local copies, with their roots resolved to real paths. */
   copies(): LocalCopy[]
-  /** Called before the monitor checks for edited files. @returns whether to check this observer's local copies */
+  /**
+   * Called before the monitor checks for edited files. @returns whether to check this observer's local copies
+   */
   beginCheck(root: InspectResult): Promise<boolean>
   onFilesChecked?(copy: LocalCopy, files: CheckedFile[]): Promise<void>
-  /** Called after a check for edited files. @param paths - relative to the monitored folder; the empty path means all of it */
+  /**
+   * Called after a check for edited files.
+   * @param paths - relative to the monitored folder; the empty path means all of it
+   */
   onPathsChecked(paths: ReadonlySet<string>): Promise<void> | void
   /** Called when a background check has finished or failed. */
   onBackgroundCheck?(): void
@@ -84,8 +89,8 @@ export class CopyMonitor {
   }
 
   /**
-   * Checks paths in the background. The check is deferred while a download updates the files, because each replaced file would
-   * appear edited.
+   * Checks paths in the background. The check is deferred while a download updates the files, because each
+   * replaced file would appear edited.
    */
   onFilesChanged(paths: readonly string[] = ['']): void {
     this.enqueue(paths)
@@ -101,7 +106,9 @@ export class CopyMonitor {
       })
   }
 
-  /** Queues paths for the next check. @param trusted - real paths of files that a download has just checked */
+  /**
+   * Queues paths for the next check. @param trusted - real paths of files that a download has just checked
+   */
   enqueue(paths: readonly string[], trusted: readonly string[] = []): void {
     for (const path of paths) this.#changed.add(path)
     for (const path of trusted) this.#trusted.add(path)
@@ -128,8 +135,8 @@ export class CopyMonitor {
   }
 
   /**
-   * Returns the paths in a local copy that are affected by changes inside the root. Undefined if the local copy is below the root
-   * and no change affects it.
+   * Returns the paths in a local copy that are affected by changes inside the root. Undefined if the local
+   * copy is below the root and no change affects it.
    */
   #pathsIn({ root, isFolder, share }: LocalCopy, paths: ReadonlySet<string>): string[] | undefined {
     if (!this.#isTree) return root === this.real ? [...paths] : ['']

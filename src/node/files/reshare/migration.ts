@@ -21,7 +21,8 @@ export function migrateReshare(share: SavedShare, ports: MigrationPorts): void {
   const root = only ? share.path : dirname(share.path)
   const id = `${share.id} ${root}`
   const rows = (only ?? [basename(share.path)]).map((path, i): DownloadedFileRow => {
-    // Version 0.1.0 did not store the downloaded cid. Use the last hashed cid instead, so that later edits stay private.
+    // Version 0.1.0 did not store the downloaded cid. Use the last hashed cid instead, so that later edits
+    // stay private.
     const cid = (cids === undefined ? cached(() => cache.lastCidAt(join(root, path)), ports) : cids[i]) ?? ''
     const written = { cid, size: 0, stamp: null, digests: null }
     return { ...newRow(path, path), wanted: written, written, origin: cid === 'changed' ? cid : 'public' }
@@ -32,7 +33,10 @@ export function migrateReshare(share: SavedShare, ports: MigrationPorts): void {
   Object.assign(share, { cids: [], only: only && [] })
 }
 
-/** Gives folder reshares their owners' names. Up to p2pnode 0.8.0, they had the name that the user gave the directory. */
+/**
+ * Gives folder reshares their owners' names. Up to p2pnode 0.8.0, they had the name that the user gave the
+ * directory.
+ */
 export function useOwnersNames(
   shares: readonly SavedShare[],
   { downloadedFiles, placementStore }: MigrationPorts
@@ -51,7 +55,10 @@ export function useOwnersNames(
   }
 }
 
-/** Fills in the sizes and file stamps that the legacy file lists lacked. It uses the hash cache to avoid reading the files. */
+/**
+ * Fills in the sizes and file stamps that the legacy file lists lacked. It uses the hash cache to avoid
+ * reading the files.
+ */
 export async function backfillRows(
   copy: LocalCopy,
   ports: MigrationPorts,

@@ -1,7 +1,8 @@
 /**
- * Derives missing reshare rules from the share list and the index of downloaded files. Data format 5 recorded an unshared download
- * only as a link to a share that no longer exists. An `unshare` on a full disk, or a lost rule file, leaves the same state, so this
- * runs at every start. It only narrows audiences, and is safe to repeat.
+ * Derives missing reshare rules from the share list and the index of downloaded files. Data format 5 recorded
+ * an unshared download only as a link to a share that no longer exists. An `unshare` on a full disk, or a
+ * lost rule file, leaves the same state, so this runs at every start. It only narrows audiences, and is safe
+ * to repeat.
  */
 
 import { containsRealPath } from '../../paths.ts'
@@ -20,7 +21,8 @@ export async function recoverRules(shares: readonly SavedShare[], ports: Ports):
   const byId = new Map(shares.map(share => [share.id, share]))
   const ownShares = shares.filter(({ kind }) => kind === 'share')
   const resharedPaths = new Set(shares.filter(({ kind }) => kind === 'download').map(({ path }) => path))
-  // Leaving a group makes its downloads `local`. Their rules cover no origin, so that a new copy elsewhere may be reshared.
+  // Leaving a group makes its downloads `local`. Their rules cover no origin, so that a new copy elsewhere
+  // may be reshared.
   const linked = downloadedFiles
     .copies()
     .filter(({ share, origin }) => share !== undefined && (rules.isNew || origin !== 'local'))
@@ -73,7 +75,10 @@ export async function recoverRules(shares: readonly SavedShare[], ports: Ports):
   }
 }
 
-/** Returns the real paths of the downloads that were saved before the node left a group, and have not been updated since. */
+/**
+ * Returns the real paths of the downloads that were saved before the node left a group, and have not been
+ * updated since.
+ */
 async function pathsFromLeftGroups({
   resharePolicy: policy,
   downloadedFiles,

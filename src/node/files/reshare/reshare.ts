@@ -1,6 +1,6 @@
 /**
- * Reshares a downloaded file or folder, or a directory of several downloads. It serves each saved file that came from a public
- * source, for as long as the file is intact.
+ * Reshares a downloaded file or folder, or a directory of several downloads. It serves each saved file that
+ * came from a public source, for as long as the file is intact.
  */
 
 import { dirname, join } from 'node:path'
@@ -31,8 +31,8 @@ import { downloadedFolders, editedFolders, storedFolders } from './stored-folder
 
 const CHANGED = 'it has changed since it was downloaded; to share the current version: p2pnode share PATH'
 /**
- * A finished download of up to this many files is checked for edits when it is reshared. That is cheap, and detects edits made
- * before the file system watch began.
+ * A finished download of up to this many files is checked for edits when it is reshared. That is cheap, and
+ * detects edits made before the file system watch began.
  */
 const MAX_RECHECKED = 200
 
@@ -61,7 +61,10 @@ export class Reshare implements ActiveShare, CopyObserver {
   readonly #root: ShareRoot
   readonly #monitor: CopyMonitor
   readonly #closed = new AbortController()
-  /** The finished downloads whose folders will be served under their original cids after the next check for edited files. */
+  /**
+   * The finished downloads whose folders will be served under their original cids after the next check for
+   * edited files.
+   */
   readonly #arrivals: FinishedDownload[] = []
   /** The local copies with withheld files, and what `onRulesChanged` last withheld of each, as JSON. */
   readonly #restricted = new Map<string, string | undefined>()
@@ -100,8 +103,8 @@ export class Reshare implements ActiveShare, CopyObserver {
   }
 
   /**
-   * Whether only the folder is announced, not its files. Otherwise each of N members of a group folder would announce the files
-   * of all N.
+   * Whether only the folder is announced, not its files. Otherwise each of N members of a group folder would
+   * announce the files of all N.
    */
   get isUnlisted(): boolean {
     return (
@@ -133,8 +136,8 @@ export class Reshare implements ActiveShare, CopyObserver {
 
   async load(): Promise<void> {
     await this.entries.load()
-    // Decide whether to serve the stored index rows without waiting for a full check, which first watches every folder and takes
-    // much longer.
+    // Decide whether to serve the stored index rows without waiting for a full check, which first watches
+    // every folder and takes much longer.
     if (this.entries.oldRows.isUndecided) this.#checkOldRows().catch(this.#ports.onError)
   }
 
@@ -170,7 +173,8 @@ export class Reshare implements ActiveShare, CopyObserver {
       paths.length > 0 ? paths : [downloadPath],
       placed.length > MAX_RECHECKED ? placed : []
     )
-    // After a followed folder's first download, the follow starts this check itself, once it has applied the latest changes.
+    // After a followed folder's first download, the follow starts this check itself, once it has applied the
+    // latest changes.
     if (!(isNew && arrival.isFollowed)) await this.#monitor.check([])
   }
 
@@ -296,7 +300,8 @@ export class Reshare implements ActiveShare, CopyObserver {
     if (paths.has('')) await this.entries.onScanned(new Map())
     this.#check = undefined
     this.#files.clearErrors(paths)
-    // A changed file is no error if its path has an index row, because another download may have saved its own file there.
+    // A changed file is no error if its path has an index row, because another download may have saved its
+    // own file there.
     for (const error of check.errors)
       if (error.message !== CHANGED) this.#files.addError(error)
       else if (this.entries.row(error.path) === undefined)
@@ -316,7 +321,10 @@ export class Reshare implements ActiveShare, CopyObserver {
       )
   }
 
-  /** Removes deleted or moved downloads from a reshare of several downloads, so that they are not checked again. */
+  /**
+   * Removes deleted or moved downloads from a reshare of several downloads, so that they are not checked
+   * again.
+   */
   async #releaseDeleted(checked: ReadonlySet<string>): Promise<void> {
     const { files, downloadedFiles, destinations, onError } = this.#ports
     for (const { id, branch } of this.#branchesBelow(checked)) {
@@ -426,8 +434,8 @@ export class Reshare implements ActiveShare, CopyObserver {
   }
 
   /**
-   * Returns the folders to announce under their author's cids. A folder with an edited file keeps that cid, so that a download
-   * gets the file elsewhere or reports it as missing.
+   * Returns the folders to announce under their author's cids. A folder with an edited file keeps that cid,
+   * so that a download gets the file elsewhere or reports it as missing.
    */
   #originalFolders(fetched: readonly FolderEntry[]): OriginalFolders {
     const { downloadedFiles } = this.#ports
@@ -444,7 +452,10 @@ export class Reshare implements ActiveShare, CopyObserver {
     return { root, others: [...inner, ...fetched] }
   }
 
-  /** Stores the directory nodes of finished downloads. @param builtAt - returns the cid computed from a folder's local files */
+  /**
+   * Stores the directory nodes of finished downloads.
+   * @param builtAt - returns the cid computed from a folder's local files
+   */
   async #storeNodes(
     arrivals: readonly FinishedDownload[],
     builtAt?: (path: string) => string | undefined
@@ -456,7 +467,10 @@ export class Reshare implements ActiveShare, CopyObserver {
     }
   }
 
-  /** Whether the root was deleted, rather than being on an unmounted disk. A follow handles its own missing folder. */
+  /**
+   * Whether the root was deleted, rather than being on an unmounted disk. A follow handles its own missing
+   * folder.
+   */
   async #isDeleted(): Promise<boolean> {
     const { scanner, files, onError } = this.#ports
     if (!this.isFolder) return await this.#root.isDeleted()

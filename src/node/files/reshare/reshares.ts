@@ -64,7 +64,10 @@ export class Reshares {
     if (this.#isEnabled) this.#list.activate('download', this.#open)
   }
 
-  /** Whether a local copy is needed, now or after a restart: by a reshare, or to recover a rule that could not be saved. */
+  /**
+   * Whether a local copy is needed, now or after a restart: by a reshare, or to recover a rule that could not
+   * be saved.
+   */
   usesCopy({ share }: LocalCopy): boolean {
     return (
       share !== undefined &&
@@ -72,7 +75,10 @@ export class Reshares {
     )
   }
 
-  /** Returns the root cids of public folder reshares. Single files are omitted, because there may be thousands. */
+  /**
+   * Returns the root cids of public folder reshares. Single files are omitted, because there may be
+   * thousands.
+   */
   publicRootCids(): string[] {
     if (this.#ports.resharePolicy.rules.isDamaged) return []
     return this.#allReshares().flatMap(
@@ -81,7 +87,8 @@ export class Reshares {
   }
 
   /**
-   * Shares a finished download. If the download is added to a reshare, its files are served when this resolves.
+   * Shares a finished download. If the download is added to a reshare, its files are served when this
+   * resolves.
    * @throws ContentError `vanished`; NodeError `disk`
    */
   add(download: ResharedDownload, signal: AbortSignal): Promise<void> {
@@ -102,7 +109,8 @@ export class Reshares {
     const resolved = (file: string): string => (real === path ? file : join(real, relative(path, file)))
     const fetched = files.map(file => ({ ...file, placed: resolved(file.placed) }))
 
-    // A follower's files reproduce the author's cid, unless a file had to be renamed or saved next to an edited one.
+    // A follower's files reproduce the author's cid, unless a file had to be renamed or saved next to an
+    // edited one.
     const hasOtherNames = (): boolean =>
       downloadedFiles.renamedRows(copy.id, 1).length +
         downloadedFiles.rowsWithState(copy.id, ['conflict'], 1).length >
@@ -118,7 +126,8 @@ export class Reshares {
     }
 
     const overlapsShare = destinations.realPathOverlapsShare(real)
-    // Multi-block files are cached even outside a share, so that other downloads can find and reuse their blocks.
+    // Multi-block files are cached even outside a share, so that other downloads can find and reuse their
+    // blocks.
     const cached = fetched.filter(
       ({ wasThere, manifest }) => !wasThere && (overlapsShare || manifest.blocks > 1)
     )
@@ -167,7 +176,10 @@ export class Reshares {
     if (mayAbsorb && reshare.isFolder && !reshare.isTree) await this.#absorbInto(reshare)
   }
 
-  /** Returns the reshare that may serve a download, and creates it if necessary. @param top - the root of its tree of downloads */
+  /**
+   * Returns the reshare that may serve a download, and creates it if necessary.
+   * @param top - the root of its tree of downloads
+   */
   async #reshareFor(
     {
       copy,
@@ -205,8 +217,9 @@ export class Reshares {
   }
 
   /**
-   * Applies the rules of the folders that the user has moved to a local copy's path, which may be of another share. A file that
-   * was too new for a stamp, or that moved to another disk, is recognized by its path and content.
+   * Applies the rules of the folders that the user has moved to a local copy's path, which may be of another
+   * share. A file that was too new for a stamp, or that moved to another disk, is recognized by its path and
+   * content.
    * @param found - the files that were at that path before the download
    */
   async #inheritFromMovedCopies({ root }: LocalCopy, found: ResharedDownload['files']): Promise<void> {
@@ -241,7 +254,10 @@ export class Reshares {
     return commonAudience(served, policy.audienceOf(policy.subjectOf(copy)))
   }
 
-  /** Applies the rules of a local copy's directory to that directory's new path or origin too. @throws NodeError `disk` */
+  /**
+   * Applies the rules of a local copy's directory to that directory's new path or origin too.
+   * @throws NodeError `disk`
+   */
   async copyRules({ copy, from, to }: { copy: LocalCopy; from: string; to: string }): Promise<void> {
     const { resharePolicy: policy, destinations } = this.#ports
     const before = copy.share
@@ -301,7 +317,10 @@ export class Reshares {
     return share !== undefined && this.#list.get(share.id) === undefined
   }
 
-  /** Returns the reshare that covers a download. A file belongs to a folder's reshare only if that folder includes its path. */
+  /**
+   * Returns the reshare that covers a download. A file belongs to a folder's reshare only if that folder
+   * includes its path.
+   */
   #reshareAt({ real, kind }: RootMetadata, { share }: LocalCopy): Reshare | undefined {
     const fits = (each: Reshare): boolean => {
       if (each.isTree) return each.saved.id === share?.id
@@ -310,7 +329,10 @@ export class Reshares {
     return this.#resharesContaining(real).find(fits)
   }
 
-  /** Returns the reshare of the saved folder whose part has been updated, so that the part does not become a share of its own. */
+  /**
+   * Returns the reshare of the saved folder whose part has been updated, so that the part does not become a
+   * share of its own.
+   */
   #reshareOfAncestor(ancestor: string | undefined, real: string): Reshare | undefined {
     const id = ancestor && this.#ports.downloadedFiles.localCopy(ancestor)?.share?.id
     return this.#resharesContaining(real).find(({ saved }) => saved.id === id)

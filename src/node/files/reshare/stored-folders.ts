@@ -24,7 +24,10 @@ export function storedFolders(copy: string, downloadedFiles: DownloadedFileIndex
   })
 }
 
-/** Returns the ancestor folders of edited files, root first. A subfolder's size is the total size of its blocks. */
+/**
+ * Returns the ancestor folders of edited files, root first. A subfolder's size is the total size of its
+ * blocks.
+ */
 export function editedFolders(copy: string, downloadedFiles: DownloadedFileIndex): AnnouncedFolder[] {
   const sources = downloadedFiles
     .rowsWithState(copy, ['edited'])
@@ -41,8 +44,8 @@ export function editedFolders(copy: string, downloadedFiles: DownloadedFileIndex
 }
 
 /**
- * Returns the downloaded folders in a reshared directory under their authors' cids. A folder that also contains other downloads
- * is omitted, and has only the cid computed from its files.
+ * Returns the downloaded folders in a reshared directory under their authors' cids. A folder that also
+ * contains other downloads is omitted, and has only the cid computed from its files.
  */
 export function downloadedFolders(
   copies: readonly LocalCopy[],

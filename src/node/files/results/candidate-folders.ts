@@ -28,11 +28,16 @@ export interface HitFolder {
   path: string
   /** Whether the folder's name matches the query, alone or together with its ancestors' names. */
   isMatch: boolean
-  /** The hits sorted by result row number. `depth` is 0 for the folder's own entry, and 1 for a file directly in it. */
+  /**
+   * The hits sorted by result row number. `depth` is 0 for the folder's own entry, and 1 for a file directly
+   * in it.
+   */
   hits: Array<LocatedHit & { depth: number }>
 }
 
-/** A folder whose `path` identifies exactly one share. Its totals are unknown if the provider did not respond. */
+/**
+ * A folder whose `path` identifies exactly one share. Its totals are unknown if the provider did not respond.
+ */
 export interface RemoteFolder extends HitFolder, KnownFolder {
   /** The id of its share, if the provider has responded. */
   share?: string | undefined
@@ -82,11 +87,11 @@ export function isOnThisPage({ hit }: Pick<LocatedHit, 'hit'>): boolean {
 }
 
 /**
- * Returns the folders that may become results: folders that match or contain several matches, and other folders that have the
- * same hits.
+ * Returns the folders that may become results: folders that match or contain several matches, and other
+ * folders that have the same hits.
  *
- * @param homeOf - returns the folder that a hit in `folder` is attributed to. That folder can also match through its ancestors'
- *   names.
+ * @param homeOf - returns the folder that a hit in `folder` is attributed to. That folder can also match
+ *   through its ancestors' names.
  */
 export function candidateFolders(
   located: readonly LocatedHit[],

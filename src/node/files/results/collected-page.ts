@@ -58,7 +58,10 @@ export class CollectedPage {
     )
   }
 
-  /** Reports whether folders may be missing, because a limit was reached or only a third party has named a provider. */
+  /**
+   * Reports whether folders may be missing, because a limit was reached or only a third party has named a
+   * provider.
+   */
   cutHolders(): Pick<SearchDoneEvent, 'areHoldersCut'> {
     const lacksPaths = this.hits.some(({ providers }) =>
       providers.some(({ path, how, denied }) => path === undefined && how !== 'own' && !denied)

@@ -1,6 +1,7 @@
 /**
- * Gathers the facts about the folders in a search result. Only a folder's provider knows its cid and whether it is a download, so
- * a cached catalog is used only for a provider that does not answer, and to avoid listing files.
+ * Gathers the facts about the folders in a search result. Only a folder's provider knows its cid and whether
+ * it is a download, so a cached catalog is used only for a provider that does not answer, and to avoid
+ * listing files.
  */
 import { setImmediate as yieldToOthers } from 'node:timers/promises'
 import { abortable } from '../../../base/abort.ts'
@@ -295,8 +296,8 @@ class PageInspection {
   }
 
   /**
-   * Returns the names that are used by several shares in a provider's cached catalog. Undefined if the provider has too many
-   * shares to check.
+   * Returns the names that are used by several shares in a provider's cached catalog. Undefined if the
+   * provider has too many shares to check.
    */
   #duplicateNamesOf(provider: PeerKey): Set<string> | undefined {
     const { matches, cursor } = this.#ports.cache.search(

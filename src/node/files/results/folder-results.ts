@@ -14,8 +14,8 @@ import {
 import { deservesResultRow, holdersOf, type RemoteFolder } from './candidate-folders.ts'
 
 /**
- * Returns the results ordered by their best hits, each folder before its subfolders. Downloads follow the originals of their name.
- * A hit appears in the `rows` of at most one result.
+ * Returns the results ordered by their best hits, each folder before its subfolders. Downloads follow the
+ * originals of their name. A hit appears in the `rows` of at most one result.
  */
 export function folderResults(
   folders: readonly RemoteFolder[]

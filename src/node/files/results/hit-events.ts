@@ -1,5 +1,6 @@
 /**
- * The results of a search for pipes and scripts: each hit has its own row number, and folders are numbered after the hits.
+ * The results of a search for pipes and scripts: each hit has its own row number, and folders are numbered
+ * after the hits.
  */
 import { baseNameOf } from '../../../base/hit-folders.ts'
 import type { ParsedQuery } from '../../../catalog/index.ts'
@@ -34,7 +35,10 @@ export async function* withNumberedHits(
   }
 }
 
-/** Like `withNumberedHits`, but adds `folders` to the last event, and first updates the hits that show a copy's holder. */
+/**
+ * Like `withNumberedHits`, but adds `folders` to the last event, and first updates the hits that show a
+ * copy's holder.
+ */
 export async function* withFolders(
   events: AsyncIterable<SearchEvent>,
   page: CollectedPage,
@@ -74,7 +78,10 @@ async function* endWithFolders(
   yield { ...done, folders: numberedFolders(folders, done, page, searches), ...page.cutHolders() }
 }
 
-/** A row has the origin of its first confirmed provider. Returns an update if that one has a copy, and another the original. */
+/**
+ * A row has the origin of its first confirmed provider. Returns an update if that one has a copy, and another
+ * the original.
+ */
 function withOwnerFirst(hit: Hit, copies: InspectedPage['copies']): HitEvent | undefined {
   const isCopyAt = (provider: Provider): boolean | undefined =>
     copies.get(locationKeyOf({ hit, provider, path: provider.path ?? hit.path }))
@@ -95,7 +102,8 @@ function numberedFolders(
 ): FolderResult[] {
   const last = page.hits.at(-1)?.row ?? 0
 
-  // Grouped results number only the folders that they show, so that a mistyped row number cannot download an entire share.
+  // Grouped results number only the folders that they show, so that a mistyped row number cannot download an
+  // entire share.
   const numbered: NumberedRow[] = page.request.group ? [] : hitFolderRows(page.hits)
   const byTarget = new Map(numbered.map(({ cid, row }) => [cid, row]))
   const results = folderResults(folders).flatMap(result => {

@@ -1,5 +1,6 @@
 /**
- * Decides which facts a search still needs to group its folders: whose files to list, and which peers to dial. Pure.
+ * Decides which facts a search still needs to group its folders: whose files to list, and which peers to
+ * dial. Pure.
  */
 import { baseNameOf, isAudio } from '../../../base/hit-folders.ts'
 import type { PeerKey } from '../../../base/ports.ts'
@@ -21,7 +22,8 @@ interface Version {
 }
 
 /**
- * Returns the folders whose files could change a row, smallest first. Those with the same cid and totals are in one array.
+ * Returns the folders whose files could change a row, smallest first. Those with the same cid and totals are
+ * in one array.
  *
  * @param isLocal - whether this node has a cid
  */
@@ -57,8 +59,8 @@ export function foldersToList(
 }
 
 /**
- * Returns the peers that have not said whether their folder is a download, although another peer has a folder of that name. A
- * folder with the totals and hits of a confirmed original is not worth a dial.
+ * Returns the peers that have not said whether their folder is a download, although another peer has a folder
+ * of that name. A folder with the totals and hits of a confirmed original is not worth a dial.
  */
 export function peersInDoubt(folders: readonly RemoteFolder[]): Set<PeerKey> {
   const outlineOf = (folder: RemoteFolder): string =>
@@ -99,7 +101,9 @@ function mayBeLocal(folder: RemoteFolder, isLocal: (cid: string) => boolean): bo
   return known.length > 0 && known.every(({ hit }) => isLocal(hit.cid))
 }
 
-/** Returns the sets of versions that have a key in common. The originals of a single peer need no comparison. */
+/**
+ * Returns the sets of versions that have a key in common. The originals of a single peer need no comparison.
+ */
 function relatedBy(versions: readonly Version[], keysOf: (folder: RemoteFolder) => string[]): Version[][] {
   return [...indexBy(versions, ({ folders }) => folders.flatMap(keysOf)).values()].filter(related => {
     const folders = related.length > 1 ? related.flatMap(version => version.folders) : []

@@ -1,5 +1,6 @@
 /**
- * The results of a search for people: provisional rows while peers are awaited, and the final rows at the end of the page.
+ * The results of a search for people: provisional rows while peers are awaited, and the final rows at the end
+ * of the page.
  */
 
 import type { Clock, PeerKey } from '../../../base/ports.ts'
@@ -36,7 +37,9 @@ export interface RowEventsPorts {
   clock: Clock
 }
 
-/** The last row that a search has given to names, and to results inside documents. Their pages may alternate. */
+/**
+ * The last row that a search has given to names, and to results inside documents. Their pages may alternate.
+ */
 type LastRows = Record<'names' | 'inside', number>
 
 export class RowEvents {
@@ -80,7 +83,8 @@ export class RowEvents {
         return yield event
       }
       if (event !== undefined) {
-        // An empty `rows` array signals to the client that the hits' numbers are not the row numbers for `get`.
+        // An empty `rows` array signals to the client that the hits' numbers are not the row numbers for
+        // `get`.
         yield latest === undefined ? { ...event, rows: [] } : event
         latest = event
       } else if (latest !== undefined && !isTooLong(page)) {

@@ -17,7 +17,8 @@ export interface Heading {
 }
 
 /**
- * Nests results under headings, innermost first. A result that several headings contain is listed under one of them.
+ * Nests results under headings, innermost first. A result that several headings contain is listed under one
+ * of them.
  *
  * @param isFiltered - whether the query selects only some of a matching folder's files
  */
@@ -82,8 +83,8 @@ function headingsAbove(headings: readonly Heading[]): (target: string) => Headin
 }
 
 /**
- * Combines collections that have a result in common, such as one artist at several peers. They need not be equal: the first of
- * each set is shown, and the results that it lacks are listed beside it.
+ * Combines collections that have a result in common, such as one artist at several peers. They need not be
+ * equal: the first of each set is shown, and the results that it lacks are listed beside it.
  *
  * @param related - for each result, the headings above its holders
  */

@@ -78,7 +78,8 @@ export function numberRows(
       isRepeated: known === undefined ? undefined : true
     })
 
-    // All rows under a heading match through the heading's name, so rows with a reachable provider are listed first.
+    // All rows under a heading match through the heading's name, so rows with a reachable provider are listed
+    // first.
     const ranked = below.toSorted((a, b) => Number(isReachable(b)) - Number(isReachable(a)) || byRank(a, b))
     for (const each of inDisplayOrder(ranked)) add(each, row)
   }
@@ -87,7 +88,10 @@ export function numberRows(
   return { rows, numbering: { last, folders } }
 }
 
-/** Whether an earlier page has shown one of these folders as a heading, so that its remaining files need rows of their own. */
+/**
+ * Whether an earlier page has shown one of these folders as a heading, so that its remaining files need rows
+ * of their own.
+ */
 export function wasHeading(
   folders: ReadonlyArray<Pick<FolderHolder, 'peerId' | 'path'>>,
   earlier: RowNumbering
@@ -133,7 +137,10 @@ function inDisplayOrder(ranked: readonly Branch[]): Branch[] {
   return withNamesakesTogether(withSiblingsByName(ranked))
 }
 
-/** Lets equally good matches in one parent folder exchange their positions, so that `Week 2` precedes `Week 10`. */
+/**
+ * Lets equally good matches in one parent folder exchange their positions, so that `Week 2` precedes
+ * `Week 10`.
+ */
 function withSiblingsByName(branches: readonly Branch[]): Branch[] {
   const pathOf = (branch: Branch): string => targetOf(ownerOf(branch) ?? { peerId: '', path: '' })
   const paths = new Set(branches.map(pathOf))
@@ -152,7 +159,10 @@ function withSiblingsByName(branches: readonly Branch[]): Branch[] {
   return described.flatMap(({ key }) => siblings.get(key)?.pop()?.branch ?? [])
 }
 
-/** Moves rows of one name together, originals first. A download follows the row that has an original of its name or files. */
+/**
+ * Moves rows of one name together, originals first. A download follows the row that has an original of its
+ * name or files.
+ */
 function withNamesakesTogether(branches: readonly Branch[]): Branch[] {
   const nameOf = ({ result }: Branch): string =>
     result.kind === 'file' ? result.name : `${folderNameOf(result)}/`

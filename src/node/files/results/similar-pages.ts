@@ -1,6 +1,6 @@
 /**
- * Marks the results of a search for similar words, and holds back the rows that exceed its first page. The search itself counts
- * a folder as one result, however many of its files get a row.
+ * Marks the results of a search for similar words, and holds back the rows that exceed its first page. The
+ * search itself counts a folder as one result, however many of its files get a row.
  */
 import { setMostRecent } from '../../../base/set-most-recent.ts'
 import type { FileResult, ResultRow, SearchDoneEvent } from '../../../search/index.ts'

@@ -1,5 +1,6 @@
 /**
- * Tracks the user's own files in a directory that a follow has adopted, so that the author's changes never remove them.
+ * Tracks the user's own files in a directory that a follow has adopted, so that the author's changes never
+ * remove them.
  */
 import { join } from 'node:path'
 import { containsRealPath, pathInside, realPathsOverlap } from '../../paths.ts'
@@ -65,8 +66,8 @@ async function hasOtherFiles(
 }
 
 /**
- * Keeps each adopted file that the author has deleted. A rename may arrive as an addition and a later deletion, so if the content
- * stays under another name, that file becomes the adopted one instead.
+ * Keeps each adopted file that the author has deleted. A rename may arrive as an addition and a later
+ * deletion, so if the content stays under another name, that file becomes the adopted one instead.
  */
 export async function keepAdoptedFiles(
   copy: LocalCopy,

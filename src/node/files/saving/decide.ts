@@ -1,6 +1,6 @@
 /**
- * Decides what an update does with one path. The author's version is authoritative, but only files that a download wrote and that
- * are still unedited are replaced or removed. Pure.
+ * Decides what an update does with one path. The author's version is authoritative, but only files that a
+ * download wrote and that are still unedited are replaced or removed. Pure.
  */
 
 import type { DeletionSeries } from '../downloaded-files/downloaded-file-index.ts'
@@ -10,7 +10,9 @@ const SERIES_GAP_MS = 10 * 60_000
 /** An update that removes more than half of a folder with more files than this needs confirmation. */
 const GUARDED_FILES = 20
 
-/** The content found at a path. `ours` is an unedited file of this local copy, and `foreign` anything else. */
+/**
+ * The content found at a path. `ours` is an unedited file of this local copy, and `foreign` anything else.
+ */
 export interface PathContent {
   whose: 'nothing' | 'ours' | 'foreign'
   cid?: string | undefined
@@ -30,16 +32,16 @@ export interface PathState {
 
 export interface UpdatePolicy {
   /**
-   * How to treat an existing file with the wanted content: `adopt` it into the local copy, leave it as the user's (`found`), or
-   * `fetch` the content anyway.
+   * How to treat an existing file with the wanted content: `adopt` it into the local copy, leave it as the
+   * user's (`found`), or `fetch` the content anyway.
    */
   equalFiles: 'adopt' | 'found' | 'fetch'
   keepsDeleted: boolean
 }
 
 /**
- * The action for one path. `conflict`: the local file stays, and the author's version is saved beside it. `forget`: only the
- * index row is deleted.
+ * The action for one path. `conflict`: the local file stays, and the author's version is saved beside it.
+ * `forget`: only the index row is deleted.
  */
 export type PathAction =
   | 'keep'
@@ -69,7 +71,8 @@ export function decidePathAction(state: PathState, { equalFiles, keepsDeleted }:
   if (isProtected) return 'skipped'
   if (disk.whose === 'nothing') return 'add'
   if (disk.whose === 'ours') return 'replace'
-  // With `fetch`, the content is fetched anyway, because skipping it would reveal to the author that the user has it.
+  // With `fetch`, the content is fetched anyway, because skipping it would reveal to the author that the user
+  // has it.
   if (isEqual && equalFiles !== 'fetch') return equalFiles
   return written === wanted ? 'edited' : 'conflict'
 }
@@ -94,8 +97,8 @@ export function removesMostFiles({ recorded, present, removed }: FileCounts): bo
 }
 
 /**
- * Returns the deletion series (a follow's recent deletions, counted together) after an update. It measures the net loss, so files
- * that are added and removed again do not accumulate.
+ * Returns the deletion series (a follow's recent deletions, counted together) after an update. It measures
+ * the net loss, so files that are added and removed again do not accumulate.
  */
 export function accumulateDeletions(
   earlier: DeletionSeries | undefined,

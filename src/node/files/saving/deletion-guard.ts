@@ -1,6 +1,6 @@
 /**
- * Finds the steps of an update that need confirmation: a large deletion, steps that would overflow the trash, and steps that
- * depend on either.
+ * Finds the steps of an update that need confirmation: a large deletion, steps that would overflow the trash,
+ * and steps that depend on either.
  */
 import { formatBytes } from '../../../base/format-bytes.ts'
 import { NodeError } from '../../api/errors.ts'
@@ -48,7 +48,8 @@ export function unconfirmedVersionError({ root }: LocalCopy, files: number): Nod
 }
 
 /**
- * Defers the steps that need the user's confirmation by setting their action to `held`, and records the deletion series.
+ * Defers the steps that need the user's confirmation by setting their action to `held`, and records the
+ * deletion series.
  * @returns the confirmation request, if any
  */
 export async function holdUnconfirmedSteps(
@@ -113,7 +114,10 @@ function lostFiles(
   return [...removed].flatMap(([cid, steps]) => (remains(cid) ? [] : steps))
 }
 
-/** Returns the additions whose path collides with a file whose deletion is on hold, or with one of that file's parent folders. */
+/**
+ * Returns the additions whose path collides with a file whose deletion is on hold, or with one of that file's
+ * parent folders.
+ */
 function blockedBy({ wanted, removals }: PlannedUpdate): PlanStep[] {
   const files = new Set(
     removals.flatMap(({ row, action }) => (action === 'held' ? pathKey(savedPathOf(row)) : []))

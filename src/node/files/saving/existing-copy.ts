@@ -1,5 +1,6 @@
 /**
- * Finds a file that is already at its destination, so that repeating a download does not add another numbered copy.
+ * Finds a file that is already at its destination, so that repeating a download does not add another numbered
+ * copy.
  */
 import { basename, dirname, join } from 'node:path'
 import { BLOCK_BYTES } from '../../../wire/limits.ts'
@@ -12,8 +13,8 @@ const NUMBER = / \((\d+)\)(?!.* \(\d+\))/
 type Ports = Pick<SavingPorts, 'files' | 'onError'>
 
 /**
- * Finds `name (2)`, `name (3)`, …, even if the numbering has gaps. Each directory is listed only once, so an instance is valid
- * for one plan.
+ * Finds `name (2)`, `name (3)`, …, even if the numbering has gaps. Each directory is listed only once, so an
+ * instance is valid for one plan.
  */
 export class NumberedFiles {
   readonly #ports: Ports

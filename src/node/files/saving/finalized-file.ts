@@ -3,7 +3,9 @@ import type { ServedFile } from '../../../swarm/index.ts'
 import type { FolderFile } from '../share/share-ports.ts'
 import type { PartFiles } from './ports.ts'
 
-/** Serves a file from its final path. Each block is verified again, because the file may have been modified. */
+/**
+ * Serves a file from its final path. Each block is verified again, because the file may have been modified.
+ */
 export function serveFinalizedFile(
   name: string,
   { placed, manifest }: Pick<FolderFile, 'placed' | 'manifest'>,

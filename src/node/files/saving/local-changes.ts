@@ -199,7 +199,10 @@ export async function* entriesIn(
     }
 }
 
-/** @returns a function that converts a path to its spelling on disk, if the two differ only in Unicode normalisation */
+/**
+ * @returns a function that converts a path to its spelling on disk, if the two differ only in Unicode
+ * normalisation
+ */
 export async function createPathNormalizer(
   root: string,
   ports: Pick<FileCheckPorts, 'files' | 'onError'>

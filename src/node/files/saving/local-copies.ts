@@ -13,7 +13,8 @@ import { LocalCopyUpdater, type LocalCopyUpdaterPorts } from './local-copy-updat
 import type { DownloadToSave, SavingPorts } from './ports.ts'
 
 /**
- * Returns the local copy for a download. An update continues the local copy named in its record; any other download gets its own.
+ * Returns the local copy for a download. An update continues the local copy named in its record; any other
+ * download gets its own.
  */
 export function openCopy(
   record: DownloadToSave,

@@ -1,9 +1,10 @@
 /**
- * Applies one run of a download to the disk and the index: plans it, moves local files, finalizes fetched files, removes old files
- * and records the result.
+ * Applies one run of a download to the disk and the index: plans it, moves local files, finalizes fetched
+ * files, removes old files and records the result.
  *
- * The plan is recorded before any file changes, and a file's cid before the file gets its final name. After a crash, the rows
- * that are still `pending` show the remaining work, and which files this download may have written.
+ * The plan is recorded before any file changes, and a file's cid before the file gets its final name. After a
+ * crash, the rows that are still `pending` show the remaining work, and which files this download may have
+ * written.
  */
 
 import { basename, dirname, join, posix, relative, sep } from 'node:path'
@@ -80,7 +81,10 @@ export interface LocalCopyUpdaterPorts
   reshares?: Pick<SavingPorts['reshares'], 'beforeRenames'>
 }
 
-/** The changes in a new folder version. `rows` lists the files and folders to process, with `wanted` taken from that version. */
+/**
+ * The changes in a new folder version. `rows` lists the files and folders to process, with `wanted` taken
+ * from that version.
+ */
 export interface VersionChanges extends Pick<IndexChange, 'copy' | 'nodes' | 'cleared'> {
   rows: DownloadedFileRow[]
 }
@@ -110,7 +114,10 @@ export class LocalCopyUpdater {
   readonly #foldersToSync = new Set<string>()
   #deleted: StepOutcome[] = []
   #folders: DownloadedFileRow[] = []
-  /** Whether this run, or an interrupted one, replaces files that the download had saved before the remote folder changed. */
+  /**
+   * Whether this run, or an interrupted one, replaces files that the download had saved before the remote
+   * folder changed.
+   */
   #replacesOwn = false
 
   constructor(record: DownloadToSave, copy: LocalCopy, ports: LocalCopyUpdaterPorts, signal: AbortSignal) {
@@ -231,7 +238,10 @@ export class LocalCopyUpdater {
     )
   }
 
-  /** Whether an empty folder must not be created, e.g. because a file whose deletion is on hold has the same name. */
+  /**
+   * Whether an empty folder must not be created, e.g. because a file whose deletion is on hold has the same
+   * name.
+   */
   isProtected(folder: string): Promise<boolean> {
     return this.#planner.isProtected(this.confirmation ? `${folder}/.` : folder)
   }
@@ -289,8 +299,8 @@ export class LocalCopyUpdater {
   }
 
   /**
-   * Whether a file that a download (not an update) found at its destination has since been deleted, so that the download must be
-   * planned again.
+   * Whether a file that a download (not an update) found at its destination has since been deleted, so that
+   * the download must be planned again.
    */
   async hasLostFiles(): Promise<boolean> {
     const found = this.#record.update
@@ -303,7 +313,10 @@ export class LocalCopyUpdater {
     return isLost
   }
 
-  /** Verifies the saved files, and removes the files that the new version no longer has. @throws NodeError `incomplete` or `disk` */
+  /**
+   * Verifies the saved files, and removes the files that the new version no longer has.
+   * @throws NodeError `incomplete` or `disk`
+   */
   async finish(): Promise<void> {
     const { files, clock, onError } = this.#ports
     const changed: string[] = []
@@ -333,17 +346,20 @@ export class LocalCopyUpdater {
       await files.trash.prune(this.copy.root, clock.now(), this.#startedAt).catch(onError)
   }
 
-  /** Writes the outcome of every step to the index, and resolves once it is durable. @throws NodeError `disk` */
+  /**
+   * Writes the outcome of every step to the index, and resolves once it is durable. @throws NodeError `disk`
+   */
   async saveToIndex(): Promise<void> {
-    // A failed run has no report, so its retry has to list the orphans (locally changed files that the author has deleted).
+    // A failed run has no report, so its retry has to list the orphans (locally changed files that the author
+    // has deleted).
     const keepsOrphans = this.copy.follow !== undefined || this.failures().length > 0
     const isDropped = ({ action }: PlanStep): boolean =>
       action === 'forget' || action === 'remove' || (action === 'orphan' && !keepsOrphans)
     const steps = [...this.#wanted.values(), ...this.#deleted.filter(step => !isDropped(step))]
     const [kept, deleted] = [
       this.#folders.filter(({ wanted }) => wanted),
-      // Removed folders stay pending while any step awaits confirmation, because they may contain files whose deletion is on
-      // hold.
+      // Removed folders stay pending while any step awaits confirmation, because they may contain files whose
+      // deletion is on hold.
       this.#folders.filter(({ wanted }) => !wanted && !this.confirmation)
     ]
     for (const row of kept)
@@ -417,8 +433,8 @@ export class LocalCopyUpdater {
   }
 
   /**
-   * Records that a file was saved under another name than planned. An update writes the name to the index immediately, or the
-   * file would count as the user's after an interruption.
+   * Records that a file was saved under another name than planned. An update writes the name to the index
+   * immediately, or the file would count as the user's after an interruption.
    */
   #onSavedBeside(row: DownloadedFileRow, path: string): void {
     row.savedAs = this.#relative(path)
@@ -442,8 +458,8 @@ export class LocalCopyUpdater {
   }
 
   /**
-   * Defers the steps that need the user's confirmation. @throws NeedsConfirmationError, except for a follow, which applies the
-   * other steps
+   * Defers the steps that need the user's confirmation.
+   * @throws NeedsConfirmationError, except for a follow, which applies the other steps
    */
   async #deferUnconfirmedSteps(wanted: readonly PlanStep[]): Promise<void> {
     const { copy } = this
@@ -465,8 +481,8 @@ export class LocalCopyUpdater {
   }
 
   /**
-   * Removes files that block the new version: a file that becomes a folder, the files of a folder that becomes a file, and a name
-   * that changes only in case.
+   * Removes files that block the new version: a file that becomes a folder, the files of a folder that
+   * becomes a file, and a name that changes only in case.
    */
   async #removeBlocking(
     wanted: readonly PlanStep[],
@@ -474,7 +490,8 @@ export class LocalCopyUpdater {
   ): Promise<boolean> {
     if (this.#deleted.length === 0 && this.#folders.every(row => row.wanted)) return false
     const taken = new Set(wanted.map(({ row }) => pathKey(row.path)))
-    // Parent folders are also derived from the file paths, because a retry has index rows only for the files that failed.
+    // Parent folders are also derived from the file paths, because a retry has index rows only for the files
+    // that failed.
     const needed = [
       ...wanted.flatMap(({ row }) => foldersAbove(row.path)),
       ...this.#folders.flatMap(({ path, wanted }) => (wanted ? path : []))
@@ -496,8 +513,8 @@ export class LocalCopyUpdater {
   }
 
   /**
-   * Restores the origin of a file written by an interrupted run, which did not record it. The file would otherwise count as local
-   * when it is moved or replaced.
+   * Restores the origin of a file written by an interrupted run, which did not record it. The file would
+   * otherwise count as local when it is moved or replaced.
    */
   async #recoverOrigin({ row, action, found }: PlanStep): Promise<void> {
     const cid = cidOf(found)
@@ -589,8 +606,8 @@ export class LocalCopyUpdater {
   }
 
   /**
-   * Restores files that were edited after being trashed, as conflicts. A program that had a file open keeps saving to the trashed
-   * file.
+   * Restores files that were edited after being trashed, as conflicts. A program that had a file open keeps
+   * saving to the trashed file.
    */
   async #restoreEdited(steps: readonly StepOutcome[]): Promise<void> {
     const { files } = this.#ports
@@ -660,8 +677,8 @@ export class LocalCopyUpdater {
   }
 
   /**
-   * Deletes the downloaded file of a conflict when the local file has the same content. If the mtimes match too, the local file
-   * is treated as an earlier download that is missing from the index.
+   * Deletes the downloaded file of a conflict when the local file has the same content. If the mtimes match
+   * too, the local file is treated as an earlier download that is missing from the index.
    */
   async #dropDuplicate(step: StepOutcome, file: FolderFile, fetched: TargetStats): Promise<void> {
     const { row } = step
@@ -711,7 +728,10 @@ export class LocalCopyUpdater {
     return { ...expectedContentOf(found), trashed }
   }
 
-  /** Marks the parent folders of `path` for syncing, so that its name and the names of new parent folders become durable. */
+  /**
+   * Marks the parent folders of `path` for syncing, so that its name and the names of new parent folders
+   * become durable.
+   */
   #markForSync(path: string): void {
     if (!this.copy.isFolder) return
     for (

@@ -9,8 +9,8 @@ import type { WrittenContent } from '../downloaded-files/downloaded-file-index.t
 import type { ExpectedFileState, PartFiles, TargetStats } from './ports.ts'
 
 /**
- * A file modified this recently could be written again without its mtime changing, in ms. `coarse` applies to mtimes in whole
- * seconds (FAT), `fine` to all others.
+ * A file modified this recently could be written again without its mtime changing, in ms. `coarse` applies to
+ * mtimes in whole seconds (FAT), `fine` to all others.
  */
 const RACY_MS = { coarse: 2_000, fine: 20 }
 /** A copy to another disk may round a file's date by this much. */
@@ -39,8 +39,8 @@ export interface ExpectedContent {
 }
 
 /**
- * Inspects a path. A file is hashed only if its stamp does not prove it unchanged, and it has an expected size or `hashesAnySize`
- * is set.
+ * Inspects a path. A file is hashed only if its stamp does not prove it unchanged, and it has an expected
+ * size or `hashesAnySize` is set.
  * @throws NodeError `disk`, or the reason of `signal`
  */
 export async function inspectPath(

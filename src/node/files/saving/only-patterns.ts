@@ -1,16 +1,18 @@
 /**
  * Glob patterns that select which files of a folder to download.
  *
- * `*` and `?` match within a name, and `**` matches across folders. A pattern without a slash matches names at any depth. A
- * matching folder is selected with all its contents. Matching is case-insensitive, because cameras write `.JPG`.
+ * `*` and `?` match within a name, and `**` matches across folders. A pattern without a slash matches names
+ * at any depth. A matching folder is selected with all its contents. Matching is case-insensitive, because
+ * cameras write `.JPG`.
  */
 
 import { posix } from 'node:path'
 import { withoutShareIdSuffix } from '../../../wire/list-message.ts'
 
 /**
- * Returns a filter for paths inside the folder. Without patterns, every path matches. `shown` is the provider's spelling of the
- * path, which searches display; it differs from `path` if that was sanitised to be safe on every disk.
+ * Returns a filter for paths inside the folder. Without patterns, every path matches. `shown` is the
+ * provider's spelling of the path, which searches display; it differs from `path` if that was sanitised to be
+ * safe on every disk.
  */
 export function pathFilterFor(
   patterns: readonly string[] | undefined
@@ -33,8 +35,8 @@ export function pathFilterFor(
 }
 
 /**
- * Makes patterns relative to the folder, because `browse` prints paths that start with the share's name. A pattern that matches
- * nothing is treated as such a path, and is replaced by its part inside the folder.
+ * Makes patterns relative to the folder, because `browse` prints paths that start with the share's name. A
+ * pattern that matches nothing is treated as such a path, and is replaced by its part inside the folder.
  *
  * @param name - the name of the folder
  * @param matches - whether a pattern matches anything in the folder

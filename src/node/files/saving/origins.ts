@@ -1,6 +1,6 @@
 /**
- * Decides which local content a download may reuse. A manifest can list the hash of any block, so reuse reveals to the download's
- * sources what this node has. Pure.
+ * Decides which local content a download may reuse. A manifest can list the hash of any block, so reuse
+ * reveals to the download's sources what this node has. Pure.
  */
 import type { PeerKey } from '../../../base/ports.ts'
 import type { FileOrigin } from '../downloaded-files/downloaded-file-index.ts'

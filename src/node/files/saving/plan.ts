@@ -1,7 +1,7 @@
 /**
- * The first stage of a download: compares the listed changes with the index and the disk, and decides on a step for each path.
- * Planning changes nothing, except that it ends conflicts that the user has resolved, and renumbers conflict copies and retained
- * files that block a new path.
+ * The first stage of a download: compares the listed changes with the index and the disk, and decides on a
+ * step for each path. Planning changes nothing, except that it ends conflicts that the user has resolved, and
+ * renumbers conflict copies and retained files that block a new path.
  */
 
 import { basename, dirname, join, posix } from 'node:path'
@@ -43,7 +43,9 @@ const PROTECTED_NAMES = new Set(['.git', '.p2pignore', '.p2pignore.txt', TRASH_F
 
 export interface PlanStep {
   row: DownloadedFileRow
-  /** The planned action. `failed` means that `error` is set; `held` means that the step needs confirmation. */
+  /**
+   * The planned action. `failed` means that `error` is set; `held` means that the step needs confirmation.
+   */
   action: PathAction | 'failed' | 'held'
   /** The current content of the destination of the author's file. */
   found: InspectedPath
@@ -76,7 +78,10 @@ export class UpdatePlanner {
   readonly #numbered: NumberedFiles
   /** The followed folders inside the root, which keep their files. */
   readonly #innerFollows: string[]
-  /** Whether the root is a member's subfolder of an inbox, and a deletion therefore withdraws a file or is part of a rename. */
+  /**
+   * Whether the root is a member's subfolder of an inbox, and a deletion therefore withdraws a file or is
+   * part of a rename.
+   */
   readonly #tracksWithdrawals: boolean
   readonly #keepsDeleted: boolean
 
@@ -99,8 +104,8 @@ export class UpdatePlanner {
   }
 
   /**
-   * Decides the action of each step, and may be called again after the disk has changed. An unreadable path fails only its own
-   * step.
+   * Decides the action of each step, and may be called again after the disk has changed. An unreadable path
+   * fails only its own step.
    */
   async decideActions(steps: readonly PlanStep[]): Promise<void> {
     this.#blocked.clear()
@@ -176,8 +181,9 @@ export class UpdatePlanner {
   }
 
   /**
-   * Renumbers a retained file that the author has deleted, when the author adds a folder with its name. The file then belongs to
-   * the user, unless the author may have lost it in a restore, or has withdrawn it from an inbox.
+   * Renumbers a retained file that the author has deleted, when the author adds a folder with its name. The
+   * file then belongs to the user, unless the author may have lost it in a restore, or has withdrawn it from
+   * an inbox.
    */
   async renumberRetainedFiles(rows: readonly DownloadedFileRow[]): Promise<void> {
     const { files, downloadedFiles, onError } = this.#ports
@@ -209,8 +215,8 @@ export class UpdatePlanner {
   }
 
   /**
-   * Moves each file that would be replaced to a numbered name, if it is the user's original, or if the author may have lost its
-   * content by restoring a backup.
+   * Moves each file that would be replaced to a numbered name, if it is the user's original, or if the author
+   * may have lost its content by restoring a backup.
    */
   async preserveReplacedFiles(steps: readonly PlanStep[]): Promise<void> {
     const { files, downloadedFiles } = this.#ports
@@ -237,8 +243,8 @@ export class UpdatePlanner {
         () => Object.assign(step, { action: 'add', found: undefined }),
         error => {
           downloadedFiles.write(id, { dropped: [path] })
-          // The whole update fails. Failing only this file would overwrite the RESTORED note in its index row, so a retry would
-          // replace a file that is being preserved because the author lost it.
+          // The whole update fails. Failing only this file would overwrite the RESTORED note in its index
+          // row, so a retry would replace a file that is being preserved because the author lost it.
           if (isLostByAuthor(row)) throw error
           Object.assign(step, { action: 'failed', error })
         }
@@ -288,8 +294,8 @@ export class UpdatePlanner {
   }
 
   /**
-   * Returns the action for a download that is not an update. It recognises existing files, and replaces only files that it saved
-   * from an earlier version.
+   * Returns the action for a download that is not an update. It recognises existing files, and replaces only
+   * files that it saved from an earlier version.
    */
   async #downloadAction(step: PlanStep): Promise<PathAction> {
     const { files, earlier, clock } = this.#ports
@@ -322,7 +328,10 @@ export class UpdatePlanner {
     return written ? 'adopt' : 'found'
   }
 
-  /** Finds the unedited file that this download saved before the remote folder changed, and assigns it to the step. */
+  /**
+   * Finds the unedited file that this download saved before the remote folder changed, and assigns it to the
+   * step.
+   */
   async #findOutdated(step: PlanStep, paths: readonly string[]): Promise<boolean> {
     const { row } = step
     const own = [row.placing, row.isUsers ? null : row.written?.cid].filter(cid => cid != null)
@@ -401,14 +410,15 @@ export class UpdatePlanner {
       row.savedAs = this.#relative(row, now)
       if (now !== path) return
     }
-    // `placing` is the cid intended for the conflict copy. Without such a copy, it must not be attributed to the user's file.
+    // `placing` is the cid intended for the conflict copy. Without such a copy, it must not be attributed to
+    // the user's file.
     if (!hasCopy) row.placing = null
     row.savedAs = null
   }
 
   /**
-   * Records a file's content before it is moved. `placing` identifies a file only at the row's saved path, which would be wrong
-   * after a move and a crash.
+   * Records a file's content before it is moved. `placing` identifies a file only at the row's saved path,
+   * which would be wrong after a move and a crash.
    */
   #recordWritten({ source }: DownloadedFileRow, { content }: InspectedFile): void {
     const { downloadedFiles } = this.#ports
@@ -450,8 +460,8 @@ export class UpdatePlanner {
 }
 
 /**
- * Creates the index row for a file that is retained because its author lost it in a restore. The origin is preserved, so that the
- * file is reshared again once its author has recovered it.
+ * Creates the index row for a file that is retained because its author lost it in a restore. The origin is
+ * preserved, so that the file is reshared again once its author has recovered it.
  */
 function rescuedRow(
   path: string,

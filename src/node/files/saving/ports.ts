@@ -33,7 +33,10 @@ export interface SavingPorts {
   onError(error: unknown): void
 }
 
-/** The marks of the paths that an update must not remove, because their owner still has them; or `all` if those are unknown. */
+/**
+ * The marks of the paths that an update must not remove, because their owner still has them; or `all` if
+ * those are unknown.
+ */
 export type UnavailableMarks = string[] | 'all'
 
 export interface UpdateOptions {
@@ -61,7 +64,10 @@ export interface DownloadToSave extends Readonly<StoredOrigin> {
   sources: DownloadSource[]
 }
 
-/** A file's final path. `placed` is false if an existing file was kept, in which case the downloaded file is discarded. */
+/**
+ * A file's final path. `placed` is false if an existing file was kept, in which case the downloaded file is
+ * discarded.
+ */
 export interface FinalizeResult {
   path: string
   placed: boolean
@@ -69,7 +75,9 @@ export interface FinalizeResult {
   stamp?: string | undefined
 }
 
-/** The state of a file when it was examined. The file is replaced, moved or removed only if it still matches. */
+/**
+ * The state of a file when it was examined. The file is replaced, moved or removed only if it still matches.
+ */
 export interface ExpectedFileState extends Pick<TargetStats, 'stamp' | 'size'> {
   /** The concatenated digests of the file's blocks. */
   digests?: Uint8Array | undefined
@@ -81,8 +89,8 @@ export interface ReplacedFile extends ExpectedFileState {
 }
 
 /**
- * How to handle an existing file. An update replaces only the file in `replaces`; if any other file has the name, the new file is
- * saved under another name.
+ * How to handle an existing file. An update replaces only the file in `replaces`; if any other file has the
+ * name, the new file is saved under another name.
  */
 export type OverwritePolicy = OnExists | { replaces: ReplacedFile | undefined }
 
@@ -95,13 +103,19 @@ export interface MoveOptions {
 export interface PartFile {
   /** Whether the disk fills a gap in the file with zeros, so that a later block is written twice. */
   readonly hasCostlyGaps?: boolean
-  /** Writes a block if its sha2-256 equals `digest`, and returns whether it does. Takes ownership of the buffer of `bytes`. */
+  /**
+   * Writes a block if its sha2-256 equals `digest`, and returns whether it does. Takes ownership of the
+   * buffer of `bytes`.
+   */
   write(block: number, bytes: Uint8Array<ArrayBuffer>, digest: Uint8Array): Promise<boolean>
   /** Extends the file to `size` bytes, and makes `blocks` read as zeros. Must not run during a write. */
   zeroFill(blocks: readonly number[], size: number, signal: AbortSignal): Promise<void>
   /** Makes the part file inaccessible to the machine's other users. */
   makePrivate(): Promise<void>
-  /** Reads the bytes at a block's offset. Returns fewer bytes, or none, if the file ends before the block does. */
+  /**
+   * Reads the bytes at a block's offset. Returns fewer bytes, or none, if the file ends before the block
+   * does.
+   */
   read(block: number): Promise<Uint8Array>
   /**
    * Flushes, closes and gives the file its final name, which `syncFolder` makes durable.
@@ -139,8 +153,8 @@ export interface TargetStats {
   kind: 'file' | 'folder' | 'other'
   attributes?: FileAttributes
   /**
-   * Combines the inode, size, mtime and ctime, so any write changes it. An inode number or ctime that is not stable across mounts
-   * is recorded as 0.
+   * Combines the inode, size, mtime and ctime, so any write changes it. An inode number or ctime that is not
+   * stable across mounts is recorded as 0.
    */
   stamp: string
 }
@@ -193,13 +207,18 @@ export interface PartFiles {
     size?: number
     key?: Uint8Array | undefined
   }): Promise<PartFile>
-  /** Returns the disk space that a download's part file already occupies. It can exceed the received bytes. */
+  /**
+   * Returns the disk space that a download's part file already occupies. It can exceed the received bytes.
+   */
   allocatedBytes(part: { id: string; target: string }): Promise<number>
-  /** Starts the write thread ahead of the first small files, because starting it takes as long as finalizing a hundred of them. */
+  /**
+   * Starts the write thread ahead of the first small files, because starting it takes as long as finalizing a
+   * hundred of them.
+   */
   prepareForSmallFiles(): void
   /**
-   * Writes complete small files to their final paths in one batch, which is much cheaper than separate calls. The caller makes
-   * their names durable later, with `syncFolder`.
+   * Writes complete small files to their final paths in one batch, which is much cheaper than separate calls.
+   * The caller makes their names durable later, with `syncFolder`.
    *
    * @returns for each file, its final path or an error: `disk` (including lack of space) or `conflict`
    */
@@ -230,7 +249,10 @@ export interface PartFiles {
   /** Does nothing if the folder is missing or not empty. */
   removeEmptyFolder(path: string): Promise<void>
   trash: Trash
-  /** @throws NodeError `disk` with `isAway` when the path belongs on a disk that is not mounted, or not responding */
+  /**
+   * @throws NodeError `disk` with `isAway` when the path belongs on a disk that is not mounted, or not
+   * responding
+   */
   checkMounted(path: string): Promise<void>
   /** Returns the disk that holds a path, or would hold it once created. */
   diskOf(path: string): Promise<Disk>
@@ -245,17 +267,29 @@ export interface PartFiles {
    * @returns the folder's path, and whether it was just created
    */
   openFolder(path: string, isPrivate?: boolean): Promise<{ path: string; isNew: boolean }>
-  /** Makes the names in a folder durable, as far as the system can. Rejects only if the disk is not responding. */
+  /**
+   * Makes the names in a folder durable, as far as the system can. Rejects only if the disk is not
+   * responding.
+   */
   syncFolder(path: string): Promise<void>
-  /** Hashes an existing file of `size` bytes or, with `key`, its ciphertext. Rejects with the reason of `signal` if that aborts. */
+  /**
+   * Hashes an existing file of `size` bytes or, with `key`, its ciphertext. Rejects with the reason of
+   * `signal` if that aborts.
+   */
   manifestOf(path: string, size: number, signal: AbortSignal, key?: Uint8Array): Promise<Manifest | undefined>
-  /** Reads the bytes at a block's offset in an existing file. Returns fewer bytes if the file ends first, or if `into` is shorter. */
+  /**
+   * Reads the bytes at a block's offset in an existing file. Returns fewer bytes if the file ends first, or
+   * if `into` is shorter.
+   */
   readBlock(path: string, block: number, into?: Uint8Array): Promise<Uint8Array>
 }
 
 export interface DownloadedFile extends Pick<FinalizeResult, 'path' | 'stamp'> {
   manifest: Manifest
-  /** `found`: the destination already had the same content. `skipped`: it has a different file, which was kept. */
+  /**
+   * `found`: the destination already had the same content. `skipped`: it has a different file, which was
+   * kept.
+   */
   outcome: 'written' | 'found' | 'skipped'
   updated?: UpdateReport | undefined
 }

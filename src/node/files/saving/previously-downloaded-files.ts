@@ -1,6 +1,6 @@
 /**
- * Finds the files that earlier downloads wrote at a download's destination. Only their content is reused, because any other file
- * there may be private.
+ * Finds the files that earlier downloads wrote at a download's destination. Only their content is reused,
+ * because any other file there may be private.
  */
 import { join, relative, sep } from 'node:path'
 import type { Manifest } from '../../../content/index.ts'

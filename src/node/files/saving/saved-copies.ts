@@ -1,5 +1,6 @@
 /**
- * Finds the saved folder that a path or a name on this computer stands for, and the origin from which it can be updated.
+ * Finds the saved folder that a path or a name on this computer stands for, and the origin from which it can
+ * be updated.
  */
 import { basename, dirname, join, relative, resolve } from 'node:path'
 import type { PeerKey } from '../../../base/ports.ts'
@@ -50,7 +51,10 @@ export class SavedCopies {
     this.#ports = ports
   }
 
-  /** Returns the saved folder at a path, or the part of one. @throws NodeError `bad-input`, with the command to use instead */
+  /**
+   * Returns the saved folder at a path, or the part of one.
+   * @throws NodeError `bad-input`, with the command to use instead
+   */
   async at(given: string): Promise<SavedCopy> {
     const { files, placements } = this.#ports
     const path = await this.#recordedSpellingOf(resolve(given))
@@ -113,7 +117,10 @@ export class SavedCopies {
     throw this.#choiceError(message, [copy, ...others])
   }
 
-  /** Returns the origin of the saved folders that have a cid or one of these origins. Undefined unless there is exactly one. */
+  /**
+   * Returns the origin of the saved folders that have a cid or one of these origins. Undefined unless there
+   * is exactly one.
+   */
   originWith(cid: string, origins: readonly Origin[], output: string | undefined): OwnedOrigin | undefined {
     const matches = this.#placementsIn(output).filter(
       ({ origin, kind }) =>
@@ -144,7 +151,9 @@ export class SavedCopies {
     return this.#ports.placements.all().filter(each => !each.isGone && isThere(each))
   }
 
-  /** Returns the directories that a renamed copy may be: `output`, and those in it or in the downloads folder. */
+  /**
+   * Returns the directories that a renamed copy may be: `output`, and those in it or in the downloads folder.
+   */
   async #unrecordedFoldersIn(output: string | undefined): Promise<string[]> {
     const { files, placements, downloadsFolder, onError } = this.#ports
     const parent = resolve(output ?? downloadsFolder)
@@ -211,7 +220,10 @@ export class SavedCopies {
     }
   }
 
-  /** A shell resolves the symbolic links in its working directory, whereas a placement has the path that was requested. */
+  /**
+   * A shell resolves the symbolic links in its working directory, whereas a placement has the path that was
+   * requested.
+   */
   async #recordedSpellingOf(path: string): Promise<string> {
     const { placements, destinations } = this.#ports
     if (placements.enclosing(path).length > 0) return path
@@ -249,7 +261,10 @@ export class SavedCopies {
   }
 }
 
-/** Returns the latest folder of each origin that has an owner. Someone's copy does not count beside its original. */
+/**
+ * Returns the latest folder of each origin that has an owner. Someone's copy does not count beside its
+ * original.
+ */
 function ownedAmong(folders: readonly SavedFolder[]): SavedCopy[] {
   const owned = folders.filter(({ origin, isByCid }) => origin.peer && origin.path !== undefined && !isByCid)
   const originals = owned.filter(({ isDownload }) => !isDownload)

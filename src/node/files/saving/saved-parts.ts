@@ -1,6 +1,6 @@
 /**
- * Finds the files that any download or follow has saved for one origin at one local path. A saved file belongs to its origin, and
- * not to the request that fetched it. Rules: docs/reference/saving.md.
+ * Finds the files that any download or follow has saved for one origin at one local path. A saved file
+ * belongs to its origin, and not to the request that fetched it. Rules: docs/reference/saving.md.
  */
 import { basename, dirname, join, posix, relative } from 'node:path'
 import { containsRealPath, pathInside } from '../../paths.ts'
@@ -34,11 +34,15 @@ export interface SavedTarget {
   labels?: Record<string, string> | undefined
   /** Accepts a local copy as a version of the target, although its origin does not prove that. */
   isSame?(copy: LocalCopy): boolean
-  /** `copied`: a moved directory may still exist at its old path. `declared`: a move needs no evidence either. */
+  /**
+   * `copied`: a moved directory may still exist at its old path. `declared`: a move needs no evidence either.
+   */
   moves?: 'copied' | 'declared' | undefined
 }
 
-/** A local copy that has files of the target. They were saved in the directory `from`, and are now in `to`. */
+/**
+ * A local copy that has files of the target. They were saved in the directory `from`, and are now in `to`.
+ */
 export interface SavedPart extends Move {
   copy: LocalCopy
   origin: Origin
@@ -50,7 +54,10 @@ export interface SavedPart extends Move {
   isDeclared?: boolean
 }
 
-/** Returns the same, enclosing, nested and moved local copies, oldest first. Those of running follows are left out. */
+/**
+ * Returns the same, enclosing, nested and moved local copies, oldest first. Those of running follows are left
+ * out.
+ */
 export async function findSavedParts(target: SavedTarget, ports: SavedPartPorts): Promise<SavedPart[]> {
   const { downloadedFiles, destinations } = ports
   const parts: SavedPart[] = []

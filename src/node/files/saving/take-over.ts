@@ -1,6 +1,6 @@
 /**
- * Gives an update or a follow the files that other downloads have saved for its origin, so that it does not mistake them for the
- * user's. The other local copies keep each file until the update changes it.
+ * Gives an update or a follow the files that other downloads have saved for its origin, so that it does not
+ * mistake them for the user's. The other local copies keep each file until the update changes it.
  */
 
 import { dirname, join, posix } from 'node:path'
@@ -31,13 +31,18 @@ export interface TakeOver {
   copy: LocalCopy
   target: SavedTarget
   parts: readonly SavedPart[]
-  /** The files are of a former origin. They leave their local copies, and stay on disk if the new origin lacks them. */
+  /**
+   * The files are of a former origin. They leave their local copies, and stay on disk if the new origin lacks
+   * them.
+   */
   isNewOrigin?: boolean
 }
 
 interface OfferedRow {
   row: DownloadedFileRow
-  /** The row counts only for a file with its bytes. Any other file may be an older version instead of an edit. */
+  /**
+   * The row counts only for a file with its bytes. Any other file may be an older version instead of an edit.
+   */
   needsMatch: boolean
 }
 
@@ -71,7 +76,8 @@ export async function takeOverFiles(
     if (!rows.has(folder.source) && downloadedFiles.row(copy.id, folder.source) === undefined)
       rows.set(folder.source, folder)
 
-  // Without `hasFinished`, the next run compares every file, instead of only those that the owner has changed.
+  // Without `hasFinished`, the next run compares every file, instead of only those that the owner has
+  // changed.
   const change = { copy: { hasFinished: false }, rows: rows.values(), isDurable: leaving.length > 0 }
   if (rows.size > 0) await writeInSlices(downloadedFiles, copy.id, change, signal)
 
@@ -83,8 +89,8 @@ export async function takeOverFiles(
 }
 
 /**
- * Merges the rows that other local copies have for one remote file with the copy's own row. The disk decides which of them is
- * current. Further unedited versions under numbered names become spare versions.
+ * Merges the rows that other local copies have for one remote file with the copy's own row. The disk decides
+ * which of them is current. Further unedited versions under numbered names become spare versions.
  *
  * @returns the rows to write
  */
@@ -130,7 +136,10 @@ async function mergedRows(
   return [{ ...main, ...taken, note: isKept ? main.note : null }, ...spares]
 }
 
-/** A file that was copied to another disk has a new stamp. A stamp with another date marks a file that the user has put there. */
+/**
+ * A file that was copied to another disk has a new stamp. A stamp with another date marks a file that the
+ * user has put there.
+ */
 function withStamp(row: DownloadedFileRow, { stats, content }: InspectedFile): DownloadedFileRow {
   return content === undefined || hasOtherDate(stats, row.written) ? row : { ...row, written: content }
 }
@@ -139,7 +148,10 @@ function isDownloaded({ written, isUsers }: DownloadedFileRow): boolean {
   return written !== null && !isUsers
 }
 
-/** Returns rows for a file's parent folders, so that an update keeps their names, and removes those that the owner has deleted. */
+/**
+ * Returns rows for a file's parent folders, so that an update keeps their names, and removes those that the
+ * owner has deleted.
+ */
 function folderRowsAbove({ source, path }: DownloadedFileRow): DownloadedFileRow[] {
   const [sources, paths] = [foldersAbove(source), foldersAbove(path)]
   return sources.length === paths.length
@@ -158,7 +170,10 @@ async function isGone(path: string, { files, onError }: SavedPartPorts): Promise
   }
 }
 
-/** Withdraws the files that an update is about to change from the other local copies of their origin, which would report them as edited. */
+/**
+ * Withdraws the files that an update is about to change from the other local copies of their origin, which
+ * would report them as edited.
+ */
 export function releaseFiles(
   copy: LocalCopy,
   rows: readonly DownloadedFileRow[],

@@ -4,8 +4,8 @@
 import type { Removals } from '../downloaded-files/downloaded-file-index.ts'
 
 /**
- * The name of the trash folder. It is created inside an updated folder, or beside an updated file, so that it is on the same
- * disk.
+ * The name of the trash folder. It is created inside an updated folder, or beside an updated file, so that it
+ * is on the same disk.
  */
 export const TRASH_FOLDER = '.p2pnode-trash'
 export const MAX_TRASH_BYTES = 10 * 1024 ** 3
@@ -27,7 +27,10 @@ export function recentRemovals(removals: Removals | undefined, now: number): Rem
   return removals !== undefined && now - removals.at <= KEEP_MS ? removals : undefined
 }
 
-/** Adds the files that an update has removed. They accumulate, because one deletion by the author may arrive as many versions. */
+/**
+ * Adds the files that an update has removed. They accumulate, because one deletion by the author may arrive
+ * as many versions.
+ */
 export function withRemovals(
   earlier: Removals | undefined,
   removed: readonly string[],
@@ -44,7 +47,9 @@ export function withRemovals(
   }
 }
 
-/** Returns the files to delete. Files trashed by the update that started at `currentAt` are always retained. */
+/**
+ * Returns the files to delete. Files trashed by the update that started at `currentAt` are always retained.
+ */
 export function expiredFiles<File extends TrashedFile>(
   files: readonly File[],
   now: number,

@@ -1,6 +1,6 @@
 /**
- * Tells a withdrawal from a rename in an inbox, which keeps the files that a member deletes. A member's rename may arrive in two
- * folder versions, in either order, and must leave no file under the old name.
+ * Tells a withdrawal from a rename in an inbox, which keeps the files that a member deletes. A member's
+ * rename may arrive in two folder versions, in either order, and must leave no file under the old name.
  */
 import { join } from 'node:path'
 import {
@@ -16,14 +16,17 @@ import type { PlannedPath } from './adopted-files.ts'
 import type { FileCheckPorts } from './local-changes.ts'
 import { cidOf, inspectPath, isIntact } from './on-disk.ts'
 
-/** Whether the author deleted the file on purpose, and the local copy has kept it. The user may have edited it since. */
+/**
+ * Whether the author deleted the file on purpose, and the local copy has kept it. The user may have edited it
+ * since.
+ */
 export function isWithdrawn(row: DownloadedFileRow): boolean {
   return row.state === 'kept' && row.written !== null && !isLostByAuthor(row)
 }
 
 /**
- * Returns the withdrawn files whose content arrives under another name, so that the update can move them there, and the deleted
- * folders that this may leave empty.
+ * Returns the withdrawn files whose content arrives under another name, so that the update can move them
+ * there, and the deleted folders that this may leave empty.
  *
  * @param rows - the rows of the update
  */
@@ -55,7 +58,9 @@ export async function findReturningFiles(
   return [...returning, ...folders.map(path => newRow(`${path}/`, path)).filter(isDeleted)]
 }
 
-/** Removes each deleted file, instead of keeping it, if its content has already arrived under another name. */
+/**
+ * Removes each deleted file, instead of keeping it, if its content has already arrived under another name.
+ */
 export async function removeRenamedFiles(
   copy: LocalCopy,
   steps: readonly PlannedPath[],

@@ -34,21 +34,33 @@ export interface ActiveShare {
   onDownloadFinished(download: FinishedDownload): Promise<void>
   /** Reports a change at these paths inside the share, or anywhere in it if `inside` is omitted. */
   onFilesChanged(inside?: readonly string[]): void
-  /** Reports that a block of the file at `inside` does not match its digest, although the file appears unchanged. */
+  /**
+   * Reports that a block of the file at `inside` does not match its digest, although the file appears
+   * unchanged.
+   */
   onDigestMismatch(inside: string): void
   /** Rebuilds the share's file rows after the index has lost them. */
   rebuildRows(): void
   /** Checks the root, and rescans the whole share if the last full check is older than `rescanMs`. */
   check(rescanMs: number): Promise<void>
-  /** Resolves when all known changes are handled. @param includeBusyFiles - also wait for files that are being written continuously */
+  /**
+   * Resolves when all known changes are handled.
+   * @param includeBusyFiles - also wait for files that are being written continuously
+   */
   whenIdle(includeBusyFiles?: boolean): Promise<void>
   /** Whether a path inside the share is excluded because it was received privately. */
   isWithheld?(inside: string): boolean
   /** Resolves when the share serves only what the reshare rules allow. Only reshares implement it. */
   onRulesChanged?(): Promise<void>
-  /** Returns the unavailable paths of a folder inside the share. Only shares that can be followed implement it. */
+  /**
+   * Returns the unavailable paths of a folder inside the share. Only shares that can be followed implement
+   * it.
+   */
   unavailablePathsIn?(path: string): string[]
-  /** Returns a function that counts the files of a folder that cannot be offered now. It is valid until the share changes. */
+  /**
+   * Returns a function that counts the files of a folder that cannot be offered now. It is valid until the
+   * share changes.
+   */
   waitingFileCounter?(): (folder: string) => number
   /** Stops the share's work. Its index rows are retained for the node's next start. */
   close(): Promise<void>

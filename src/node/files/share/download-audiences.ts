@@ -1,5 +1,6 @@
 /**
- * Turns `share`, `unshare` and audience changes into reshare rules, and applies those rules to the listed reshares.
+ * Turns `share`, `unshare` and audience changes into reshare rules, and applies those rules to the listed
+ * reshares.
  */
 import { basename } from 'node:path'
 import { containsRealPath } from '../../paths.ts'
@@ -57,11 +58,13 @@ export class DownloadAudiences {
       ({ kind, isTree, path }) => kind === 'download' && !isTree && !paths.has(path)
     )
 
-    // The audience of a directory of downloads ends with its reshare, so that later downloads are not affected.
+    // The audience of a directory of downloads ends with its reshare, so that later downloads are not
+    // affected.
     const trees = new Set(removed.filter(({ isTree }) => isTree).map(({ path }) => path))
     for (const path of trees) policy.rules.delete({ path })
 
-    // A parent folder that downloads have recreated is not a download itself, but later ones are saved into it.
+    // A parent folder that downloads have recreated is not a download itself, but later ones are saved into
+    // it.
     const isParentFolder =
       shared.length > 0 &&
       isWholePath &&
@@ -125,7 +128,10 @@ export class DownloadAudiences {
     }
   }
 
-  /** Narrows or removes the reshares that the rules restrict entirely, and withdraws the restricted files of the others. */
+  /**
+   * Narrows or removes the reshares that the rules restrict entirely, and withdraws the restricted files of
+   * the others.
+   */
   async #apply(): Promise<void> {
     for (const share of this.#list.all('download')) {
       const to = allowedAudience(share.saved, this.#ports)
@@ -167,7 +173,10 @@ export class DownloadAudiences {
   }
 }
 
-/** Returns the audience that the rules leave to a reshare. It is unchanged if any of its downloads may still be served. */
+/**
+ * Returns the audience that the rules leave to a reshare. It is unchanged if any of its downloads may still
+ * be served.
+ */
 export function allowedAudience(
   reshare: SavedShare,
   { downloadedFiles, resharePolicy: policy }: Ports

@@ -1,19 +1,25 @@
 /**
- * Tracks the paths that one share has published. A path that no longer has an entry is either marked as unavailable, so that
- * followers keep their local copy, or forgotten as deleted.
+ * Tracks the paths that one share has published. A path that no longer has an entry is either marked as
+ * unavailable, so that followers keep their local copy, or forgotten as deleted.
  */
 import { setImmediate as yieldToOthers } from 'node:timers/promises'
 import type { WaitingFile } from '../../api/api.ts'
 import type { FileRow } from '../../network/library/ports.ts'
 import type { PublishedPathStore } from './share-ports.ts'
 
-/** The number of changes that are batched into one transaction, unless a new folder version is published first. */
+/**
+ * The number of changes that are batched into one transaction, unless a new folder version is published
+ * first.
+ */
 const MAX_UNSAVED = 5_000
 const COMPARE_BATCH_SIZE = 1_000
 
 export type UnavailableReason = WaitingFile['why'] | 'lacking'
 
-/** The placeholder cid of a path whose content is unknown, e.g. because the path was recovered from the hash cache. */
+/**
+ * The placeholder cid of a path whose content is unknown, e.g. because the path was recovered from the hash
+ * cache.
+ */
 export const UNKNOWN_CONTENT = ''
 
 /** The index rows of the share's files that are not withheld from peers. */
@@ -52,8 +58,8 @@ export class PublishedPaths {
   }
 
   /**
-   * False until `compareWithRows` has found the previously published paths that have no index row. `classifyAbsentPaths` must not
-   * be called until then.
+   * False until `compareWithRows` has found the previously published paths that have no index row.
+   * `classifyAbsentPaths` must not be called until then.
    */
   get isComparedWithRows(): boolean {
     return this.#isCompared
@@ -80,7 +86,10 @@ export class PublishedPaths {
     this.#isCompared = false
   }
 
-  /** Compares the stored paths with the share's index rows. They differ after a crash, and if the index was rebuilt. */
+  /**
+   * Compares the stored paths with the share's index rows. They differ after a crash, and if the index was
+   * rebuilt.
+   */
   async compareWithRows(rows: ServedRows, signal: AbortSignal): Promise<void> {
     this.#isCompared = true
     try {
@@ -130,8 +139,8 @@ export class PublishedPaths {
   }
 
   /**
-   * Forgets the cid of a file that has turned out to be a secret, so that its earlier publication cannot justify publishing it
-   * again.
+   * Forgets the cid of a file that has turned out to be a secret, so that its earlier publication cannot
+   * justify publishing it again.
    */
   forgetCidAt(path: string): void {
     if (!this.#lastCidAt(path)) return
@@ -147,8 +156,8 @@ export class PublishedPaths {
   }
 
   /**
-   * Classifies each absent path as unavailable or deleted. Call it before each folder version, and only when the share is fully
-   * scanned. Its cost is proportional to the number of changes and unavailable-path marks.
+   * Classifies each absent path as unavailable or deleted. Call it before each folder version, and only when
+   * the share is fully scanned. Its cost is proportional to the number of changes and unavailable-path marks.
    *
    * @param reasonAt - returns the reason why this exact path is unavailable, if it is
    */
@@ -219,7 +228,10 @@ export class PublishedPaths {
     return [...foldersAbove(path), path].some(each => this.#marks.get(each)?.paths.has(path))
   }
 
-  /** Removes a path from the unclassified absent paths and from the paths marked as unavailable. @returns its last cid */
+  /**
+   * Removes a path from the unclassified absent paths and from the paths marked as unavailable.
+   * @returns its last cid
+   */
   #removeAbsent(path: string): string | undefined {
     const absent = this.#absent.get(path)
     if (this.#absent.delete(path) || this.#marks.size === 0) return absent

@@ -1,5 +1,6 @@
 /**
- * The in-memory state of one share's files: the files that have no index row yet, and the errors of other files.
+ * The in-memory state of one share's files: the files that have no index row yet, and the errors of other
+ * files.
  */
 
 import { problemOf } from '../../../base/reasons.ts'
@@ -14,7 +15,10 @@ import { announcedName } from './share-name.ts'
 import type { FileMetadata, SavedShare, ScanItemError } from './share-ports.ts'
 import { WITHHOLDING_REASONS } from './share-summary.ts'
 
-/** The maximum number of errors that a share lists. Withheld files and other errors are each guaranteed half of the list. */
+/**
+ * The maximum number of errors that a share lists. Withheld files and other errors are each guaranteed half
+ * of the list.
+ */
 const MAX_ERRORS = 100
 
 /** A file that a scan has found, tracked until its index row is written. */
@@ -57,7 +61,10 @@ type Lateness = Extract<UnavailableReason, 'busy' | 'hashing'>
 
 export class ShareFiles {
   readonly section: SectionKey
-  /** Symlinks whose target is not shared. They are not errors, but their paths are not published as deleted either. */
+  /**
+   * Symlinks whose target is not shared. They are not errors, but their paths are not published as deleted
+   * either.
+   */
   readonly deadLinks = new Set<string>()
   /** The totals of the files that are queued for hashing and are not tracked by path meanwhile. */
   backlog = { files: 0, bytes: 0 }
@@ -133,12 +140,18 @@ export class ShareFiles {
     return this.#isTruncated
   }
 
-  /** Whether any file is withheld until the user runs `shares --confirm`, because the data folder was restored or copied. */
+  /**
+   * Whether any file is withheld until the user runs `shares --confirm`, because the data folder was restored
+   * or copied.
+   */
   get awaitsConfirmation(): boolean {
     return this.withheldRowsAt('').some(({ withheld }) => withheld === 'restored')
   }
 
-  /** Excludes a file because the share is full. The error names the file's folder, because there may be millions of such files. */
+  /**
+   * Excludes a file because the share is full. The error names the file's folder, because there may be
+   * millions of such files.
+   */
   excludeOverLimit(path: string, maxFiles: number): void {
     const folder = foldersAbove(path).at(-1)
     const subject = folder === undefined ? 'it is' : 'files in this folder are'
@@ -148,7 +161,10 @@ export class ShareFiles {
     this.addError({ path: folder ?? path, message, isUnreadable: true })
   }
 
-  /** Defers a pending file, so that the next folder version does not wait for it. @returns whether its state has changed */
+  /**
+   * Defers a pending file, so that the next folder version does not wait for it.
+   * @returns whether its state has changed
+   */
   defer(known: ScannedFile, reason: Lateness): boolean {
     if (!this.isCurrent(known) || hashStageOf(known) !== 'unhashed' || this.#late.get(known.path) === reason)
       return false
@@ -165,8 +181,9 @@ export class ShareFiles {
   }
 
   /**
-   * Returns the symlinks whose targets are at or below `paths`, because they change with their targets. A symlink whose name
-   * differs between NFC and NFD is left to the next full scan, because only the file system knows which form it has.
+   * Returns the symlinks whose targets are at or below `paths`, because they change with their targets. A
+   * symlink whose name differs between NFC and NFD is left to the next full scan, because only the file
+   * system knows which form it has.
    */
   linksTo(paths: ReadonlySet<string>): string[] {
     return [...(this.#index?.links(this.section.id) ?? []), ...this.#known.values()]
@@ -239,7 +256,10 @@ export class ShareFiles {
     for (const folder of foldersAbove(error.path)) this.#errorFolders.add(folder)
   }
 
-  /** Yields the index rows of the files at and below a path that are withheld because they are, or may be, private. */
+  /**
+   * Yields the index rows of the files at and below a path that are withheld because they are, or may be,
+   * private.
+   */
   *withheldRowsAt(path: string): Generator<FileRow, undefined> {
     const scope = new Set([path.normalize('NFC')])
     for (const row of this.#index?.withheldRows(this.section.id) ?? [])
@@ -251,8 +271,8 @@ export class ShareFiles {
   }
 
   /**
-   * Returns the reason why this exact path exists, or may exist, without an entry. For the empty path, a reason means that a
-   * whole scan has failed.
+   * Returns the reason why this exact path exists, or may exist, without an entry. For the empty path, a
+   * reason means that a whole scan has failed.
    */
   unavailableReason(path: string): UnavailableReason | undefined {
     const errors = this.#errors.get(path) ?? []
@@ -280,7 +300,9 @@ export class ShareFiles {
     }
   }
 
-  /** @param ledgerGap - if given, overrides the reason that is stored in the index row of each withheld file */
+  /**
+   * @param ledgerGap - if given, overrides the reason that is stored in the index row of each withheld file
+   */
   view(state: Share['state'], ledgerGap?: PrivacyLedgerGap): Share {
     const { id, path, name, to } = this.#saved
     const isMissing = state === 'paused' && this.#errors.has('')

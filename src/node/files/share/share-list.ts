@@ -41,11 +41,14 @@ export class ShareList {
   readonly #saved = new Map<string, SavedShare>()
   /** The shares that are currently served, by id. */
   readonly #active = new Map<string, { share: ActiveShare; open: Open; collection: Disposable }>()
-  /** Removed shares. A scan may still report changes to them, and saving those changes would restore the shares. */
+  /**
+   * Removed shares. A scan may still report changes to them, and saving those changes would restore the
+   * shares.
+   */
   readonly #removed = new WeakSet<SavedShare>()
   /**
-   * The additional audience that applies while a share's audience is being replaced. Only peers in both the old and the new
-   * audience have access.
+   * The additional audience that applies while a share's audience is being replaced. Only peers in both the
+   * old and the new audience have access.
    */
   readonly #otherAudiences = new WeakMap<SavedShare, Audience>()
   readonly #holdOptions = new WeakMap<SavedShare, LocalContentOptions>()
@@ -75,8 +78,8 @@ export class ShareList {
   }
 
   /**
-   * Activates the saved shares of a kind, except shares of another network, and revoked shares that reappeared when an old share
-   * list was restored.
+   * Activates the saved shares of a kind, except shares of another network, and revoked shares that
+   * reappeared when an old share list was restored.
    */
   activate(kind: Kind, open: Open): void {
     for (const saved of this.inactiveShares(kind))
@@ -133,7 +136,10 @@ export class ShareList {
     return kind === undefined ? this.#saved.has(id) : this.#saved.get(id)?.kind === kind
   }
 
-  /** Rechecks a file that may have changed without a watcher event, e.g. because it was written through another hard link. */
+  /**
+   * Rechecks a file that may have changed without a watcher event, e.g. because it was written through
+   * another hard link.
+   */
   recheck(absolute: string, cause?: 'content'): void {
     for (const share of this.all().filter(({ real }) => isInside(real, absolute))) {
       const inside = pathInside(share.real, absolute)
@@ -171,7 +177,10 @@ export class ShareList {
     }
   }
 
-  /** Adds a share, which is listed immediately, before it is saved. @throws NodeError `disk`, leaving the list unchanged */
+  /**
+   * Adds a share, which is listed immediately, before it is saved.
+   * @throws NodeError `disk`, leaving the list unchanged
+   */
   async add<Opened extends ActiveShare>(
     { real, kind }: RootMetadata,
     settings: Omit<SavedShare, 'id' | 'path' | 'name'> & { id?: string },
@@ -198,7 +207,10 @@ export class ShareList {
     for (const saved of shares) await this.#drop(saved)
   }
 
-  /** Removes a reshare. Unlike after `unshare`, its downloads are reshared when they are next updated. @throws NodeError `disk` */
+  /**
+   * Removes a reshare. Unlike after `unshare`, its downloads are reshared when they are next updated.
+   * @throws NodeError `disk`
+   */
   async retire(saved: SavedShare): Promise<void> {
     const { downloadedFiles } = this.#ports
     for (const { id } of downloadedFiles.copies({ share: saved.id }))
@@ -213,7 +225,10 @@ export class ShareList {
     for (const share of this.all('download')) this.#ports.emit({ type: 'share:updated', share: share.view() })
   }
 
-  /** Records that an audience is revoked, so that an old copy of the share list or a damaged journal cannot restore it. */
+  /**
+   * Records that an audience is revoked, so that an old copy of the share list or a damaged journal cannot
+   * restore it.
+   */
   async revoke(...grants: AudienceGrant[]): Promise<void> {
     for (const grant of grants) await this.#ports.store.setRevoked(grant, true).catch(this.#onError)
     await this.compact()
@@ -364,8 +379,8 @@ export class ShareList {
   }
 
   /**
-   * Prunes unused hashes. The hashes of a share that is missing, inactive or being scanned are retained, because it will need
-   * them.
+   * Prunes unused hashes. The hashes of a share that is missing, inactive or being scanned are retained,
+   * because it will need them.
    */
   async #pruneHashes(): Promise<void> {
     const { index, localContent, clock } = this.#ports

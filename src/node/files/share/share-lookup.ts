@@ -1,6 +1,6 @@
 /**
- * Finds shares and their entries by local path. A path is matched by its real path. If it no longer exists, it is matched against
- * the path that the user gave when sharing.
+ * Finds shares and their entries by local path. A path is matched by its real path. If it no longer exists,
+ * it is matched against the path that the user gave when sharing.
  */
 import { isAbsolute, join, resolve } from 'node:path'
 import type { Entry } from '../../../wire/entry.ts'
@@ -27,8 +27,8 @@ export async function shareAt(
 ): Promise<ActiveShare | undefined> {
   if (!isAbsolute(path)) return undefined
   const real = await realPath(path, scanner)
-  // The given path matches even if it now resolves elsewhere, because a user who unshares a symlink means the share made through
-  // it.
+  // The given path matches even if it now resolves elsewhere, because a user who unshares a symlink means the
+  // share made through it.
   for (const candidate of [...(real === undefined ? [] : [real]), ...resolveByGivenRoots(path, shares)]) {
     const share = shares.find(({ real }) => real === candidate)
     if (share !== undefined) return share
@@ -36,7 +36,10 @@ export async function shareAt(
   return undefined
 }
 
-/** Returns the error for a `target` that is not a share. The message names the share that contains it, if there is one. */
+/**
+ * Returns the error for a `target` that is not a share. The message names the share that contains it, if
+ * there is one.
+ */
 export async function notAShareError(
   target: string,
   shares: readonly ActiveShare[],
@@ -103,8 +106,8 @@ export function withheldMessage(path: string, { saved }: ActiveShare): string {
 }
 
 /**
- * Returns the shares that contain a path, each with the relative path inside it. A reshare with `isTree` matches only the paths
- * that it serves.
+ * Returns the shares that contain a path, each with the relative path inside it. A reshare with `isTree`
+ * matches only the paths that it serves.
  */
 export async function sharesContaining(
   path: string,

@@ -1,5 +1,6 @@
 /**
- * Share names: the name that peers see instead of a path, and the unique name that distinguishes shares on this node.
+ * Share names: the name that peers see instead of a path, and the unique name that distinguishes shares on
+ * this node.
  */
 import { basename } from 'node:path'
 import type { SavedShare } from './share-ports.ts'
@@ -9,7 +10,10 @@ const DEFAULT_NAME = 'files'
 
 type NamedShare = Pick<SavedShare, 'path' | 'given' | 'hasGivenName'>
 
-/** Returns the name that peers see: `called` or the path's base name, without the number that makes it unique on this node. */
+/**
+ * Returns the name that peers see: `called` or the path's base name, without the number that makes it unique
+ * on this node.
+ */
 export function announcedName(share: NamedShare & Pick<SavedShare, 'called'>): string {
   return share.called ?? nameOf(namingPath(share))
 }
@@ -19,7 +23,10 @@ export function namingPath({ path, given, hasGivenName }: NamedShare): string {
   return (hasGivenName && given) || path
 }
 
-/** Whether a typed path has another name than its real path. Another spelling, which some disks accept, does not count. */
+/**
+ * Whether a typed path has another name than its real path. Another spelling, which some disks accept, does
+ * not count.
+ */
 export function hasOwnName(given: string, real: string): boolean {
   return basename(given) !== '' && nameOf(given).toLowerCase() !== nameOf(real).toLowerCase()
 }

@@ -1,5 +1,6 @@
 /**
- * Checks whether a path may be shared. It must exist, be outside the data folder, and not overlap another share.
+ * Checks whether a path may be shared. It must exist, be outside the data folder, and not overlap another
+ * share.
  */
 
 import { isAbsolute } from 'node:path'

@@ -47,8 +47,8 @@ export function withheldWarnings(shares: readonly Share[]): Problem[] {
 }
 
 /**
- * Returns the problems that affect whole shares; errors of single files are reported with their share. Identical messages are
- * merged, because one disk problem often affects a thousand downloads.
+ * Returns the problems that affect whole shares; errors of single files are reported with their share.
+ * Identical messages are merged, because one disk problem often affects a thousand downloads.
  */
 export function problemsOf(shares: readonly Share[]): Problem[] {
   const problems = shares.flatMap(({ path, errors, warning, reason }) => {

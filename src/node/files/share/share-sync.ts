@@ -1,5 +1,6 @@
 /**
- * One share and its state. Files pass through a pipeline: scan -> hashing -> classification by the privacy ledger -> index rows.
+ * One share and its state. Files pass through a pipeline: scan -> hashing -> classification by the privacy
+ * ledger -> index rows.
  *
  *   scanning ──all hashed──▶ ready ──change──▶ scanning
  *       └────────root missing──┴──▶ paused ──root back──▶ scanning
@@ -41,7 +42,10 @@ import { ShareText } from './text/share-text.ts'
 const MAX_WAITING = 100
 /** If an update has changed more paths than this, rescanning the whole downloaded folder is faster. */
 const MAX_RESCANNED_PATHS = 200
-/** Increment it when the built-in rules exclude more, so that files indexed under the old rules are not served before a scan. */
+/**
+ * Increment it when the built-in rules exclude more, so that files indexed under the old rules are not served
+ * before a scan.
+ */
 const BUILT_IN_RULES_REVISION = 1
 
 export interface ShareSyncPorts extends ScanPorts, HashingPorts, EntriesPorts {
@@ -142,7 +146,8 @@ export class ShareSync implements ActiveShare {
   }
 
   /**
-   * Whether the share withholds files because the data folder was restored, or has files that are not checked for privacy yet.
+   * Whether the share withholds files because the data folder was restored, or has files that are not checked
+   * for privacy yet.
    */
   get mayAwaitConfirmation(): boolean {
     return !this.isFullyIndexed || this.#files.awaitsConfirmation
@@ -237,9 +242,12 @@ export class ShareSync implements ActiveShare {
     if (this.entries.rows.isBusy || this.#files.withheldRowsAt('').some(() => true)) this.onFilesChanged()
   }
 
-  /** Allows the share to publish the withheld files at and below a path inside it. @throws NodeError `disk` */
+  /**
+   * Allows the share to publish the withheld files at and below a path inside it. @throws NodeError `disk`
+   */
   async releaseWithheldFiles(inside: string): Promise<void> {
-    // On a disk that renumbers its inodes, an index row lacks the inode number, so the file's metadata is read again.
+    // On a disk that renumbers its inodes, an index row lacks the inode number, so the file's metadata is
+    // read again.
     const rows = [...this.#files.withheldRowsAt(inside)]
     const files: FileWithCid[] = []
     for (const { cid, file: stored } of rows) {
@@ -262,7 +270,8 @@ export class ShareSync implements ActiveShare {
   }
 
   view(): Share {
-    // The indexed files may have been classified as public or private by a privacy ledger that has since been lost.
+    // The indexed files may have been classified as public or private by a privacy ledger that has since been
+    // lost.
     const ledgerGap = this.#wasIdle ? undefined : this.#ports.ledger.gapFor(this.saved)
     const files = this.#files.view(this.#state(), ledgerGap)
     const { notes } = this.#scan
@@ -274,8 +283,8 @@ export class ShareSync implements ActiveShare {
     }
 
     if (this.saved.includeReceived) view.includeReceived = true
-    // `kept` describes the share's files that can be recovered from peers. If their number is unknown, it is shown only while
-    // they are being fetched or the shared folder is missing.
+    // `kept` describes the share's files that can be recovered from peers. If their number is unknown, it is
+    // shown only while they are being fetched or the shared folder is missing.
     if (this.#kept && (this.#kept.files !== null || this.#kept.isFetching || this.isMissing))
       view.kept = this.#kept
     if (this.#recoveryRemark !== undefined) view.remarks = [...view.remarks, this.#recoveryRemark]
@@ -297,8 +306,9 @@ export class ShareSync implements ActiveShare {
   }
 
   /**
-   * Returns a folder of the share as its followers receive it. `root` is undefined while the folder's cid could omit files that
-   * exist and are not marked as unavailable. `isUnconfirmed` is true while the share withholds files because of a restore.
+   * Returns a folder of the share as its followers receive it. `root` is undefined while the folder's cid
+   * could omit files that exist and are not marked as unavailable. `isUnconfirmed` is true while the share
+   * withholds files because of a restore.
    */
   folderAt(path: string): { root: string | undefined; unreadable: string[]; isUnconfirmed: boolean } {
     const { folder } = this.entries
@@ -345,7 +355,10 @@ export class ShareSync implements ActiveShare {
     )
   }
 
-  /** Whether every file of the share has an entry. A rescan that has found nothing new does not count as scanning. */
+  /**
+   * Whether every file of the share has an entry. A rescan that has found nothing new does not count as
+   * scanning.
+   */
   get listing(): ListingState {
     const isScanning = !this.#scan.hasRun || !this.#files.areAllPendingFilesBusy || this.isFirstScan
     if (isScanning && !this.#scan.root.isMissing) return 'scanning'
@@ -373,7 +386,10 @@ export class ShareSync implements ActiveShare {
     if (this.saved.text) void this.text.applyOption()
   }
 
-  /** Runs the periodic check of the root, and rescans the whole share if the last full scan is older than `rescanMs`. */
+  /**
+   * Runs the periodic check of the root, and rescans the whole share if the last full scan is older than
+   * `rescanMs`.
+   */
   async check(rescanMs: number): Promise<void> {
     await this.#scan.check(rescanMs)
   }
@@ -410,7 +426,9 @@ export class ShareSync implements ActiveShare {
     this.onFilesChanged()
   }
 
-  /** Publishes as deleted the files that are missing because the top folder was replaced. @returns their paths */
+  /**
+   * Publishes as deleted the files that are missing because the top folder was replaced. @returns their paths
+   */
   confirmMissingAsDeleted(): string[] {
     const paths = this.isMissing ? [] : this.#scan.missingPaths.confirmAsDeleted()
     if (paths.length > 0) this.#onChange()
@@ -425,7 +443,8 @@ export class ShareSync implements ActiveShare {
   }
 
   /**
-   * Waits for the scan, and returns the paths that `shares --confirm` would publish, including files that are being written.
+   * Waits for the scan, and returns the paths that `shares --confirm` would publish, including files that are
+   * being written.
    *
    * @returns undefined if the scan has failed, or if the root or a disk inside the share is missing
    * @throws NodeError `conflict` while files wait for paused hashing
@@ -447,7 +466,10 @@ export class ShareSync implements ActiveShare {
       : undefined
   }
 
-  /** Whether a folder is a different directory from the share's root, and contains none of the share's published paths. */
+  /**
+   * Whether a folder is a different directory from the share's root, and contains none of the share's
+   * published paths.
+   */
   async isUnrelatedTo(root: RootMetadata): Promise<boolean> {
     if (root.kind !== 'folder' || isRootOf(this.saved, root)) return false
 
@@ -510,8 +532,8 @@ export class ShareSync implements ActiveShare {
   }
 
   /**
-   * Whether no change is in progress: the folder is scanned, and the only unhashed files are those that a folder version does not
-   * wait for.
+   * Whether no change is in progress: the folder is scanned, and the only unhashed files are those that a
+   * folder version does not wait for.
    */
   #isSettled(): boolean {
     const { isRunning, root } = this.#scan
@@ -546,7 +568,8 @@ export class ShareSync implements ActiveShare {
     if (this.#scan.missingPaths.has(path) && !this.entries.hasFolder(path)) return 'lacking'
 
     const files = this.#files
-    // The path exists but cannot be shared, e.g. because it is a pipe or a symlink that points outside the share.
+    // The path exists but cannot be shared, e.g. because it is a pipe or a symlink that points outside the
+    // share.
     const isUnshareable = (files.hasError(path) || files.deadLinks.has(path)) && !this.entries.hasFolder(path)
     return files.unavailableReason(path) ?? (isUnshareable ? 'unreadable' : undefined)
   }

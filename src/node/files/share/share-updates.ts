@@ -5,7 +5,10 @@ import type { Clock } from '../../../base/ports.ts'
 import type { Share } from '../../api/api.ts'
 import { KEEP_ALIVE } from '../../timing/timers.ts'
 
-/** The minimum interval between two reports, and the delay before the first report after an idle period, in ms. */
+/**
+ * The minimum interval between two reports, and the delay before the first report after an idle period, in
+ * ms.
+ */
 const INTERVAL_MS = 100
 const FIRST_DELAY_MS = 20
 

@@ -30,7 +30,10 @@ export class SharedFolders {
     return { share, path, restricted: sync.saved.to !== 'all', ...sync.folderAt(path) }
   }
 
-  /** Finds the folder that a peer refers to by cid and name. The peer's share link may be older than the folder's content. */
+  /**
+   * Finds the folder that a peer refers to by cid and name. The peer's share link may be older than the
+   * folder's content.
+   */
   findFolder(peer: PeerKey, wanted: FolderByName): ReturnType<typeof findFolder> {
     const allowed = this.#shares().filter(sync => this.#ports.allows(sync.saved.to, peer))
     return allowed.length === 0
@@ -49,8 +52,8 @@ export class SharedFolders {
   }
 
   /**
-   * Records which folder a share link refers to, for followers that ignore the link's share id. The link still works if this
-   * fails.
+   * Records which folder a share link refers to, for followers that ignore the link's share id. The link
+   * still works if this fails.
    */
   onLinkCreated(cid: string, folder: FolderId): void {
     try {
@@ -87,8 +90,8 @@ function foldersWith(cid: string, shares: readonly ShareSync[]): FolderId[] {
 }
 
 /**
- * Finds a folder for a follower that knows no share id, because it has a link from version 0.2.0, runs that version, or found the
- * folder in a listing.
+ * Finds a folder for a follower that knows no share id, because it has a link from version 0.2.0, runs that
+ * version, or found the folder in a listing.
  *
  * @param shares - the shares that the requester may read
  * @param linked - the folders for which this node has created a link with the cid

@@ -1,5 +1,6 @@
 /**
- * Handles incoming catalog heads and announcements: applies rate limits, verifies signatures, then passes them to the catalog.
+ * Handles incoming catalog heads and announcements: applies rate limits, verifies signatures, then passes
+ * them to the catalog.
  */
 
 import { setImmediate as yieldToOthers } from 'node:timers/promises'
@@ -24,15 +25,19 @@ import { MAX_ANNOUNCEMENT_BYTES } from '../../../wire/limits.ts'
 import { headText } from './head-text.ts'
 
 /**
- * The rate limit for verifying one peer's heads. The burst covers a full table of catalog heads when the peer joins; the rate
- * covers later changes.
+ * The rate limit for verifying one peer's heads. The burst covers a full table of catalog heads when the peer
+ * joins; the rate covers later changes.
  */
 const HEAD_RATE = { burst: 20_000, perSecond: 100 }
-/** The rate limit for verifying one neighbour's announcements. 200 constantly changing nodes produce 400/s over 12 links. */
+/**
+ * The rate limit for verifying one neighbour's announcements. 200 constantly changing nodes produce 400/s
+ * over 12 links.
+ */
 const ANNOUNCEMENT_RATE = { burst: 500, perSecond: 50 }
 /**
- * The rate limit for entries examined to apply one neighbour's deltas, valid or not: half a second of CPU time, then 3 % of a
- * core. This allows 8 announcements that change 16 full catalog pages each, then one every 2 s.
+ * The rate limit for entries examined to apply one neighbour's deltas, valid or not: half a second of CPU
+ * time, then 3 % of a core. This allows 8 announcements that change 16 full catalog pages each, then one
+ * every 2 s.
  */
 const CHANGE_RATE = { burst: 32_768, perSecond: 2_048 }
 /** The maximum number of peers with a token bucket; the least recently active peer is evicted. */
@@ -49,13 +54,14 @@ export interface AnnouncementReceiverInit {
   isBlocked?: ((provider: PeerKey) => boolean) | undefined
   /**
    * Called for every verified head, before the catalog receives it.
-   * @param source - a peer that has the head's pages: its provider, or a peer that stores them in a member catalog
+   * @param source - a peer that has the head's pages: its provider, or a peer that stores them in a member
+   * catalog
    * @returns false if the cache of remote catalogs must ignore the head
    */
   onVerified?: ((signed: SignedHead, from: PeerKey, source: PeerKey | undefined) => boolean) | undefined
   /**
-   * Reports the catalog's verdict on a head that it did not refuse. `forwarded`: whether the head is forwarded on the pubsub
-   * topic.
+   * Reports the catalog's verdict on a head that it did not refuse. `forwarded`: whether the head is
+   * forwarded on the pubsub topic.
    */
   onVerdict(verdict: Exclude<HeadVerdict, { kind: 'refused' }>, forwarded: boolean): void
   /** Reports the entries that an announcement adds for an uncached provider. No signature covers them. */
@@ -69,8 +75,8 @@ export class AnnouncementReceiver {
   readonly #announcementRates = new PeerTokenBuckets(ANNOUNCEMENT_RATE, MAX_SENDERS)
   readonly #changeRates = new PeerTokenBuckets(CHANGE_RATE, MAX_SENDERS)
   /**
-   * Counts catalog heads and announcements by outcome: dropped before reaching the catalog (per reason), forwarded, or not
-   * forwarded.
+   * Counts catalog heads and announcements by outcome: dropped before reaching the catalog (per reason),
+   * forwarded, or not forwarded.
    */
   readonly counts = new Counters()
 
@@ -80,7 +86,8 @@ export class AnnouncementReceiver {
   }
 
   /**
-   * Handles the catalog heads that a peer has pushed. After a head that fails verification, the rest of the message is dropped.
+   * Handles the catalog heads that a peer has pushed. After a head that fails verification, the rest of the
+   * message is dropped.
    */
   async onHeads(from: PeerKey, heads: readonly HeadNotice[], areKept = false): Promise<void> {
     const { known, opener, clock, onVerdict, log } = this.#init
@@ -112,7 +119,10 @@ export class AnnouncementReceiver {
     }
   }
 
-  /** Handles an announcement from the pubsub topic. It is forwarded only while this node's forwarding budget allows. */
+  /**
+   * Handles an announcement from the pubsub topic. It is forwarded only while this node's forwarding budget
+   * allows.
+   */
   async onAnnouncement(bytes: Uint8Array, from: PeerKey): Promise<TopicVerdict> {
     const { opener, clock, log } = this.#init
     const drop = (reason: string, verdict: TopicVerdict): TopicVerdict => {

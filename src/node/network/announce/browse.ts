@@ -9,13 +9,18 @@ import { comparePageKeys, decodePage, pageHash, pageKey, pagesRoot } from '../..
 import { badContentError, NodeError, notFoundError, unreachableError } from '../../api/errors.ts'
 
 /**
- * The number of catalog pages per request. Small, so that the first entries arrive quickly and little is wasted if the caller
- * stops reading.
+ * The number of catalog pages per request. Small, so that the first entries arrive quickly and little is
+ * wasted if the caller stops reading.
  */
 const PAGES_PER_REQUEST = 8
-/** The maximum number of times that the catalog page list is fetched, if the peer keeps changing unread pages. */
+/**
+ * The maximum number of times that the catalog page list is fetched, if the peer keeps changing unread pages.
+ */
 const MAX_LISTS = 20
-/** The number of entries that are sorted together (about 40 MB). A longer list is yielded in separately sorted batches. */
+/**
+ * The number of entries that are sorted together (about 40 MB). A longer list is yielded in separately sorted
+ * batches.
+ */
 const SORT_BATCH_SIZE = 100_000
 
 export interface BrowseInit {
@@ -25,10 +30,11 @@ export interface BrowseInit {
 }
 
 /**
- * Yields the entries of `peer` in page order. An entry that changes during the listing is yielded in either its old or its new
- * state.
+ * Yields the entries of `peer` in page order. An entry that changes during the listing is yielded in either
+ * its old or its new state.
  *
- * @throws NodeError `unreachable` if the peer does not respond, `bad-content` if its response does not match its catalog head
+ * @throws NodeError `unreachable` if the peer does not respond, `bad-content` if its response does not match
+ * its catalog head
  */
 export async function* browse(peer: PeerKey, init: BrowseInit, signal: AbortSignal): AsyncGenerator<Entry> {
   const request = init.links.request.bind(init.links)
@@ -38,7 +44,8 @@ export async function* browse(peer: PeerKey, init: BrowseInit, signal: AbortSign
     const list = await pageListOf(peer, request, signal)
     if (list === undefined) return
     await verifyPageList(peer, list, init)
-    // Pages are ordered by their entries, so only the catalog pages after the last one read can have unread entries.
+    // Pages are ordered by their entries, so only the catalog pages after the last one read can have unread
+    // entries.
     const hashes = list.hashes.slice(list.hashes.findLastIndex(hash => read.has(hash)) + 1)
     for await (const page of pagesOf(peer, hashes, request, signal)) {
       for (const entry of entriesOf(peer, page)) {
@@ -50,7 +57,8 @@ export async function* browse(peer: PeerKey, init: BrowseInit, signal: AbortSign
       read.add(pageHash(page))
     }
     if (hashes.every(hash => read.has(hash))) return
-    // The peer retains old catalog pages for only a minute, which is not enough for a slow reader of a large list.
+    // The peer retains old catalog pages for only a minute, which is not enough for a slow reader of a large
+    // list.
     if (lists === MAX_LISTS) throw badContentError(`${peer} sent an incomplete file list: try again`)
   }
 }
@@ -117,7 +125,10 @@ async function verifyPageList(
   return opened.signed.head
 }
 
-/** Fetches a peer's page list. Returns undefined if the peer has published no catalog head because it shares nothing. */
+/**
+ * Fetches a peer's page list. Returns undefined if the peer has published no catalog head because it shares
+ * nothing.
+ */
 async function pageListOf(peer: PeerKey, request: CatalogLinks['request'], signal: AbortSignal) {
   try {
     for await (const response of request(peer, { type: 'get-page-list', provider: peer }, signal)) {
@@ -165,7 +176,10 @@ function entriesOf(peer: PeerKey, page: Uint8Array): Entry[] {
   }
 }
 
-/** Wraps a request failure as `unreachable`. If this node aborted the request, the error is returned unchanged. */
+/**
+ * Wraps a request failure as `unreachable`. If this node aborted the request, the error is returned
+ * unchanged.
+ */
 function requestFailed(peer: PeerKey, signal: AbortSignal, cause: unknown): unknown {
   if (signal.aborted) return cause
   return new NodeError(
@@ -174,7 +188,10 @@ function requestFailed(peer: PeerKey, signal: AbortSignal, cause: unknown): unkn
   )
 }
 
-/** Yields the entries at or inside `path`, or all entries if `path` is empty. @throws NodeError `not-found` if no entry matches */
+/**
+ * Yields the entries at or inside `path`, or all entries if `path` is empty.
+ * @throws NodeError `not-found` if no entry matches
+ */
 export async function* entriesBelow<E extends { path: string }>(
   path: string,
   entries: AsyncIterable<E>

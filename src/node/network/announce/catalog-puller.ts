@@ -1,7 +1,7 @@
 /**
- * Pulls missing catalog data: a provider's page list, then the pages that differ. Both are requested from a source (a peer that
- * advertised the provider's head), with fallback to the next source. Each provider has at most one pull, and several run
- * concurrently.
+ * Pulls missing catalog data: a provider's page list, then the pages that differ. Both are requested from a
+ * source (a peer that advertised the provider's head), with fallback to the next source. Each provider has at
+ * most one pull, and several run concurrently.
  */
 
 import { backoffMs } from '../../../base/backoff.ts'
@@ -17,39 +17,44 @@ import { timeLimit } from '../../timing/time-limit.ts'
 
 /** The maximum number of catalogs pulled concurrently. Each may buffer about 1 MiB. */
 const MAX_PULLS = 32
-/** The maximum number of catalogs pulled concurrently from one peer, so that a stalling peer cannot occupy all slots. */
+/**
+ * The maximum number of catalogs pulled concurrently from one peer, so that a stalling peer cannot occupy all
+ * slots.
+ */
 const MAX_PULLS_PER_SOURCE = 4
 /**
- * The minimum number of single-page catalogs to pull from one source before they are requested as a batch. Without batches, a
- * superpeer would serve two streams for each pair of clients.
+ * The minimum number of single-page catalogs to pull from one source before they are requested as a batch.
+ * Without batches, a superpeer would serve two streams for each pair of clients.
  */
 const MIN_BATCH = 4
 /** The maximum number of pending pulls that are examined when forming batch requests. */
 const MAX_EXAMINED = 1_024
 const BATCH_TIMEOUT_MS = 60_000
-/** The number of catalog pages per request, about 1 MB. A new head or a disconnect wastes no more than that. */
+/**
+ * The number of catalog pages per request, about 1 MB. A new head or a disconnect wastes no more than that.
+ */
 const PAGES_PER_REQUEST = 24
 /**
- * The delay between receiving a catalog head and pulling its pages. A pubsub announcement with the same changes may still arrive
- * and make the pull unnecessary.
+ * The delay between receiving a catalog head and pulling its pages. A pubsub announcement with the same
+ * changes may still arrive and make the pull unnecessary.
  */
 const PULL_DELAY_MS = 50
 /**
- * The delay between the end of a pull and the next selection of providers to pull, as a multiple of the last selection's
- * duration. Limits selection to a tenth of a core; it takes 3 ms with 15,000 providers.
+ * The delay between the end of a pull and the next selection of providers to pull, as a multiple of the last
+ * selection's duration. Limits selection to a tenth of a core; it takes 3 ms with 15,000 providers.
  */
 const SELECTION_DELAY_FACTOR = 10
 /**
- * The upper bound of the delay before the next providers to pull are selected, in ms, because the measured duration may include
- * unrelated work.
+ * The upper bound of the delay before the next providers to pull are selected, in ms, because the measured
+ * duration may include unrelated work.
  */
 const MAX_SELECTION_DELAY_MS = 50
 /** The initial backoff after no peer could supply a provider's catalog; it doubles after each failure. */
 const INITIAL_BACKOFF_MS = 500
 const MAX_BACKOFF_MS = 60_000
 /**
- * The timeout for pulling one provider's whole catalog. Each message has its own timeout, and pages already received are
- * retained.
+ * The timeout for pulling one provider's whole catalog. Each message has its own timeout, and pages already
+ * received are retained.
  */
 const PULL_TIMEOUT_MS = 10 * 60_000
 
@@ -73,14 +78,15 @@ export class CatalogPuller {
   /** The number of pulls in flight to each source. */
   readonly #inFlight = new Map<PeerKey, number>()
   /**
-   * The backoff state of providers whose pull failed. Pruned whenever pulls are scheduled, so it never has more entries than
-   * there are catalog heads.
+   * The backoff state of providers whose pull failed. Pruned whenever pulls are scheduled, so it never has
+   * more entries than there are catalog heads.
    */
   readonly #backoffs = new Map<PeerKey, { tries: number; until: number }>()
   /** The running batch requests, by source. */
   readonly #batches = new Map<PeerKey, Promise<void>>()
   /**
-   * Providers whose catalog a batch request is fetching (true), or that a finished batch has left to an individual pull (false).
+   * Providers whose catalog a batch request is fetching (true), or that a finished batch has left to an
+   * individual pull (false).
    */
   readonly #batched = new Map<PeerKey, boolean>()
   readonly #pump: DelayedTask
@@ -145,7 +151,8 @@ export class CatalogPuller {
     )
     this.#selectionMs = realTimeMs() - start
     for (const want of wanted) {
-      // Starting a catalog pull counts towards MAX_PULLS_PER_SOURCE at once, so later pulls from the same peer may have to wait.
+      // Starting a catalog pull counts towards MAX_PULLS_PER_SOURCE at once, so later pulls from the same
+      // peer may have to wait.
       this.#active.set(want.provider, this.#pullAndRecordOutcome(want))
       if (this.#active.size === MAX_PULLS) break
     }
@@ -178,15 +185,16 @@ export class CatalogPuller {
   }
 
   /**
-   * Pulls several single-page catalogs in one request. No page list is needed, because the head's root covers the page's hash. A
-   * legacy source ignores `single` and sends no page.
+   * Pulls several single-page catalogs in one request. No page list is needed, because the head's root covers
+   * the page's hash. A legacy source ignores `single` and sends no page.
    */
   async #pullBatch(source: PeerKey, batch: readonly PendingPull[]): Promise<void> {
     const { known, links, onChange } = this.#init
     const hex = (bytes: Uint8Array = new Uint8Array()): string => Buffer.from(bytes).toString('hex')
     const byRoot = Map.groupBy(batch, ({ provider }) => hex(known.head(provider)?.head.pagesRoot))
     const single = [...byRoot.values()].map(([first]) => (first as PendingPull).provider)
-    // The message must contain a page hash, so a catalog head's root hash is sent as a placeholder that matches no page.
+    // The message must contain a page hash, so a catalog head's root hash is sent as a placeholder that
+    // matches no page.
     const request = { provider: single[0] as PeerKey, hashes: [...byRoot.keys().take(1)], single }
     using limit = timeLimit(this.#init.clock, BATCH_TIMEOUT_MS, this.#signal)
     this.counts.add('batches')
@@ -262,8 +270,8 @@ export class CatalogPuller {
       if (outcome !== 'some') return outcome
       if (this.#isOutdated(want)) return 'outdated'
     }
-    // Catalog pages are still missing. Requests the page list again, because the peer may have replaced them with those of a
-    // newer catalog head.
+    // Catalog pages are still missing. Requests the page list again, because the peer may have replaced them
+    // with those of a newer catalog head.
     const again = await this.#pullPageList(source, want, signal)
     if (again.kind !== 'pull') return again.kind
     return this.#isOutdated(want) ? 'outdated' : 'failed'
@@ -285,8 +293,8 @@ export class CatalogPuller {
   }
 
   /**
-   * Requests catalog pages from a source. Returns `some` or `none` if the response ended with the pull incomplete, depending on
-   * whether any page arrived.
+   * Requests catalog pages from a source. Returns `some` or `none` if the response ended with the pull
+   * incomplete, depending on whether any page arrived.
    */
   async #pullPages(
     source: PeerKey,

@@ -1,5 +1,6 @@
 /**
- * Responds to peers that pull catalog pages from this node: its own pages, and the stored pages of other providers.
+ * Responds to peers that pull catalog pages from this node: its own pages, and the stored pages of other
+ * providers.
  */
 
 import { Counters } from '../../../base/counters.ts'
@@ -11,11 +12,14 @@ import { HASH_BYTES } from '../../../wire/limits.ts'
 import { sleep } from '../../timing/timers.ts'
 
 /**
- * The pull rate limit per peer, in bytes. The burst covers the catalog of a small network; excess requests are delayed, never
- * penalised.
+ * The pull rate limit per peer, in bytes. The burst covers the catalog of a small network; excess requests
+ * are delayed, never penalised.
  */
 export const PULL_RATE = { burst: 8 * 1024 * 1024, perSecond: 64 * 1024 }
-/** The maximum number of peers with a token bucket. The least recently active peer is evicted, which resets its bucket. */
+/**
+ * The maximum number of peers with a token bucket. The least recently active peer is evicted, which resets
+ * its bucket.
+ */
 const MAX_PULLERS = 512
 
 export interface CatalogResponderInit {

@@ -13,28 +13,28 @@ import { DelayedTask } from '../../timing/delayed-task.ts'
 import { timeLimit } from '../../timing/time-limit.ts'
 
 /**
- * The rate limit for pushing other providers' catalog heads. Rare changes are pushed immediately; frequent changes are batched
- * every 2 s.
+ * The rate limit for pushing other providers' catalog heads. Rare changes are pushed immediately; frequent
+ * changes are batched every 2 s.
  */
 const PUSH_RATE = { burst: 20, perSecond: 1 / 2 }
 /**
- * The delay before changed catalog heads are pushed to neighbours, in ms, so that changes that arrive close together or by
- * another route are batched.
+ * The delay before changed catalog heads are pushed to neighbours, in ms, so that changes that arrive close
+ * together or by another route are batched.
  */
 const GATHER_MS = 50
 /**
- * The delay before a catalog head forwarded on the pubsub topic is pushed to neighbours outside the gossip mesh, in ms. Most have
- * it by then.
+ * The delay before a catalog head forwarded on the pubsub topic is pushed to neighbours outside the gossip
+ * mesh, in ms. Most have it by then.
  */
 const TOPIC_MS = 5_000
 /**
- * Delay before pushing a catalog head whose pages are not cached, in ms. If the pages arrive within it, neighbours need no second
- * message to learn that this node can serve them.
+ * Delay before pushing a catalog head whose pages are not cached, in ms. If the pages arrive within it,
+ * neighbours need no second message to learn that this node can serve them.
  */
 const PULL_MS = 500
 /**
- * The rate limit for pushing all catalog heads to one peer, if they need more than one message. A peer that keeps rejoining must
- * not make this node send megabytes each time. A push over the limit is only delayed.
+ * The rate limit for pushing all catalog heads to one peer, if they need more than one message. A peer that
+ * keeps rejoining must not make this node send megabytes each time. A push over the limit is only delayed.
  */
 const FULL_PUSH_RATE = { burst: 4, perSecond: 1 / 15 }
 /** The maximum number of peers with a token bucket; the least recently used bucket is evicted. */
@@ -101,8 +101,8 @@ export class HeadPusher {
   }
 
   /**
-   * Records that the pubsub topic has delivered this node's catalog head to these peers. The topic carries no hop count, so each
-   * neighbour still gets one direct push.
+   * Records that the pubsub topic has delivered this node's catalog head to these peers. The topic carries no
+   * hop count, so each neighbour still gets one direct push.
    */
   onPublished(seq: number, reached: readonly PeerKey[]): void {
     for (const peer of reached) {
@@ -172,7 +172,8 @@ export class HeadPusher {
       }
     } catch (error) {
       this.#init.log?.(`announce: push to ${peer}, failed`, error)
-      // The neighbour is disconnecting or temporarily slow. The same catalog heads are retried while it remains a neighbour.
+      // The neighbour is disconnecting or temporarily slow. The same catalog heads are retried while it
+      // remains a neighbour.
       this.counts.add('failed')
       this.schedulePush()
     } finally {

@@ -4,13 +4,13 @@
 import type { PeerKey } from '../../../base/ports.ts'
 
 /**
- * How long to wait for a legacy neighbour, in ms. It does not mark its last message of catalog heads, and sends none if it knows
- * no heads.
+ * How long to wait for a legacy neighbour, in ms. It does not mark its last message of catalog heads, and
+ * sends none if it knows no heads.
  */
 const LEGACY_MS = 1_000
 /**
- * How long to wait for a neighbour's initial catalog heads, in ms: FIRST_MS until any neighbour has sent all its heads, then
- * FURTHER_MS.
+ * How long to wait for a neighbour's initial catalog heads, in ms: FIRST_MS until any neighbour has sent all
+ * its heads, then FURTHER_MS.
  */
 const FURTHER_MS = 2_000
 const FIRST_MS = 30_000
@@ -18,8 +18,8 @@ const FIRST_MS = 30_000
 export class InitialHeadExchange {
   readonly #linkedAt = new Map<PeerKey, { at: number; hasLibrary: boolean }>()
   /**
-   * The peers whose last message of catalog heads has arrived, which can happen before this node registers the peer as a
-   * neighbour.
+   * The peers whose last message of catalog heads has arrived, which can happen before this node registers
+   * the peer as a neighbour.
    */
   readonly #finished = new Set<PeerKey>()
 
@@ -33,7 +33,8 @@ export class InitialHeadExchange {
   }
 
   onFinished(peer: PeerKey): void {
-    // Any connected peer can send catalog heads, so `#finished` is bounded by removing the peers that are not neighbours.
+    // Any connected peer can send catalog heads, so `#finished` is bounded by removing the peers that are not
+    // neighbours.
     if (this.#finished.size > 2 * this.#linkedAt.size + 64)
       for (const each of this.#finished) if (!this.#linkedAt.has(each)) this.#finished.delete(each)
     this.#finished.add(peer)

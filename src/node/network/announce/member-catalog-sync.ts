@@ -36,8 +36,8 @@ export interface MemberCatalogSyncPorts extends Pick<MemberCatalogsInit, 'isMemb
   /** Called when the entries of a provider have changed. */
   onChange(provider: PeerKey): void
   /**
-   * Limits heap growth while catalog pages arrive. A large catalog produces much garbage, and the heap would not shrink
-   * afterwards.
+   * Limits heap growth while catalog pages arrive. A large catalog produces much garbage, and the heap would
+   * not shrink afterwards.
    */
   limitHeapGrowth?(): Disposable
 }
@@ -54,8 +54,8 @@ export interface MemberCatalogSyncInit extends MemberCatalogSyncPorts {
 }
 
 /**
- * A neighbour that stores member catalogs. `version` is the `MemberCatalogs.version` last pushed to it; undefined until the
- * initial push is complete.
+ * A neighbour that stores member catalogs. `version` is the `MemberCatalogs.version` last pushed to it;
+ * undefined until the initial push is complete.
  */
 interface Keeper {
   version: number | undefined
@@ -126,7 +126,10 @@ export class MemberCatalogSync {
     await this.#saveHeads().catch(this.#init.onError)
   }
 
-  /** Handles a verified catalog head, regardless of how it arrived. @param source - a peer that has the head's pages */
+  /**
+   * Handles a verified catalog head, regardless of how it arrived.
+   * @param source - a peer that has the head's pages
+   */
   onHead(signed: SignedHead, source: PeerKey | undefined): void {
     const { self, clock, isMember } = this.#init
     const { provider, seq } = signed.head
@@ -172,15 +175,18 @@ export class MemberCatalogSync {
   }
 
   /**
-   * Resolves when a neighbour has all pages of this node's head, when no neighbour stores member catalogs, or when `signal`
-   * aborts.
+   * Resolves when a neighbour has all pages of this node's head, when no neighbour stores member catalogs, or
+   * when `signal` aborts.
    */
   async waitUntilNeighbourHasCatalog(seq: number, signal: AbortSignal): Promise<void> {
     while (this.#keepers.size > 0 && this.#receiptSeq < seq && !signal.aborted)
       await this.#receipts.waitForChange(this.#receipts.count, signal)
   }
 
-  /** Re-evaluates which member catalogs to store. Call it when the group's members or the blocklist have changed. */
+  /**
+   * Re-evaluates which member catalogs to store. Call it when the group's members or the blocklist have
+   * changed.
+   */
   sweep(): void {
     const { store, clock, isMember, onChange, onError } = this.#init
     if (this.#signal.aborted) return
@@ -239,8 +245,8 @@ export class MemberCatalogSync {
   #onChanged(provider: PeerKey): void {
     this.#init.onChange(provider)
     if (this.#signal.aborted) return
-    // Sends a provider its own catalog head to confirm that this node stores its whole catalog. A provider that is stopping waits
-    // for that confirmation.
+    // Sends a provider its own catalog head to confirm that this node stores its whole catalog. A provider
+    // that is stopping waits for that confirmation.
     if (this.catalog.hasAllPagesOf(provider)) void this.#pushTo(provider)
     this.#pushing.scheduleWithin(PUSH_MS)
   }
@@ -266,7 +272,9 @@ export class MemberCatalogSync {
     for (const peer of this.#keepers.keys()) void this.#pushTo(peer)
   }
 
-  /** Sends a neighbour the heads of the member catalogs that changed since it was last updated. Never rejects. */
+  /**
+   * Sends a neighbour the heads of the member catalogs that changed since it was last updated. Never rejects.
+   */
   async #pushTo(peer: PeerKey): Promise<void> {
     const keeper = this.#keepers.get(peer)
     if (keeper === undefined || keeper.isBusy) return

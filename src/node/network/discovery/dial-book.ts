@@ -1,8 +1,8 @@
 /**
  * The dial schedule: every discovered peer or address, each with its own backoff.
  *
- * Pure. Former neighbours and peers that the user specified are retried indefinitely; other candidates are dropped after repeated
- * failures.
+ * Pure. Former neighbours and peers that the user specified are retried indefinitely; other candidates are
+ * dropped after repeated failures.
  */
 
 import { backoffMs } from '../../../base/backoff.ts'
@@ -40,11 +40,19 @@ const MAX_RETRY_MS: Record<CandidateSource, number> = {
   memory: 10 * 60_000,
   referral: 10 * 60_000
 }
-/** After failing for this long, a peer that the user specified is dialled as seldom as a former neighbour. In ms. */
+/**
+ * After failing for this long, a peer that the user specified is dialled as seldom as a former neighbour. In
+ * ms.
+ */
 const USER_URGENCY_MS = 10 * 60_000
-/** A connection that closes within this time counts as a failed dial, because the peer has rejected it. In ms. */
+/**
+ * A connection that closes within this time counts as a failed dial, because the peer has rejected it. In ms.
+ */
 const MIN_CONNECTION_MS = 5_000
-/** The number of failed dials after which a candidate is dropped, unless the user specified it or it was a neighbour. */
+/**
+ * The number of failed dials after which a candidate is dropped, unless the user specified it or it was a
+ * neighbour.
+ */
 const MAX_FAILURES = 8
 const RANK: readonly CandidateSource[] = ['user', 'neighbour', 'lan', 'memory', 'referral']
 
@@ -57,8 +65,8 @@ export class DialBook {
   }
 
   /**
-   * Adds a candidate that is due immediately. An existing candidate is dialled earlier only if it is `fresh`, e.g. just
-   * discovered on the LAN.
+   * Adds a candidate that is due immediately. An existing candidate is dialled earlier only if it is `fresh`,
+   * e.g. just discovered on the LAN.
    */
   add(
     found: {
@@ -80,7 +88,8 @@ export class DialBook {
     candidate.isPermanent ||= source === 'user' || source === 'neighbour' || found.wasNeighbour === true
     if (found.fresh !== true) return
 
-    // A peer that has just rejected a connection keeps being rediscovered on the LAN, which must not cancel its backoff.
+    // A peer that has just rejected a connection keeps being rediscovered on the LAN, which must not cancel
+    // its backoff.
     for (const each of this.#candidates.values())
       if (each.peer === peer && now - each.connectedAt >= MAX_RETRY_MS.lan)
         each.dialAt = Math.min(each.dialAt, now + FIRST_RETRY_MS)
@@ -154,7 +163,10 @@ export class DialBook {
     return false
   }
 
-  /** Resets the backoff of all candidates and makes them due immediately, because earlier failures no longer apply. */
+  /**
+   * Resets the backoff of all candidates and makes them due immediately, because earlier failures no longer
+   * apply.
+   */
   resetBackoffs(now: number): void {
     for (const candidate of this.#candidates.values()) {
       candidate.failures = 0
@@ -162,7 +174,10 @@ export class DialBook {
     }
   }
 
-  /** Schedules a prompt redial of a disconnected peer, unless the connection was short-lived, which counts as a failure. */
+  /**
+   * Schedules a prompt redial of a disconnected peer, unless the connection was short-lived, which counts as
+   * a failure.
+   */
   onDisconnected(peer: PeerKey, now: number): void {
     for (const [key, candidate] of this.#candidates) {
       if (candidate.peer !== peer) continue
@@ -175,7 +190,10 @@ export class DialBook {
     }
   }
 
-  /** Evicts the candidate with the most failures among those of the lowest priority. Never evicts a candidate that the user specified. */
+  /**
+   * Evicts the candidate with the most failures among those of the lowest priority. Never evicts a candidate
+   * that the user specified.
+   */
   #evict(): void {
     let worst: DialCandidate | undefined
     for (const candidate of this.#candidates.values()) {

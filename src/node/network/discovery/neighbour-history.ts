@@ -8,7 +8,10 @@
  */
 import type { PeerKey } from '../../../base/ports.ts'
 
-/** A link and a connection that end within this time of each other, in either order, have the same cause. In ms. */
+/**
+ * A link and a connection that end within this time of each other, in either order, have the same cause. In
+ * ms.
+ */
 const SAME_CAUSE_MS = 10_000
 /** Enough for a public node that loses all its neighbours twice. The oldest loss is forgotten first. */
 const MAX_LOST = 512
@@ -32,7 +35,10 @@ export class NeighbourHistory {
     return this.#lost
   }
 
-  /** The neighbours that this node chose while others were lost, oldest link first. A loss and a return do not change that. */
+  /**
+   * The neighbours that this node chose while others were lost, oldest link first. A loss and a return do not
+   * change that.
+   */
   get replacements(): PeerKey[] {
     return [...this.#linked.keys()].filter(peer => this.#replacements.has(peer))
   }

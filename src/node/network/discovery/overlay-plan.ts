@@ -1,5 +1,6 @@
 /**
- * Decides whom to dial, whom to link and which links to drop. Pure; SPEC.md states the rules under "The overlay".
+ * Decides whom to dial, whom to link and which links to drop. Pure; SPEC.md states the rules under "The
+ * overlay".
  */
 import type { PeerKey } from '../../../base/ports.ts'
 import type { ConnectedPeer } from '../peers/ports.ts'
@@ -8,7 +9,10 @@ import type { Loss } from './neighbour-history.ts'
 
 /** Below this number of neighbours, a node dials any peer that it knows. */
 export const MIN_NEIGHBOURS = 6
-/** A node chooses new neighbours only below this number. Inbound links, returning neighbours and named peers may exceed it. */
+/**
+ * A node chooses new neighbours only below this number. Inbound links, returning neighbours and named peers
+ * may exceed it.
+ */
 export const TARGET_NEIGHBOURS = 12
 /** The maximum number of concurrent dials, not counting the retry of a lost neighbour. */
 export const MAX_DIALS = 8
@@ -17,8 +21,8 @@ export const LOST_RETRY_MS = 30_000
 /** Neighbours that were lost within about this time are equally likely to be retried, in ms. */
 const RECENT_LOSS_MS = 30 * 60_000
 /**
- * How long to wait for a dialled peer to report its protocols before opening a search link anyway, in ms. The report can be lost
- * on a busy machine.
+ * How long to wait for a dialled peer to report its protocols before opening a search link anyway, in ms. The
+ * report can be lost on a busy machine.
  */
 const IDENTIFY_TIMEOUT_MS = 6_000
 /** How long to wait for an inbound peer to open the search link before this node opens one, in ms. */
@@ -100,7 +104,10 @@ export function planOverlay(facts: OverlayFacts, now: number): OverlayPlan {
   }
 }
 
-/** Returns the candidates that are not connected. A named peer is dialled only as such, although it was a neighbour too. */
+/**
+ * Returns the candidates that are not connected. A named peer is dialled only as such, although it was a
+ * neighbour too.
+ */
 function absentCandidates(
   { candidates, contacts, excluded }: OverlayFacts,
   named: ReadonlySet<PeerKey>
@@ -132,8 +139,9 @@ function chooseDials(facts: OverlayFacts, due: readonly DialCandidate[]): DialCa
 }
 
 /**
- * Draws a lost neighbour. Its chance grows with the time since its last dial, so that none is starved, and shrinks with the age of
- * the loss, because most old losses are permanent. In a fixed order, all nodes would be dialling dead peers at the same time.
+ * Draws a lost neighbour. Its chance grows with the time since its last dial, so that none is starved, and
+ * shrinks with the age of the loss, because most old losses are permanent. In a fixed order, all nodes would
+ * be dialling dead peers at the same time.
  */
 function chooseRetry(
   facts: OverlayFacts,
@@ -198,8 +206,8 @@ function chooseLinks(
 }
 
 /**
- * Drops one replacement for each returned neighbour, because every outage would otherwise add links for good. The oldest links go
- * first: the newest may be the ones that have just healed a split.
+ * Drops one replacement for each returned neighbour, because every outage would otherwise add links for good.
+ * The oldest links go first: the newest may be the ones that have just healed a split.
  */
 function chooseDrops(
   { replacements, returned, neighbours, target }: OverlayFacts,

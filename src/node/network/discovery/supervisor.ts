@@ -1,6 +1,6 @@
 /**
- * Joins the network through bootstrap addresses and discovered peers, and keeps this node connected: collects the facts for
- * `planOverlay`, and carries out its dials, links and drops.
+ * Joins the network through bootstrap addresses and discovered peers, and keeps this node connected: collects
+ * the facts for `planOverlay`, and carries out its dials, links and drops.
  */
 
 import type { Clock, DebugLog, PeerKey, Random } from '../../../base/ports.ts'
@@ -20,13 +20,16 @@ import { type OverlayFacts, type PlannedLink, planOverlay, TARGET_NEIGHBOURS } f
 
 const DIAL_TIMEOUT_MS = 10_000
 const TICK_MS = 1_000
-/** The delay before reopening a search link, after a failure and after a refusal by the peer respectively, in ms. */
+/**
+ * The delay before reopening a search link, after a failure and after a refusal by the peer respectively, in
+ * ms.
+ */
 const LINK_RETRY_MS = 5_000
 const REFUSED_RETRY_MS = 60_000
 const MAX_REFUSED_RETRY_MS = 10 * 60_000
 /**
- * How long after startup a first neighbour is expected, in ms: on the LAN (two rounds of mDNS), and with a bootstrap peer, which
- * may start late.
+ * How long after startup a first neighbour is expected, in ms: on the LAN (two rounds of mDNS), and with a
+ * bootstrap peer, which may start late.
  */
 const LAN_JOIN_MS = 3_000
 const BOOTSTRAP_JOIN_MS = 30_000
@@ -43,7 +46,10 @@ export interface SupervisorOptions {
   self: PeerKey
   /** Addresses that are redialled indefinitely. */
   bootstrap: string[]
-  /** Addresses from a group's invitation. Dialed like `bootstrap`, but members are often offline, so failures are not reported. */
+  /**
+   * Addresses from a group's invitation. Dialed like `bootstrap`, but members are often offline, so failures
+   * are not reported.
+   */
   members?: string[] | undefined
   /** If false, only bootstrap addresses, `members` and peers passed to `connect` are dialled. */
   dial: boolean
@@ -73,7 +79,9 @@ export class ConnectionSupervisor {
   readonly #linkAt = new Map<PeerKey, number>()
   /** Connected peers that have accepted or refused a link since one of their connections last closed. */
   readonly #answered = new Set<PeerKey>()
-  /** Peers that the user disconnected. They are neither dialled nor accepted until the user reconnects them. */
+  /**
+   * Peers that the user disconnected. They are neither dialled nor accepted until the user reconnects them.
+   */
   readonly #disconnected: Set<PeerKey>
   /** Connected peers that have no free neighbour slot. */
   readonly #full = new Set<PeerKey>()
@@ -133,8 +141,8 @@ export class ConnectionSupervisor {
   }
 
   /**
-   * Returns how long to wait for a first neighbour before calling this again, in ms. Zero or negative once no neighbour is
-   * expected.
+   * Returns how long to wait for a first neighbour before calling this again, in ms. Zero or negative once no
+   * neighbour is expected.
    */
   remainingJoinMs(): number {
     // A node that gets no neighbour can still search through the word index.
@@ -226,13 +234,18 @@ export class ConnectionSupervisor {
     this.#ticks.wake()
   }
 
-  /** Resets all dial backoffs, e.g. after a network change, because unreachable peers may now be reachable. */
+  /**
+   * Resets all dial backoffs, e.g. after a network change, because unreachable peers may now be reachable.
+   */
   resetBackoffs(): void {
     this.#book.resetBackoffs(this.#options.clock.steadyNow())
     this.tick()
   }
 
-  /** Says how this node found a connected peer. `outbound`: another component dialled it, such as the DHT or a download. */
+  /**
+   * Says how this node found a connected peer. `outbound`: another component dialled it, such as the DHT or a
+   * download.
+   */
   foundVia(peer: PeerKey): string {
     const { contacts, access } = this.#options
     const candidate = this.#book.candidateFor(peer)
@@ -260,7 +273,10 @@ export class ConnectionSupervisor {
     this.#ticks.wake()
   }
 
-  /** Carries out the current plan. Cheap; called on every change, and once per second until the plan is settled. */
+  /**
+   * Carries out the current plan. Cheap; called on every change, and once per second until the plan is
+   * settled.
+   */
   tick(): void {
     const signal = this.#signal
     if (signal === undefined || signal.aborted) return
@@ -384,7 +400,10 @@ export class ConnectionSupervisor {
     if (isGivenUp && candidate.peer !== undefined) await contacts.forget(candidate.peer)
   }
 
-  /** Dials the addresses that the user gave, and then the stored ones. Returns undefined if all fail, and never rejects. */
+  /**
+   * Dials the addresses that the user gave, and then the stored ones. Returns undefined if all fail, and
+   * never rejects.
+   */
   async #dialEveryAddress(candidate: DialCandidate, signal: AbortSignal): Promise<PeerKey | undefined> {
     const { contacts, clock, log } = this.#options
     const { peer, addresses } = candidate
@@ -429,7 +448,10 @@ export class ConnectionSupervisor {
     }
   }
 
-  /** Warns that a bootstrap peer was not reached, because a mistyped address would otherwise look like an empty network. */
+  /**
+   * Warns that a bootstrap peer was not reached, because a mistyped address would otherwise look like an
+   * empty network.
+   */
   #warnOfFailures({ addresses }: DialCandidate): void {
     const { bootstrap, warn } = this.#options
     for (const address of addresses.filter(each => bootstrap.includes(each)))
@@ -444,7 +466,10 @@ export class ConnectionSupervisor {
     this.#storeNeighbour(peer)
   }
 
-  /** Opens a search link, or joins the attempt in flight. Resolves when the peer has responded or the attempt has failed. */
+  /**
+   * Opens a search link, or joins the attempt in flight. Resolves when the peer has responded or the attempt
+   * has failed.
+   */
   #openLink(peer: PeerKey, signal: AbortSignal): Promise<void> {
     if (this.#options.links.neighbours().includes(peer)) return Promise.resolve()
 

@@ -81,8 +81,8 @@ export interface GroupRequestPorts {
   /** Returns the state that the data folder has archived from an earlier membership of this group. */
   archivedState(group: PeerKey): Promise<GroupState | undefined>
   /**
-   * Presents this node's membership ticket at these addresses, from a host that serves no content. Returns true if a member
-   * accepted it.
+   * Presents this node's membership ticket at these addresses, from a host that serves no content. Returns
+   * true if a member accepted it.
    */
   probeMembership(membership: Membership, addresses: string[], usesDht: boolean): Promise<boolean>
   /** @throws NodeError `disk` if there is too little free space to restart the node after a network switch */
@@ -96,11 +96,13 @@ export interface GroupRequestPorts {
    */
   switchNetwork(decide: () => Promise<GroupState | undefined>, onSaved: () => void): Promise<boolean>
   backup(path: string, membership: Membership, replace: boolean): Promise<GroupBackup>
-  /** Validates a restore. Returns a function that restarts the node with the identity and group of the backup. */
+  /**
+   * Validates a restore. Returns a function that restarts the node with the identity and group of the backup.
+   */
   planRestore(path: string, options: RestoreOptions): Promise<() => Promise<RestoredGroup>>
   /**
-   * Waits for the first connection to a member after a network switch: up to 10 s if `isExpected`, otherwise up to 3 s (not at
-   * all with `lan: false`).
+   * Waits for the first connection to a member after a network switch: up to 10 s if `isExpected`, otherwise
+   * up to 3 s (not at all with `lan: false`).
    */
   waitForFirstContact(isExpected: boolean): Promise<boolean>
   onError(error: unknown): void
@@ -140,7 +142,8 @@ export class GroupRequests implements GroupApi {
       await this.#refuseLosingLastReplicas(options)
       const secret = statements.signers.newSecret()
       const id = await statements.signers.publicIdOf(secret)
-      // Members recognise the founder by an invitation that has the id of the group. No link is ever issued for this invitation.
+      // Members recognise the founder by an invitation that has the id of the group. No link is ever issued
+      // for this invitation.
       const own = await statements.invite(secret, secret)
       const founder = { secret, invitations: [{ id: own.id, label: FOUNDER_LABEL }] }
       const ticket = await statements.issueTicket(id, own, self)
@@ -173,8 +176,8 @@ export class GroupRequests implements GroupApi {
 
   #withUserAnswer({ state: { name, internet: current } }: Membership, isYes: boolean): InternetState {
     if (current?.isOn === true) return { ...current, answer: { isYes, nodes: current.nodes } }
-    // A member that lost its connections when the Internet option was turned off cannot learn that it is on again, so it may
-    // search the DHT that it last used.
+    // A member that lost its connections when the Internet option was turned off cannot learn that it is on
+    // again, so it may search the DHT that it last used.
     const isAlone = this.#ports.node().status().neighbours === 0
     const rendezvous = isAlone && current?.answer && { secret: current.secret, nodes: current.answer.nodes }
     const state = rendezvous ? stateAfterInvitation(rendezvous, current, true) : undefined
@@ -184,7 +187,10 @@ export class GroupRequests implements GroupApi {
     )
   }
 
-  /** Signs a new state of the Internet option. The group keeps its current DHT unless `named` or the setting specifies one. */
+  /**
+   * Signs a new state of the Internet option. The group keeps its current DHT unless `named` or the setting
+   * specifies one.
+   */
   async #signInternet(
     secret: Uint8Array,
     isOn: boolean,
@@ -259,8 +265,8 @@ export class GroupRequests implements GroupApi {
       const dhtFailure =
         link.rendezvous && (await this.#ports.checkDht(link.rendezvous.nodes).catch(problemOf))
       let isAdmitted = false
-      // Admission is checked during the network switch, so that the node does not serve its old network in the seconds that a
-      // member may take to respond.
+      // Admission is checked during the network switch, so that the node does not serve its old network in
+      // the seconds that a member may take to respond.
       await this.#switchTo(name, `joining the group ${name}`, async () => {
         isAdmitted = await this.#ports.probeMembership(
           trial,
@@ -370,7 +376,10 @@ export class GroupRequests implements GroupApi {
     })
   }
 
-  /** Returns this node's replicated content that the member may store, and of which no other peer has a confirmed replica. */
+  /**
+   * Returns this node's replicated content that the member may store, and of which no other peer has a
+   * confirmed replica.
+   */
   async #lastReplicasAt({ devices }: GroupMember): Promise<Replica[]> {
     const isTheirs = ({ peerId }: { peerId: PeerKey }): boolean =>
       devices.some(each => each.peerId === peerId)
@@ -547,8 +556,8 @@ export function requireFounder(
 }
 
 /**
- * Returns the peers that may store a replica of the content. For content in the state `lost`, these are its offline replica
- * hosts, which may return with an intact replica.
+ * Returns the peers that may store a replica of the content. For content in the state `lost`, these are its
+ * offline replica hosts, which may return with an intact replica.
  */
 function possibleHolders({ state, holders }: Replica): Replica['holders'] {
   return state === 'lost' ? holders.filter(holder => holder.state === 'away' && !holder.isDamaged) : holders

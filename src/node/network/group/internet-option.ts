@@ -1,5 +1,6 @@
 /**
- * The rules of a group's Internet option: the founder turns it on or off, and each member's user must consent to it. Pure.
+ * The rules of a group's Internet option: the founder turns it on or off, and each member's user must consent
+ * to it. Pure.
  */
 import { hkdfSync } from 'node:crypto'
 import type { RendezvousPoint } from '../../../wire/group-message.ts'
@@ -13,8 +14,8 @@ export interface InternetState extends GroupInternetSetting {
 }
 
 /**
- * Returns whether the user has accepted, declined or not yet answered the consent prompt of the Internet option. Undefined while
- * the option is off.
+ * Returns whether the user has accepted, declined or not yet answered the consent prompt of the Internet
+ * option. Undefined while the option is off.
  */
 export function internetConsent(state: InternetState | undefined): 'on' | 'asking' | 'declined' | undefined {
   if (state?.isOn !== true) return undefined
@@ -22,7 +23,10 @@ export function internetConsent(state: InternetState | undefined): 'on' | 'askin
   return state.answer.isYes ? 'on' : 'declined'
 }
 
-/** Whether `option` replaces `known`. A founder restored from a backup may reuse a sequence number, in which case `off` wins. */
+/**
+ * Whether `option` replaces `known`. A founder restored from a backup may reuse a sequence number, in which
+ * case `off` wins.
+ */
 export function supersedes(option: GroupInternetSetting, known: GroupInternetSetting | undefined): boolean {
   return (
     known === undefined || option.seq > known.seq || (option.seq === known.seq && known.isOn && !option.isOn)
@@ -30,10 +34,11 @@ export function supersedes(option: GroupInternetSetting, known: GroupInternetSet
 }
 
 /**
- * Returns the Internet option's state after joining. Using an invitation that names a DHT counts as consent to that DHT, until a
- * member sends the option as the group has signed it.
+ * Returns the Internet option's state after joining. Using an invitation that names a DHT counts as consent
+ * to that DHT, until a member sends the option as the group has signed it.
  *
- * @param isMember - whether the node is already in the group; if not, the user's answer from an earlier membership is discarded
+ * @param isMember - whether the node is already in the group; if not, the user's answer from an earlier
+ * membership is discarded
  */
 export function stateAfterInvitation(
   rendezvous: RendezvousPoint | undefined,
@@ -47,7 +52,10 @@ export function stateAfterInvitation(
   return isCurrent ? { ...earlier, answer } : { ...rendezvous, seq: 0, isOn: true, answer }
 }
 
-/** Derives the rendezvous secret. It is constant for the life of a group, so that old invitations and backups keep working. */
+/**
+ * Derives the rendezvous secret. It is constant for the life of a group, so that old invitations and backups
+ * keep working.
+ */
 export function rendezvousSecret(groupSecret: Uint8Array): Uint8Array {
   return deriveKey(groupSecret, 'secret')
 }

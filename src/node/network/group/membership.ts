@@ -1,5 +1,6 @@
 /**
- * This node's view of its group: which peers have presented a membership ticket, and which invitations are revoked.
+ * This node's view of its group: which peers have presented a membership ticket, and which invitations are
+ * revoked.
  */
 import { createHash } from 'node:crypto'
 import type { PeerKey } from '../../../base/ports.ts'
@@ -11,7 +12,10 @@ import type { GroupState } from './group-ports.ts'
 import { type InternetState, internetConsent, supersedes } from './internet-option.ts'
 import type { GroupStatements } from './statements.ts'
 
-/** The maximum number of devices per invitation. Anyone who has an invitation can create any number of tickets. */
+/**
+ * The maximum number of devices per invitation. Anyone who has an invitation can create any number of
+ * tickets.
+ */
 export const MAX_DEVICES = 256
 
 export interface MembershipPorts {
@@ -35,8 +39,8 @@ export class Membership {
   readonly #removed = new Set<PeerKey>()
   readonly #listeners: Array<(change: MembershipChange) => void> = []
   /**
-   * The number of removals covered by each past or current value of `removalsDigest`. Each digest covers a prefix of `#removed`,
-   * which only grows.
+   * The number of removals covered by each past or current value of `removalsDigest`. Each digest covers a
+   * prefix of `#removed`, which only grows.
    */
   readonly #removalCounts = new Map<string, number>()
   /** How many member removals each device has confirmed since this node started. */
@@ -117,7 +121,10 @@ export class Membership {
     return { id, name, isFounder: founder !== undefined, isRemoved, ...(internet && { internet }) }
   }
 
-  /** Whether the peer has presented a membership ticket, and neither its invitation nor this node's is revoked. */
+  /**
+   * Whether the peer has presented a membership ticket, and neither its invitation nor this node's is
+   * revoked.
+   */
   isMember(peer: PeerKey): boolean {
     return this.#devices.has(peer) && !this.isRemoved(peer) && !this.#removed.has(this.invitation)
   }
@@ -163,7 +170,10 @@ export class Membership {
     return 'member'
   }
 
-  /** Applies removal lists immediately. An old list changes nothing, and a list that the group has not signed is ignored. */
+  /**
+   * Applies removal lists immediately. An old list changes nothing, and a list that the group has not signed
+   * is ignored.
+   */
   async mergeRemovalLists(lists: readonly Uint8Array[]): Promise<void> {
     for (const envelope of lists) {
       const ids = await this.#ports.statements.readRemovalList(envelope, this.#state.id)
@@ -174,8 +184,8 @@ export class Membership {
   }
 
   /**
-   * Applies an Internet option statement, retaining the user's answer. An older statement changes nothing, and one that the group
-   * has not signed is ignored.
+   * Applies an Internet option statement, retaining the user's answer. An older statement changes nothing,
+   * and one that the group has not signed is ignored.
    */
   async mergeInternetOption(statement: Uint8Array): Promise<void> {
     const option = await this.#ports.statements.readInternetOption(statement, this.#state.id)
@@ -233,7 +243,8 @@ export class Membership {
 
   /** @throws NodeError `disk` */
   async save(): Promise<void> {
-    // Nothing is saved after stopping, because the node may since have switched its data folder to another network.
+    // Nothing is saved after stopping, because the node may since have switched its data folder to another
+    // network.
     if (this.#isStopped) throw stoppingError()
     const saving = this.#ports.save(this.state)
     this.#saved = saving.catch(this.#ports.onError)

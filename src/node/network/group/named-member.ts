@@ -12,8 +12,9 @@ const SHORT_PEER = 4
 /**
  * Returns the member that `input` identifies.
  *
- * @param input - a label (case-insensitive), an invitation's id or `~abcdef`, or a device: its PeerId, `ana~7f3k` or `~7f3k`. A
- *   bare nickname, which a device chooses itself, matches only an invitation whose label was lost.
+ * @param input - a label (case-insensitive), an invitation's id or `~abcdef`, or a device: its PeerId,
+ *   `ana~7f3k` or `~7f3k`. A bare nickname, which a device chooses itself, matches only an invitation whose
+ *   label was lost.
  * @param self - this node, whose nickname matches its own invitation if nothing else matches
  * @throws NodeError `not-found`; `conflict` if several invitations match, because a removal cannot be undone
  */
@@ -39,8 +40,8 @@ export function resolveMember(members: readonly GroupMember[], input: string, se
 }
 
 /**
- * Returns the offline device that `input` identifies. Online matches are skipped, because a replaced device often has its
- * successor's nickname.
+ * Returns the offline device that `input` identifies. Online matches are skipped, because a replaced device
+ * often has its successor's nickname.
  *
  * @throws NodeError `not-found`, `conflict`
  */
@@ -60,7 +61,10 @@ export function resolveOfflineDevice(members: readonly GroupMember[], input: str
   )
 }
 
-/** Returns the other devices that use the invitation of the device `input`. Empty unless `input` identifies one current device. */
+/**
+ * Returns the other devices that use the invitation of the device `input`. Empty unless `input` identifies
+ * one current device.
+ */
 export function devicesRemovedWith(members: readonly GroupMember[], input: string): GroupDevice[] {
   const [member, another] = members.filter(each => !each.isRemoved && devicesNamed(each, input).length > 0)
   if (member === undefined || another !== undefined) return []

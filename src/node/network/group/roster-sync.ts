@@ -1,5 +1,6 @@
 /**
- * Exchanges the roster and the group's Internet option with the neighbours, and keeps this device's own record current.
+ * Exchanges the roster and the group's Internet option with the neighbours, and keeps this device's own
+ * record current.
  */
 import type { Clock, PeerKey } from '../../../base/ports.ts'
 import {
@@ -37,8 +38,8 @@ export interface RosterSyncPorts {
   clock: Clock
   onAddresses(peer: PeerKey, addresses: string[], from: PeerKey): void
   /**
-   * Called with folder pointers that this device signed but lost in a restore. Its next record is signed after the promise
-   * resolves.
+   * Called with folder pointers that this device signed but lost in a restore. Its next record is signed
+   * after the promise resolves.
    */
   onFolderPointersRecovered?(folders: FolderPointer[]): Promise<void>
   /** Called when a device's record or online state has changed. */
@@ -59,7 +60,9 @@ export class RosterSync {
   /** The content of this device's record, as last signed since the node started. */
   #signed: string | undefined
   #hasSupersededOwnRecord = false
-  /** Whether a neighbour has confirmed that it has no record of this device that is newer than the local one. */
+  /**
+   * Whether a neighbour has confirmed that it has no record of this device that is newer than the local one.
+   */
   #isLatest = false
   #hasChanges = false
 
@@ -129,7 +132,8 @@ export class RosterSync {
     const { self, roster, membership, clock } = this.#ports
     const received: Array<PeerKey | undefined> = []
     for (const envelope of records) received.push(await this.#onRecord(from, envelope))
-    // Device records that arrived in this message are not requested again, or a rejected record would be requested forever.
+    // Device records that arrived in this message are not requested again, or a rejected record would be
+    // requested forever.
     const wanted = roster.onDeviceStates(from, states, clock.now()).filter(peer => !received.includes(peer))
     const ownSeq = roster.recordOf(self)?.seq ?? 0
     if (!this.#isLatest && states.some(({ peer, seq }) => peer === self && seq > 0 && seq <= ownSeq)) {
@@ -164,8 +168,8 @@ export class RosterSync {
     // The ticket that a connected device has presented may be newer than the one in its record.
     if (peer !== self)
       return membership.isConnected(peer) || (await membership.admit(peer, ticket)) === 'member'
-    // This device signed the record but has since lost it, so it signs a new record with a higher `seq`. It does so only once,
-    // because a node with the same identity would do likewise.
+    // This device signed the record but has since lost it, so it signs a new record with a higher `seq`. It
+    // does so only once, because a node with the same identity would do likewise.
     if (this.#hasSupersededOwnRecord) return false
     this.#hasSupersededOwnRecord = true
     this.#signed = undefined
@@ -196,8 +200,8 @@ export class RosterSync {
     const content = ownRecord()
     if (JSON.stringify(content) === this.#signed) return
     this.#signed = JSON.stringify(content)
-    // The clock is used only once a neighbour has confirmed that this device has its own latest record. After restoring a backup,
-    // a clock-based number would replace that record before this device has read it.
+    // The clock is used only once a neighbour has confirmed that this device has its own latest record. After
+    // restoring a backup, a clock-based number would replace that record before this device has read it.
     const seq = Math.max((roster.recordOf(self)?.seq ?? 0) + 1, this.#isLatest ? Math.floor(clock.now()) : 0)
     const envelope = await sign(encodeDeviceRecord({ ...content, seq, ticket: membership.ticket }))
     roster.put(self, { ...content, seq, envelope })

@@ -1,8 +1,9 @@
 /**
  * The devices of a group: their signed records, and which of them are online. Pure.
  *
- * Presence uses distance-vector routing. Each node sends its neighbours its hop count to each device, so a device counts as
- * online for as long as a chain of connections leads to it. No clocks are compared, and an idle group sends nothing.
+ * Presence uses distance-vector routing. Each node sends its neighbours its hop count to each device, so a
+ * device counts as online for as long as a chain of connections leads to it. No clocks are compared, and an
+ * idle group sends nothing.
  */
 import type { PeerKey } from '../../../base/ports.ts'
 import {
@@ -17,7 +18,10 @@ import {
 export const MAX_HOPS = 8
 /** The maximum number of devices: four for each invitation that a group can issue. */
 export const MAX_ROSTER_SIZE = 4_000
-/** A reported last-seen time replaces the known one only if it is later by this many ms, because each hop adds latency. */
+/**
+ * A reported last-seen time replaces the known one only if it is later by this many ms, because each hop adds
+ * latency.
+ */
 const SEEN_SLACK_MS = 10_000
 const MAX_SEEN_S = 0xffff_ffff
 
@@ -113,8 +117,8 @@ export class Roster {
     const lacking = states
       .filter(({ peer, seq }) => seq > (this.recordOf(peer)?.seq ?? 0))
       .map(({ peer }) => peer)
-    // This device's own record is requested first, because a restored device must know which folders it had joined before it can
-    // join one.
+    // This device's own record is requested first, because a restored device must know which folders it had
+    // joined before it can join one.
     return lacking.sort((a, b) => Number(b === this.#self) - Number(a === this.#self))
   }
 
@@ -164,7 +168,10 @@ export class Roster {
     return before.size !== routes.size || before.keys().some(peer => !routes.has(peer))
   }
 
-  /** Returns the next message for a neighbour and marks it as delivered. Both lists are empty if the neighbour is up to date. */
+  /**
+   * Returns the next message for a neighbour and marks it as delivered. Both lists are empty if the neighbour
+   * is up to date.
+   */
   updatesFor(neighbour: PeerKey, now: number): { states: DeviceState[]; records: Uint8Array[] } {
     const { sent, wanted } = this.#ensureNeighbour(neighbour)
     const records: Uint8Array[] = []
@@ -175,7 +182,8 @@ export class Roster {
       if (bytes > MAX_RECORDS_BYTES) break
       if (record !== undefined) records.push(record.envelope)
       wanted.delete(peer)
-      // Resend the device's state, because the neighbour could not store the last-seen time before it had the record.
+      // Resend the device's state, because the neighbour could not store the last-seen time before it had the
+      // record.
       sent.delete(peer)
     }
     const states: DeviceState[] = []

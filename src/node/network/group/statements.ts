@@ -80,7 +80,10 @@ export class GroupStatements {
     return { invitation, membership: await this.signers.sign('membership', secret, concatIds([group, peer])) }
   }
 
-  /** Returns the id of the ticket's invitation. Undefined unless the ticket is valid for this group and this peer. */
+  /**
+   * Returns the id of the ticket's invitation. Undefined unless the ticket is valid for this group and this
+   * peer.
+   */
   async invitationOf(ticket: Ticket, group: PeerKey, peer: PeerKey): Promise<PeerKey | undefined> {
     const invitation = await this.signers.open('invitation', ticket.invitation)
     if (invitation?.signer !== group) return undefined
@@ -97,7 +100,10 @@ export class GroupStatements {
     return (await this.invitationOf(ticket, group, peer)) && peer
   }
 
-  /** Returns the state for a founder that has a new identity, with a new invitation and ticket for that identity. */
+  /**
+   * Returns the state for a founder that has a new identity, with a new invitation and ticket for that
+   * identity.
+   */
   async reissueFounderTicket(
     state: GroupState,
     { secret, invitations }: NonNullable<GroupState['founder']>,

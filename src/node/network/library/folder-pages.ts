@@ -1,6 +1,6 @@
 /**
- * Builds `list` responses from the shares that the requester may see. The cost of a page is proportional to its number of items.
- * Pure.
+ * Builds `list` responses from the shares that the requester may see. The cost of a page is proportional to
+ * its number of items. Pure.
  */
 
 import type { Entry } from '../../../wire/entry.ts'
@@ -32,15 +32,18 @@ export const FOLDER_MIME = 'inode/directory'
 
 /** The content of a share, for listing. Paths are relative to the share. */
 export interface ListedContent {
-  /** Returns a folder's cid and the totals of all files below it. `cid` is undefined while the folder is being built. */
+  /**
+   * Returns a folder's cid and the totals of all files below it. `cid` is undefined while the folder is being
+   * built.
+   */
   folderAt(
     inside: string
   ):
     | { cid: string | undefined; files: number; size: number; modified: number; hasAudio?: boolean }
     | undefined
   /**
-   * Returns a folder's sorted names, starting at `from`. Each subfolder appears a second time with a trailing slash, where its
-   * content sorts in path order.
+   * Returns a folder's sorted names, starting at `from`. Each subfolder appears a second time with a trailing
+   * slash, where its content sorts in path order.
    */
   namesIn(inside: string, from: string): Iterable<string>
   /** The catalog entries of the share's folders, by path. */
@@ -139,7 +142,10 @@ export function limitNewestFolders(items: IteratorObject<FolderPageItem>): Folde
   })
 }
 
-/** Yields the shares' folders, newest first. Downloads and replicas are skipped, because they are not new to the network. */
+/**
+ * Yields the shares' folders, newest first. Downloads and replicas are skipped, because they are not new to
+ * the network.
+ */
 function* newestItems(
   shares: readonly ListedShare[],
   namingOf: (share: ListedShare) => Naming

@@ -1,5 +1,6 @@
 /**
- * Reads the stored catalogs of a group's offline members (member catalogs): searches them, and lists their folders.
+ * Reads the stored catalogs of a group's offline members (member catalogs): searches them, and lists their
+ * folders.
  */
 import type { Clock, PeerKey } from '../../../base/ports.ts'
 import type {
@@ -36,14 +37,19 @@ export class OfflineMemberLibrary {
     this.#ports = ports
   }
 
-  /** Returns the state of a peer's member catalog. Undefined unless the peer is offline and has a catalog that members should store. */
+  /**
+   * Returns the state of a peer's member catalog. Undefined unless the peer is offline and has a catalog that
+   * members should store.
+   */
   catalogStateOf(peer: PeerKey): MemberCatalogState | undefined {
     const { catalog, isOffline, clock } = this.#ports
     const state = catalog.stateOf(peer, clock.now())
     return state !== undefined && isOffline(peer) ? state : undefined
   }
 
-  /** Whether a member shares music tags. They are not stored, so they cannot be searched while it is offline. */
+  /**
+   * Whether a member shares music tags. They are not stored, so they cannot be searched while it is offline.
+   */
   hasTags(peer: PeerKey): boolean {
     return this.#ports.catalog.head(peer)?.head.hasTags === true
   }
@@ -62,7 +68,10 @@ export class OfflineMemberLibrary {
     return this.#findEntriesByCid(cid).filter(({ provider }) => this.#ports.isOffline(provider))
   }
 
-  /** Returns the entries with this cid in the stored catalogs of online members, which may be too large for the catalog cache. */
+  /**
+   * Returns the entries with this cid in the stored catalogs of online members, which may be too large for
+   * the catalog cache.
+   */
   onlineEntries(cid: string): ProviderEntry[] {
     return this.#findEntriesByCid(cid).filter(({ provider }) => !this.#ports.isOffline(provider))
   }
@@ -110,7 +119,9 @@ export class OfflineMemberLibrary {
       : store.byCid(cid).filter(({ provider }) => catalog.hasConsistentPages(provider))
   }
 
-  /** Returns the next batch of files below a folder. Files with equal paths are returned in the same batch. */
+  /**
+   * Returns the next batch of files below a folder. Files with equal paths are returned in the same batch.
+   */
   #filesAfter(peer: PeerKey, folder: string, after: string | undefined): Entry[] {
     const { store } = this.#ports
     const [from, to] = rangeBelow(folder)
@@ -128,7 +139,10 @@ export class OfflineMemberLibrary {
     return [...files.map(fileItem), this.#buildFolderItem(peer, path)].filter(({ files }) => files > 0)
   }
 
-  /** Lists a folder's children. Skips the content of each subfolder, and doubles the batch size while it finds only files. */
+  /**
+   * Lists a folder's children. Skips the content of each subfolder, and doubles the batch size while it finds
+   * only files.
+   */
   #children(peer: PeerKey, folder: string): FolderPageItem[] {
     const [prefix, to] = rangeBelow(folder)
     const items: FolderPageItem[] = []

@@ -1,8 +1,9 @@
 /**
- * The file index: one row for each shared file. It can be rebuilt by scanning, and knows nothing about audiences.
+ * The file index: one row for each shared file. It can be rebuilt by scanning, and knows nothing about
+ * audiences.
  *
- * Rows are grouped into sections. A share has one for its files, and one for its folder entries. Paths are inside the share,
- * in NFC, with `/`; the empty path is its root.
+ * Rows are grouped into sections. A share has one for its files, and one for its folder entries. Paths are
+ * inside the share, in NFC, with `/`; the empty path is its root.
  */
 import type { PageSet, ParsedQuery } from '../../../catalog/index.ts'
 import type { Entry, EntryKey } from '../../../wire/entry.ts'
@@ -42,8 +43,8 @@ export interface NewRow {
   /** The file's real location inside the share, if `path` leads through a symlink. */
   place?: string | undefined
   /**
-   * The time when the file was first shared, in ms since the epoch; null if unknown. A path that already has a row retains its
-   * time.
+   * The time when the file was first shared, in ms since the epoch; null if unknown. A path that already has
+   * a row retains its time.
    */
   since: number | null
   /** Whether the file is music. Its tags are read later unless `tags` is set. */
@@ -100,13 +101,15 @@ export interface CachedHash extends Pick<NewRow, 'cid' | 'tags'> {
   /** The time when the file was first shared. Undefined if it was never shared. */
   since: number | null | undefined
   /**
-   * Whether the hash is known to be valid. False if both the file's path and its ctime have changed, because a program may then
-   * have edited the file and restored its date.
+   * Whether the hash is known to be valid. False if both the file's path and its ctime have changed, because
+   * a program may then have edited the file and restored its date.
    */
   isCertain: boolean
 }
 
-/** The cached hashes of indexed files, of files whose rows were removed, and of files that are in no share. */
+/**
+ * The cached hashes of indexed files, of files whose rows were removed, and of files that are in no share.
+ */
 export interface HashCache {
   lookup(file: FileMetadata): CachedHash | undefined
   /** Returns the cid of a file, if its cached hash has `isCertain` set. */
@@ -132,8 +135,8 @@ export interface RowSearch {
   /** Whether rows may also match by their tags. */
   usesTags: boolean
   /**
-   * Receives each candidate row. Returning false stops the search, and a search that resumes from the returned cursor starts with
-   * this row.
+   * Receives each candidate row. Returning false stops the search, and a search that resumes from the
+   * returned cursor starts with this row.
    */
   visit(row: FileRow): boolean
 }
@@ -146,7 +149,9 @@ export interface PageBuildRequest {
   keep: string[]
 }
 
-/** Reads are synchronous, and may throw. Writes are applied in call order, and are visible when they resolve. */
+/**
+ * Reads are synchronous, and may throw. Writes are applied in call order, and are visible when they resolve.
+ */
 export interface FileIndex extends HashCache {
   section(id: string): IndexSection | undefined
   sections(): Iterable<IndexSection>
@@ -179,17 +184,20 @@ export interface FileIndex extends HashCache {
   /** Returns the paths of all folders, in small batches. */
   folders(section: string): Iterable<string[]>
   /**
-   * Returns folders, newest first by the median `since` of their own files and those in their disc subfolders, as of the last
-   * `buildFolders`. New folders other than albums and photo folders are replaced by their nearest common folder.
+   * Returns folders, newest first by the median `since` of their own files and those in their disc
+   * subfolders, as of the last `buildFolders`. New folders other than albums and photo folders are replaced
+   * by their nearest common folder.
    */
   newestFolders(section: string, limit: number): Array<[path: string, since: number]>
   hasFolderNamed(section: string, name: string): boolean
   /**
-   * Returns a folder's names in JavaScript string order, starting at `from`. Each subfolder appears a second time with a trailing
-   * slash.
+   * Returns a folder's names in JavaScript string order, starting at `from`. Each subfolder appears a second
+   * time with a trailing slash.
    */
   names(section: string, folder: string, from: string): Iterable<string>
-  /** Returns one folder with this cid per section. Also finds a folder by the cid that version 0.1.0 gave it. */
+  /**
+   * Returns one folder with this cid per section. Also finds a folder by the cid that version 0.1.0 gave it.
+   */
   foldersWithCid(cid: string): Iterable<FolderMatch>
   /**
    * Returns a folder's directory nodes, the root first. Undefined if the folder no longer has this cid.
@@ -204,7 +212,10 @@ export interface FileIndex extends HashCache {
 
   /** @returns the id of the first added row; the other added rows have consecutive ids */
   write(section: SectionKey, added: readonly NewRow[], removed: readonly string[]): Promise<number>
-  /** Adds and removes entries that have no backing file. Their paths are full paths, not relative to the share. */
+  /**
+   * Adds and removes entries that have no backing file. Their paths are full paths, not relative to the
+   * share.
+   */
   changeEntries(section: string, added: readonly Entry[], removed: readonly EntryKey[]): Promise<void>
   setTags(section: string, tags: ReadonlyArray<[id: number, tags: MusicMetadata]>): Promise<void>
   setMemo(section: SectionKey, memo: string): Promise<void>
@@ -219,8 +230,8 @@ export interface FileIndex extends HashCache {
   /** @param listener - called when `count` entries of a section have changed */
   onChanged(listener: (section: string, count: number) => void): void
   /**
-   * @param listener - called when the database was found damaged and has been emptied, from within the read that detected the
-   *   damage
+   * @param listener - called when the database was found damaged and has been emptied, from within the read
+   *   that detected the damage
    */
   onDatabaseReset(listener: () => void): void
 }

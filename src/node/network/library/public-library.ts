@@ -78,7 +78,10 @@ export class PublicLibrary implements OwnCatalogPages {
     return this.#ports.library.collections('public').flatMap(({ id, hasTags }) => (hasTags ? id : []))
   }
 
-  /** Whether it is still undetermined for any public share if its index rows from before the node started may be served. */
+  /**
+   * Whether it is still undetermined for any public share if its index rows from before the node started may
+   * be served.
+   */
   hasUndecidedShares(): boolean {
     return this.#ports.library.collections('public').some(({ isUndecided }) => isUndecided)
   }
@@ -88,7 +91,10 @@ export class PublicLibrary implements OwnCatalogPages {
     this.#ports.onChanged(1, true)
   }
 
-  /** Rebuilds the catalog pages. Repeats the build if content was withdrawn meanwhile, so that the result never includes it. */
+  /**
+   * Rebuilds the catalog pages. Repeats the build if content was withdrawn meanwhile, so that the result
+   * never includes it.
+   */
   async rebuildPages(keep: string[]): Promise<PageSet> {
     const { index, blockedCids } = this.#ports
     for (;;) {
@@ -119,7 +125,10 @@ export class PublicLibrary implements OwnCatalogPages {
     onChanged(count, false)
   }
 
-  /** Batches updates of the set of announced shares, because startup adds thousands of shares in one event-loop tick. */
+  /**
+   * Batches updates of the set of announced shares, because startup adds thousands of shares in one
+   * event-loop tick.
+   */
   #scheduleRefresh(): void {
     if (this.#isRefreshDue) return
     this.#isRefreshDue = true

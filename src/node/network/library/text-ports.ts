@@ -7,8 +7,8 @@ import type { Passage } from '../../../wire/passage.ts'
 
 export interface TextRange {
   /**
-   * `phrase`: the documents in which the query's words are consecutive. `rest`: the others that match. A query of one word or
-   * one phrase has no `rest`.
+   * `phrase`: the documents in which the query's words are consecutive. `rest`: the others that match. A
+   * query of one word or one phrase has no `rest`.
    */
   round: 'phrase' | 'rest'
   /** The position of the previous step's last match. */
@@ -21,7 +21,9 @@ export interface TextMatch {
   position: number
   /** The share's files with this cid; at least one. */
   entries: Entry[]
-  /** Cuts the passage from the best page. Undefined in the round `rest` for a document of the round `phrase`. */
+  /**
+   * Cuts the passage from the best page. Undefined in the round `rest` for a document of the round `phrase`.
+   */
   passage(): Passage | undefined
 }
 
@@ -34,9 +36,15 @@ export interface TextSummary {
   isScanning: boolean
 }
 
-/** A removed, withheld or blocked document affects no result of these methods. Both are synchronous, and cheap. */
+/**
+ * A removed, withheld or blocked document affects no result of these methods. Both are synchronous, and
+ * cheap.
+ */
 export interface CollectionText {
-  /** Runs one bounded step of a search, in a stable order. Only the last step may be empty. @throws if the index cannot be read */
+  /**
+   * Runs one bounded step of a search, in a stable order. Only the last step may be empty.
+   * @throws if the index cannot be read
+   */
   search(query: ParsedQuery, range: TextRange): { matches: TextMatch[]; isLast: boolean }
   summary(): TextSummary
 }

@@ -1,7 +1,9 @@
 /**
- * Searches the text of several shares, one bounded step at a time. Every share's phrase matches come before any other match.
+ * Searches the text of several shares, one bounded step at a time. Every share's phrase matches come before
+ * any other match.
  *
- * A cursor has the form `ROUND:SHARE:POSITION`, and names only a share and a document that its requester may see.
+ * A cursor has the form `ROUND:SHARE:POSITION`, and names only a share and a document that its requester may
+ * see.
  */
 import { matches, type ParsedQuery } from '../../../catalog/index.ts'
 import type { TaggedEntry } from '../../../wire/tags.ts'

@@ -1,6 +1,6 @@
 /**
- * The block digests of the local files that this node serves. They come from the hash cache; a file is hashed again if the cache
- * has lost them, for example because the database was damaged.
+ * The block digests of the local files that this node serves. They come from the hash cache; a file is hashed
+ * again if the cache has lost them, for example because the database was damaged.
  */
 
 import { abortable } from '../../../base/abort.ts'
@@ -11,7 +11,10 @@ import { timeLimit } from '../../timing/time-limit.ts'
 import { fileStampOf } from './file-stamp.ts'
 import type { FileMetadata } from './ports.ts'
 
-/** How long a request waits for hashing. Manifests are served one at a time, so a slower request is refused, and the peer retries. */
+/**
+ * How long a request waits for hashing. Manifests are served one at a time, so a slower request is refused,
+ * and the peer retries.
+ */
 const MAX_WAIT_MS = 2_000
 /** The maximum number of rehashed files whose digests are cached in memory, at 32 bytes per block. */
 const MAX_REHASHED = 1_000
@@ -56,7 +59,8 @@ export class BlockDigests {
   }
 
   /**
-   * Hashes a file again. After MAX_WAIT_MS the call rejects, but hashing continues and its result is cached for the next request.
+   * Hashes a file again. After MAX_WAIT_MS the call rejects, but hashing continues and its result is cached
+   * for the next request.
    */
   async #rehash(file: FileMetadata): Promise<Uint8Array> {
     const hashing = this.#ports.hasher.hash(file, { signal: this.#stopped.signal })

@@ -4,8 +4,8 @@
 import type { FileMetadata } from './ports.ts'
 
 /**
- * Returns a file's stamp. On a disk with unstable inode numbers, different files can have the same stamp, so it is valid only
- * together with the path.
+ * Returns a file's stamp. On a disk with unstable inode numbers, different files can have the same stamp, so
+ * it is valid only together with the path.
  */
 export function fileStampOf({ size, mtimeNs, inode, birthtimeNs, isRenumbered }: FileMetadata): string {
   return isRenumbered ? `${size}-${mtimeNs}` : `${size}-${mtimeNs}-${storedInode(inode)}-${birthtimeNs}`

@@ -1,6 +1,6 @@
 /**
- * The registry of complete content on this node, and of its audiences. Replicas and the `send` command register their content,
- * and shares are looked up in the library. It is used to find the bytes of a cid.
+ * The registry of complete content on this node, and of its audiences. Replicas and the `send` command
+ * register their content, and shares are looked up in the library. It is used to find the bytes of a cid.
  */
 
 import { MultiMap } from '../../../base/multi-map.ts'
@@ -16,7 +16,10 @@ export interface LocalTree {
 export interface LocalContentOptions {
   /** The peers that may read the content, checked on every request. This node itself may always read it. */
   audience: 'all' | ((requester: PeerKey) => boolean)
-  /** Whether the content belongs to a share. Accounts of this node may read a share, regardless of its audience. */
+  /**
+   * Whether the content belongs to a share. Accounts of this node may read a share, regardless of its
+   * audience.
+   */
   isShare?: boolean
   isSend?: boolean
   /** Whether the content's registration has ended, so that it is no longer served. */
@@ -41,7 +44,10 @@ export class LocalContentRegistry implements BlockSource {
   readonly #reader: FileReader
   readonly #onWithdrawn: (() => void) | undefined
   readonly #shared: SharedContentLookup | undefined
-  /** The registrations of each cid. The same content may be registered at several paths, and one path by several owners. */
+  /**
+   * The registrations of each cid. The same content may be registered at several paths, and one path by
+   * several owners.
+   */
   readonly #byCid = new MultiMap<string, LocalContentItem>()
   /** Number of registrations at each path. */
   readonly #paths = new Map<string, number>()
@@ -54,7 +60,10 @@ export class LocalContentRegistry implements BlockSource {
     this.#onWithdrawn = onWithdrawn
   }
 
-  /** Serves content from now until the result is disposed. Other registrations of the same content are unaffected. */
+  /**
+   * Serves content from now until the result is disposed. Other registrations of the same content are
+   * unaffected.
+   */
   register({ files = [], folders = [] }: LocalTree, options: LocalContentOptions): Disposable {
     const held = [...files, ...folders].map(content => ({ content, options }))
     for (const holding of held) this.#updateIndexes('add', holding)
@@ -74,8 +83,8 @@ export class LocalContentRegistry implements BlockSource {
   }
 
   /**
-   * Opens content that `requester` may read. Prefers the newest registration with a restricted audience, so that the `send`
-   * command delivers the dates and modes of its own files.
+   * Opens content that `requester` may read. Prefers the newest registration with a restricted audience, so
+   * that the `send` command delivers the dates and modes of its own files.
    */
   async find(cid: string, requester: PeerKey): Promise<ServedFile | undefined> {
     const all = [...this.#findVisibleContent(requester === this.#self ? 'owner' : { peer: requester }, cid)]
@@ -112,7 +121,9 @@ export class LocalContentRegistry implements BlockSource {
     return this.#findVisibleContent('public', cid).some(() => true)
   }
 
-  /** Whether a cid is public or in a restricted share. False for content that only the `send` command serves. */
+  /**
+   * Whether a cid is public or in a restricted share. False for content that only the `send` command serves.
+   */
   isShared(cid: string): boolean {
     return this.#findVisibleContent('account', cid).some(() => true)
   }

@@ -4,8 +4,8 @@ import type { ServedFile } from '../../../swarm/index.ts'
 import type { FileAttributes } from '../../../wire/file-message.ts'
 
 /**
- * Identifies one version of a file. Size, `mtimeNs` and `inode` are not sufficient, because programs that copy or unpack files
- * restore the old mtime, and the inode of a deleted file is reused.
+ * Identifies one version of a file. Size, `mtimeNs` and `inode` are not sufficient, because programs that
+ * copy or unpack files restore the old mtime, and the inode of a deleted file is reused.
  */
 export interface FileMetadata {
   /** The real path on this machine. Never sent to a peer. */
@@ -21,15 +21,22 @@ export interface FileMetadata {
   /** The creation time, which survives renames. 0 if the file system does not report it. */
   birthtimeNs: bigint
   /**
-   * The ctime and, after a space, the attributes whose change also updates the ctime (mode, link count, uid and gid). A new ctime
-   * with the same attributes suggests a write that has preserved the size and `mtimeNs`.
+   * The ctime and, after a space, the attributes whose change also updates the ctime (mode, link count, uid
+   * and gid). A new ctime with the same attributes suggests a write that has preserved the size and
+   * `mtimeNs`.
    */
   status?: string
-  /** The file's record in the index of downloaded files. If present, its file stamp alone determines whether the file is unchanged. */
+  /**
+   * The file's record in the index of downloaded files. If present, its file stamp alone determines whether
+   * the file is unchanged.
+   */
   written?: { cid: string; stamp: string; digests: Uint8Array | null }
 }
 
-/** The reader of some content: this node's user, one of its accounts without administrator rights, the public, or a specific peer. */
+/**
+ * The reader of some content: this node's user, one of its accounts without administrator rights, the public,
+ * or a specific peer.
+ */
 export type Viewer = 'owner' | 'account' | 'public' | { peer: PeerKey }
 
 /** A file on disk whose cid is known. */

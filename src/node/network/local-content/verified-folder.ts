@@ -18,8 +18,8 @@ export interface VerifiedFolder {
 }
 
 /**
- * Verifies a folder's nodes and lists its contents. A subfolder whose nodes are missing is listed as a file, which no file on
- * disk will match.
+ * Verifies a folder's nodes and lists its contents. A subfolder whose nodes are missing is listed as a file,
+ * which no file on disk will match.
  *
  * @throws if the nodes are damaged
  */

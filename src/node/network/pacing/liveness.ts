@@ -1,21 +1,25 @@
 /**
- * Decides whether a connection is alive. Every received byte counts, so a slow connection is never mistaken for a dead one. Pure.
+ * Decides whether a connection is alive. Every received byte counts, so a slow connection is never mistaken
+ * for a dead one. Pure.
  */
 
-/** The time without received data before a ping is sent, for an idle connection and for one that has just carried data, in ms. */
+/**
+ * The time without received data before a ping is sent, for an idle connection and for one that has just
+ * carried data, in ms.
+ */
 const IDLE_PING_MS = 15_000
 const BUSY_PING_MS = 2_000
 /** The number of bytes since the last ping, in both directions, from which a connection counts as busy. */
 const BUSY_BYTES = 16 * 1024
 /**
- * The time without received data after a ping before a transfer counts as stalled, and before any connection counts as dead, in
- * ms.
+ * The time without received data after a ping before a transfer counts as stalled, and before any connection
+ * counts as dead, in ms.
  */
 const STALLED_MS = 4_000
 const DEAD_MS = 25_000
 /**
- * A longer gap between two checks means that this process was suspended or blocked, so the gap does not count against the peer.
- * In ms.
+ * A longer gap between two checks means that this process was suspended or blocked, so the gap does not count
+ * against the peer. In ms.
  */
 const OWN_PAUSE_MS = 3_000
 

@@ -1,15 +1,21 @@
 /**
- * Limits the unacknowledged bytes of one connection to what its network path delivers in about half a second. Without a limit,
- * file data fills the buffers of the kernel and the routers, and every other message waits behind it (decision 28).
+ * Limits the unacknowledged bytes of one connection to what its network path delivers in about half a second.
+ * Without a limit, file data fills the buffers of the kernel and the routers, and every other message waits
+ * behind it (decision 28).
  *
  * Pure. A probe is a ping sent after the data; its response acknowledges everything sent before it.
  */
 
 /** The smallest send window: one second of data at 128 kbit/s. */
 const MIN_WINDOW_BYTES = 16 * 1024
-/** The largest send window. It exceeds the combined stream windows of a transfer, so that a fast connection is never limited. */
+/**
+ * The largest send window. It exceeds the combined stream windows of a transfer, so that a fast connection is
+ * never limited.
+ */
 const MAX_WINDOW_BYTES = 8 * 1024 * 1024
-/** The target queueing delay on top of two round trips, in ms. It absorbs event-loop stalls on either side. */
+/**
+ * The target queueing delay on top of two round trips, in ms. It absorbs event-loop stalls on either side.
+ */
 const QUEUE_MS = 400
 const FRAMES_PER_WINDOW = 2
 /** Writes up to this size are control messages, and never wait for the window. */
@@ -17,7 +23,10 @@ const URGENT_BYTES = 4 * 1024
 const MAX_PROBES = 16
 /** The time constant with which a connection's measured throughput decays exponentially, in ms. */
 const RATE_MEMORY_MS = 500
-/** The minimum size of a sample that may raise the measured throughput. Fewer bytes may pass a traffic shaper in one burst. */
+/**
+ * The minimum size of a sample that may raise the measured throughput. Fewer bytes may pass a traffic shaper
+ * in one burst.
+ */
 const BURST_BYTES = 128 * 1024
 
 interface Probe {
@@ -41,7 +50,9 @@ export class SendWindow {
   #rate = 0
   #rateAt = 0
 
-  /** The round-trip time without this node's own queueing delay. Undefined before the first probe response. */
+  /**
+   * The round-trip time without this node's own queueing delay. Undefined before the first probe response.
+   */
   get rttMs(): number | undefined {
     return this.#baseRttMs
   }
@@ -60,7 +71,10 @@ export class SendWindow {
     return this.#sent - this.#probed >= this.#frameBytes && this.#probes.length < MAX_PROBES
   }
 
-  /** Returns the size of the next frame for a write of `bytes`, or 0 if the write must wait for an acknowledgement. */
+  /**
+   * Returns the size of the next frame for a write of `bytes`, or 0 if the write must wait for an
+   * acknowledgement.
+   */
   nextFrameBytes(bytes: number): number {
     if (bytes <= URGENT_BYTES) return bytes
     const allowed = this.#sent - this.#acknowledged < this.#size ? Math.min(bytes, this.#frameBytes) : 0
@@ -87,7 +101,8 @@ export class SendWindow {
     const acknowledged = probe.sent - this.#acknowledged
     this.#acknowledged = probe.sent
     const rttMs = Math.max(0.1, now - probe.at)
-    // A delay at the minimum window is caused by other traffic. Shrinking the window in response would starve this connection.
+    // A delay at the minimum window is caused by other traffic. Shrinking the window in response would starve
+    // this connection.
     const isCrossTraffic = isLimited && this.#size === MIN_WINDOW_BYTES && rttMs > this.#targetMs
     this.#baseRttMs = isCrossTraffic ? rttMs / 2 : Math.min(rttMs, this.#baseRttMs ?? rttMs)
     if (acknowledged < URGENT_BYTES) return

@@ -1,5 +1,6 @@
 /**
- * The access policy: which peers may connect, fetch, store and relay. Quotas and the roles of accounts are decided elsewhere.
+ * The access policy: which peers may connect, fetch, store and relay. Quotas and the roles of accounts are
+ * decided elsewhere.
  */
 
 import type { PeerKey } from '../../../base/ports.ts'
@@ -13,7 +14,10 @@ import { StrikeList } from './strike-list.ts'
 export interface ConnectionOrigin {
   /** The remote IP address. Undefined for a relayed connection. */
   ip: string | undefined
-  /** The local networks that `ip` belongs to: none if it is not a local address, and several if it is ambiguous. */
+  /**
+   * The local networks that `ip` belongs to: none if it is not a local address, and several if it is
+   * ambiguous.
+   */
   networks: 'this-machine' | LocalNetwork[]
 }
 
@@ -93,14 +97,17 @@ export class AccessPolicy {
     return !this.isBlocked(peer) && !this.strikes.isBanned(peer, this.#ports.now())
   }
 
-  /** Whether a peer is admitted to the network. A group admits only its members; the open network admits every peer. */
+  /**
+   * Whether a peer is admitted to the network. A group admits only its members; the open network admits every
+   * peer.
+   */
   isAdmitted(peer: PeerKey): boolean {
     return this.#ports.group?.isMember(peer) ?? true
   }
 
   /**
-   * Whether a peer may use `--pledge` storage without being listed in `--pledge-for`: a member of the group or, in the open
-   * network, a peer on a trusted LAN.
+   * Whether a peer may use `--pledge` storage without being listed in `--pledge-for`: a member of the group
+   * or, in the open network, a peer on a trusted LAN.
    */
   mayUseStorage(peer: PeerKey): boolean {
     return this.allows(this.#ports.group === undefined ? 'lan' : 'all', peer)
@@ -118,7 +125,10 @@ export class AccessPolicy {
     return this.#ports.group?.isMember(peer) ?? this.named.has(peer)
   }
 
-  /** Whether a send to or from this peer may disclose its receivers to each other: in a group, or on any local network. */
+  /**
+   * Whether a send to or from this peer may disclose its receivers to each other: in a group, or on any local
+   * network.
+   */
   allowsIntroductions(peer: PeerKey): boolean {
     const { isBlocked, lan } = this.trustOf(peer)
     return !isBlocked && (lan !== undefined || this.#ports.group !== undefined)
@@ -128,7 +138,10 @@ export class AccessPolicy {
     return this.mayConnect(peer) && this.isAdmitted(peer) && this.#ports.runsP2pnode(peer)
   }
 
-  /** Registers a listener for changes to the blocklist, LAN trust or group removals, so that running work can be rechecked. */
+  /**
+   * Registers a listener for changes to the blocklist, LAN trust or group removals, so that running work can
+   * be rechecked.
+   */
   onChange(listener: (block?: Block) => void): void {
     this.blocks.onChange(listener)
     this.lan.onChange(listener)

@@ -42,7 +42,10 @@ export class Blocklist {
     return this.#hasIp(ip)
   }
 
-  /** Records another IP address of a peer. If the address is blocked, the peer is blocked too until the node stops. */
+  /**
+   * Records another IP address of a peer. If the address is blocked, the peer is blocked too until the node
+   * stops.
+   */
   recordAddress(peer: PeerKey, ip: string): void {
     if (this.has(peer) || !this.hasIp(ip)) return
     const block = this.#list.find(({ kind, target }) => kind === 'subnet' && inSubnets([target])(ip)) as Block
@@ -51,8 +54,8 @@ export class Blocklist {
   }
 
   /**
-   * Registers a listener that is called after a blocklist entry was added or removed, or a peer was found to be in a blocked
-   * subnet.
+   * Registers a listener that is called after a blocklist entry was added or removed, or a peer was found to
+   * be in a blocked subnet.
    */
   onChange(listener: (block: Block) => void): void {
     this.#listeners.push(listener)

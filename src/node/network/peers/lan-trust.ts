@@ -13,23 +13,32 @@ const UNKNOWN_GATEWAY = "its router's MAC address cannot be read"
 /** A network that this machine is on. */
 export interface LocalNetwork {
   subnet: string
-  /** The network's scope. `public` applies to IPv4 only, because home networks also have public IPv6 addresses. */
+  /**
+   * The network's scope. `public` applies to IPv4 only, because home networks also have public IPv6
+   * addresses.
+   */
   scope: 'private' | 'public' | 'link-local'
   /**
-   * Identifies this machine's current connection to the network. It changes when the machine leaves the network or sleeps. Null
-   * while there is no current information about the network.
+   * Identifies this machine's current connection to the network. It changes when the machine leaves the
+   * network or sleeps. Null while there is no current information about the network.
    */
   attachment: number | null
   /** The hardware address of the default gateway, if it is on this network and known. */
   gateway: string | null
   /** Whether the network has, or may have, a gateway whose hardware address cannot be read. */
   isGatewayUnknown: boolean
-  /** All known hardware addresses on the network. They identify the router even when a VPN takes the default route. */
+  /**
+   * All known hardware addresses on the network. They identify the router even when a VPN takes the default
+   * route.
+   */
   neighbours: readonly string[]
 }
 
 export interface SavedTrust {
-  /** Whether the trusted networks have been chosen, either by the owner or automatically on the first use of the LAN. */
+  /**
+   * Whether the trusted networks have been chosen, either by the owner or automatically on the first use of
+   * the LAN.
+   */
   isDecided: boolean
   networks: Array<{
     subnet: string
@@ -40,8 +49,8 @@ export interface SavedTrust {
 }
 
 /**
- * A trusted network. A grant with `attachment` lasts only until the machine leaves the network or sleeps, and is not saved,
- * because the network could not be distinguished from another with the same subnet.
+ * A trusted network. A grant with `attachment` lasts only until the machine leaves the network or sleeps, and
+ * is not saved, because the network could not be distinguished from another with the same subnet.
  */
 type Grant = SavedTrust['networks'][number] & { attachment?: number | null }
 
@@ -94,7 +103,8 @@ export class LanTrust {
   }
 
   /**
-   * Ends the upgrade from a version that trusted every LAN. Call it when all features have loaded their state.
+   * Ends the upgrade from a version that trusted every LAN. Call it when all features have loaded their
+   * state.
    *
    * @returns false if the trusted networks could not be saved
    */
@@ -109,7 +119,10 @@ export class LanTrust {
     await this.#changes.whenIdle()
   }
 
-  /** @param ip - the address of a peer on the network, because `--trust-lan` may cover only part of the network */
+  /**
+   * @param ip - the address of a peer on the network, because `--trust-lan` may cover only part of the
+   * network
+   */
   isTrusted(network: LocalNetwork, ip?: string): boolean {
     const inner = (ip && parseSubnet(ip)) ?? network.subnet
     return (
@@ -124,8 +137,8 @@ export class LanTrust {
   }
 
   /**
-   * Records that a feature depends on the LAN. The first call for a data folder trusts the current private networks. Never
-   * rejects.
+   * Records that a feature depends on the LAN. The first call for a data folder trusts the current private
+   * networks. Never rejects.
    */
   async markLanInUse(): Promise<void> {
     if (this.#isUsed && this.#saved.isDecided) return
@@ -139,7 +152,10 @@ export class LanTrust {
     }).catch(this.#ports.onError)
   }
 
-  /** Detects a move to another network, and binds trusted networks to gateways that were previously unknown. Never rejects. */
+  /**
+   * Detects a move to another network, and binds trusted networks to gateways that were previously unknown.
+   * Never rejects.
+   */
   async refresh(): Promise<void> {
     if (this.#saved.networks.length === 0) return
     this.#refreshing ??= this.#changeGrants(present => {
@@ -256,8 +272,8 @@ export class LanTrust {
       ...unmatched,
       ...withheld.map(({ subnet, isGatewayUnknown }): Problem => {
         const why = isGatewayUnknown ? ` (${UNKNOWN_GATEWAY}, so the network cannot be recognised)` : ''
-        // If a `--trust-lan` subnet matches no current network, this network may be a container bridge, so do not suggest
-        // trusting it.
+        // If a `--trust-lan` subnet matches no current network, this network may be a container bridge, so do
+        // not suggest trusting it.
         const advice = unmatched.length > 0 ? '' : `; to trust the network: p2pnode lan trust ${subnet}`
         return {
           reason: 'untrusted-network',
@@ -321,7 +337,9 @@ function overlaps(one: string, other: string): boolean {
   return containsSubnet(one, other) || containsSubnet(other, one)
 }
 
-/** Removes link-local networks unless there are no others, because they are indistinguishable from each other. */
+/**
+ * Removes link-local networks unless there are no others, because they are indistinguishable from each other.
+ */
 function preferRouted(networks: LocalNetwork[]): LocalNetwork[] {
   const routed = networks.filter(({ scope }) => scope !== 'link-local')
   return routed.length > 0 ? routed : networks

@@ -1,5 +1,6 @@
 /**
- * Decides which peers become neighbours, and which of two simultaneous search links between the same nodes is retained.
+ * Decides which peers become neighbours, and which of two simultaneous search links between the same nodes is
+ * retained.
  */
 import type { PeerKey } from '../../../base/ports.ts'
 
@@ -30,8 +31,9 @@ export interface OutboundLinkState {
 }
 
 /**
- * Whether this node's link wins when both sides open one simultaneously. The link opened by the smaller PeerId wins. A link
- * counts as opened once its Hello is sent, so exactly one of the two is declined, regardless of message order.
+ * Whether this node's link wins when both sides open one simultaneously. The link opened by the smaller
+ * PeerId wins. A link counts as opened once its Hello is sent, so exactly one of the two is declined,
+ * regardless of message order.
  */
 export function outboundLinkWins(
   self: PeerKey,

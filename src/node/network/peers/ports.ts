@@ -18,7 +18,9 @@ export interface DialTarget {
   peer?: PeerKey | undefined
   /** Collects the endpoints that `address` led to, for `dialRemaining`. */
   tried?: Set<string>
-  /** Called for each peer that is reached. A host name can lead to several, also after the dial has resolved. */
+  /**
+   * Called for each peer that is reached. A host name can lead to several, also after the dial has resolved.
+   */
   onReached?: (peer: PeerKey) => void
 }
 
@@ -45,7 +47,8 @@ export interface Contacts {
   /** Stores peer addresses that the user supplied. */
   remember(peer: PeerKey, addresses: string[]): Promise<void>
   /**
-   * Stores the acceptable addresses among those that another peer reported or that were discovered on the LAN.
+   * Stores the acceptable addresses among those that another peer reported or that were discovered on the
+   * LAN.
    *
    * @returns false if none is acceptable
    */

@@ -1,6 +1,7 @@
 /**
- * Limits the CPU time that this node spends on responses to its neighbours. Message counts are a poor measure of that cost: a
- * query for a common word scans 100,000 entries, and an untrusted peer can send hundreds per second.
+ * Limits the CPU time that this node spends on responses to its neighbours. Message counts are a poor measure
+ * of that cost: a query for a common word scans 100,000 entries, and an untrusted peer can send hundreds per
+ * second.
  */
 
 import { PeerTokenBuckets } from '../../../base/peer-token-buckets.ts'
@@ -10,13 +11,18 @@ import { TokenBucket } from '../../../base/token-bucket.ts'
 /** The budget for all neighbours combined, in ms of CPU time: less than half of a core. */
 export const RESPONSE_CPU_RATE = { perSecond: 400, burst: 1_000 }
 /**
- * The CPU time allowed for responses to one neighbour, in ms. Eight neighbours sending worst-case queries can exhaust
- * RESPONSE_CPU_RATE. The burst allows several quick searches from a user who is typing.
+ * The CPU time allowed for responses to one neighbour, in ms. Eight neighbours sending worst-case queries can
+ * exhaust RESPONSE_CPU_RATE. The burst allows several quick searches from a user who is typing.
  */
 export const NEIGHBOUR_RESPONSE_CPU_RATE = { perSecond: 50, burst: 250 }
-/** The CPU time allowed for responses to one peer's direct requests, in ms. The peer may page through a large library. */
+/**
+ * The CPU time allowed for responses to one peer's direct requests, in ms. The peer may page through a large
+ * library.
+ */
 const REQUESTER_RESPONSE_CPU_RATE = { perSecond: 200, burst: 500 }
-/** The maximum number of tracked neighbours, including former ones. The least recently active one is evicted. */
+/**
+ * The maximum number of tracked neighbours, including former ones. The least recently active one is evicted.
+ */
 const MAX_NEIGHBOURS = 256
 
 /** A `query` is sent to many nodes; a `request` is addressed to this node only. */
@@ -33,7 +39,10 @@ export class ResponseCpuBudget {
     this.#all = new TokenBucket(RESPONSE_CPU_RATE, now)
   }
 
-  /** Whether any CPU budget is left for responding to `peer`. The cost of a response is known only after it is computed. */
+  /**
+   * Whether any CPU budget is left for responding to `peer`. The cost of a response is known only after it is
+   * computed.
+   */
   hasBudget(peer: PeerKey, now: number, kind: ResponseKind = 'query'): boolean {
     return this.#all.available(now) > 0 && this.#peers[kind].forPeer(peer, now).available(now) > 0
   }
@@ -44,8 +53,8 @@ export class ResponseCpuBudget {
   }
 
   /**
-   * Runs `work` and charges the peer for this thread's CPU time, not wall time, so that a busy machine does not count against the
-   * peer.
+   * Runs `work` and charges the peer for this thread's CPU time, not wall time, so that a busy machine does
+   * not count against the peer.
    */
   charge<Result>(peer: PeerKey, work: () => Result, now: () => number, kind: ResponseKind = 'query'): Result {
     const start = process.threadCpuUsage()

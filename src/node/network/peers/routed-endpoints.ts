@@ -1,7 +1,9 @@
 /**
- * The private endpoints that may be dialled outside this node's own subnets, as in a school with several subnets or on a VPN.
+ * The private endpoints that may be dialled outside this node's own subnets, as in a school with several
+ * subnets or on a VPN.
  *
- * Pure. An endpoint needs evidence, because a stranger on a public Wi-Fi could otherwise direct dials into the user's VPN.
+ * Pure. An endpoint needs evidence, because a stranger on a public Wi-Fi could otherwise direct dials into
+ * the user's VPN.
  */
 import { setMostRecent } from '../../../base/set-most-recent.ts'
 import { inSubnets } from './subnet.ts'
@@ -15,7 +17,9 @@ const MAX_ENDPOINTS = 4_000
 
 export interface Endpoint {
   ip: string
-  /** The whole address without its PeerId. Evidence for one port does not apply to the machine's other ports. */
+  /**
+   * The whole address without its PeerId. Evidence for one port does not apply to the machine's other ports.
+   */
   address: string
 }
 
@@ -28,7 +32,10 @@ export interface Reporter {
   isTrusted: boolean
 }
 
-/** `proven`: a dial has succeeded, or the owner has connected from the same IP. `vouched`: a trusted peer has reported it. */
+/**
+ * `proven`: a dial has succeeded, or the owner has connected from the same IP. `vouched`: a trusted peer has
+ * reported it.
+ */
 export type Evidence = 'proven' | 'vouched'
 
 export class RoutedEndpoints {

@@ -8,15 +8,18 @@ import { setMostRecent } from '../../../base/set-most-recent.ts'
 export const MAX_STRIKES = 3
 export const BAN_MS = 10 * 60_000
 /**
- * The maximum number of tracked peers; the one with the oldest strike is evicted first. An evicted peer gains little, because a
- * new identity is free.
+ * The maximum number of tracked peers; the one with the oldest strike is evicted first. An evicted peer gains
+ * little, because a new identity is free.
  */
 const MAX_PEERS = 1_024
 
 export class StrikeList {
   readonly #strikes = new Map<PeerKey, { count: number; at: number }>()
 
-  /** Adds a strike. Returns true if it is the third, which bans the peer. Strikes expire after the same time as a ban. */
+  /**
+   * Adds a strike. Returns true if it is the third, which bans the peer. Strikes expire after the same time
+   * as a ban.
+   */
   add(peer: PeerKey, now: number): boolean {
     const count = (this.#unexpiredStrikes(peer, now)?.count ?? 0) + 1
     setMostRecent(this.#strikes, peer, { count, at: now }, MAX_PEERS)

@@ -3,7 +3,10 @@
  */
 import { BlockList, isIP, isIPv4, SocketAddress } from 'node:net'
 
-/** Returns the canonical form of a subnet, without host bits. A single address counts as a subnet. Undefined for any other text. */
+/**
+ * Returns the canonical form of a subnet, without host bits. A single address counts as a subnet. Undefined
+ * for any other text.
+ */
 export function parseSubnet(text: string): string | undefined {
   const [, ip = '', length] = /^([\d.]+|[\da-f:]+)(?:\/(\d{1,3}))?$/i.exec(text) ?? []
   if (isIP(ip) === 0) return undefined

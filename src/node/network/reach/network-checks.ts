@@ -49,7 +49,8 @@ export function networkChecks(
   // Listening only on loopback is valid for a node that has neighbours on the same machine.
   const isIsolated = reachStatus.isLoopbackOnly === true && !reachStatus.hasAddress && neighbours === 0
 
-  // Omit advice about an unreachable bootstrap address, because the neighbours or bootstrap check already gives it.
+  // Omit advice about an unreachable bootstrap address, because the neighbours or bootstrap check already
+  // gives it.
   const advice = reach.advice === unreached ? null : reach.advice
 
   return [

@@ -1,4 +1,7 @@
-/** Describes how peers can reach this node, which peer last tested its address, and how to make it easier to reach. Pure. */
+/**
+ * Describes how peers can reach this node, which peer last tested its address, and how to make it easier to
+ * reach. Pure.
+ */
 
 import { formatBytes } from '../../../base/format-bytes.ts'
 import type { PeerKey } from '../../../base/ports.ts'
@@ -13,7 +16,10 @@ export type PortMappingProblem =
   | { kind: 'double-nat'; ip: string | undefined }
   | { kind: 'tcp-only' }
 
-/** A peer whose connection is relayed because a router assigns a different port to each connection (symmetric NAT). */
+/**
+ * A peer whose connection is relayed because a router assigns a different port to each connection (symmetric
+ * NAT).
+ */
 export interface SymmetricNatPeer {
   router: 'own' | 'peer'
   peer: PeerKey
@@ -29,17 +35,26 @@ export interface HostStatus {
   unlistenedAdapters?: { listened: string[]; others: string[] } | undefined
   /** Whether the machine is on a network, but has no IPv4 address. */
   isIPv6Only?: boolean
-  /** The bootstrap addresses. `refusal` is set if the node at an address responded, but belongs to another network. */
+  /**
+   * The bootstrap addresses. `refusal` is set if the node at an address responded, but belongs to another
+   * network.
+   */
   bootstrap?: readonly { address: string; isConnected: boolean; refusal?: string; failure?: string }[]
-  /** A proxy, certificate or web server problem that blocks a WebSocket connection to a bootstrap node or a member. */
+  /**
+   * A proxy, certificate or web server problem that blocks a WebSocket connection to a bootstrap node or a
+   * member.
+   */
   obstacle?: { message: string; advice: string } | undefined
-  /** The name of a proxy environment variable that is set. Its value is omitted, because it may contain a password. */
+  /**
+   * The name of a proxy environment variable that is set. Its value is omitted, because it may contain a
+   * password.
+   */
   proxyVariable?: string | undefined
 }
 
 /**
- * Whether this node connects to its group over the Internet. `unanswered` means that the group has enabled Internet connections,
- * but this node's user has not agreed.
+ * Whether this node connects to its group over the Internet. `unanswered` means that the group has enabled
+ * Internet connections, but this node's user has not agreed.
  */
 export type InternetStatus =
   | { state: 'off' | 'unanswered' | 'failing' | 'removed' }
@@ -53,7 +68,10 @@ export interface ReachabilityStatus extends HostStatus {
   isMappingOff?: boolean
   /** Whether this node announces a public address. */
   hasAddress: boolean
-  /** Whether all of this node's public addresses (or, if it has none, its Internet connections) use WebSockets. */
+  /**
+   * Whether all of this node's public addresses (or, if it has none, its Internet connections) use
+   * WebSockets.
+   */
   isWebSocketOnly?: boolean
   /** The latest attempt by a peer to dial this node's public address. */
   test?: { by: PeerKey; at: number; succeeded: boolean } | undefined
@@ -153,7 +171,10 @@ export function isLocalOnly({ isOnline, bootstrap = [], internet }: Reachability
   return !isOnline && bootstrap.length === 0 && internet?.state !== 'on'
 }
 
-/** Whether this node has a public address other than a WebSocket address, but no evidence that peers can dial it. */
+/**
+ * Whether this node has a public address other than a WebSocket address, but no evidence that peers can dial
+ * it.
+ */
 export function mayBeFirewalled({
   hasAddress,
   test,

@@ -1,5 +1,6 @@
 /**
- * Notifies connected peers that this node has restricted shares for them. Peers query those shares only after such a notice.
+ * Notifies connected peers that this node has restricted shares for them. Peers query those shares only after
+ * such a notice.
  */
 import type { Clock, PeerKey } from '../../../base/ports.ts'
 import type { Audience, Share } from '../../api/api.ts'
@@ -37,7 +38,8 @@ export class AudienceNotices {
 
   start(signal: AbortSignal): void {
     const { access, links, shares, connectedPeers, onError } = this.#ports
-    // Notify without queueing, because a peer that has just gained access to a restricted share may search it immediately.
+    // Notify without queueing, because a peer that has just gained access to a restricted share may search it
+    // immediately.
     const notifyIfAllowed = (peer: PeerKey): void => {
       if (this.#toldOfText.has(peer) || this.#audiences.values().some(to => access.allows(to, peer)))
         this.#notify(peer, signal).catch(onError)

@@ -16,7 +16,9 @@ import { sleep } from '../../timing/timers.ts'
 import type { Library } from '../library/library.ts'
 import type { ResponseCpuBudget } from '../peers/response-cpu-budget.ts'
 
-/** The request rate limit per peer. The burst covers the maximum number of concurrent searches of one node. */
+/**
+ * The request rate limit per peer. The burst covers the maximum number of concurrent searches of one node.
+ */
 const REQUEST_RATE: BucketRate = { perSecond: 10, burst: 64 }
 const MAX_PEERS = 512
 /** How long to work before yielding to the event loop, in ms. */
@@ -59,7 +61,8 @@ export class ListingResponder {
       isUnannounced: true
     })
     for (let left = limit, slice = realTimeMs(); left > 0; ) {
-      // A full listing is not charged to the CPU budget, because it is produced only as fast as the peer reads it.
+      // A full listing is not charged to the CPU budget, because it is produced only as fast as the peer
+      // reads it.
       while (query && !budget.hasBudget(peer, now(), 'request'))
         await sleep(clock, budget.waitMs(peer, now()), { signal })
       const { done, value } = query ? budget.charge(peer, () => steps.next(), now, 'request') : steps.next()

@@ -1,12 +1,15 @@
 /**
- * Runs a task for each peer, never concurrently for the same peer. If the task is requested while it is running, or during the
- * cooldown that follows, it runs once more.
+ * Runs a task for each peer, never concurrently for the same peer. If the task is requested while it is
+ * running, or during the cooldown that follows, it runs once more.
  */
 import type { Clock, PeerKey } from '../../../base/ports.ts'
 import { sleep } from '../../timing/timers.ts'
 
 const MIN_DELAY_MS = 1_000
-/** The delay after each run of a task, as a multiple of its duration, so that a peer cannot keep this node busy. */
+/**
+ * The delay after each run of a task, as a multiple of its duration, so that a peer cannot keep this node
+ * busy.
+ */
 const DELAY_FACTOR = 10
 
 type Task = (peer: PeerKey, signal: AbortSignal) => Promise<void>

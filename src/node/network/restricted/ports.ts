@@ -1,5 +1,6 @@
 /**
- * The network and storage ports for listings of restricted shares. Rules: ../../wire/SPEC.md, "Restricted shares".
+ * The network and storage ports for listings of restricted shares. Rules: ../../wire/SPEC.md, "Restricted
+ * shares".
  */
 import type { PeerKey } from '../../../base/ports.ts'
 import type { Entry } from '../../../wire/entry.ts'
@@ -15,8 +16,8 @@ export interface ListingClient {
   /** Whether, by the peer's last notice, some of those shares have text. */
   hasText(peer: PeerKey): boolean
   /**
-   * Yields the entries of a peer's restricted shares in pages, or nothing if the peer does not support listing them. `onListing`
-   * is called if those shares also have files without a catalog entry.
+   * Yields the entries of a peer's restricted shares in pages, or nothing if the peer does not support
+   * listing them. `onListing` is called if those shares also have files without a catalog entry.
    */
   list(
     peer: PeerKey,

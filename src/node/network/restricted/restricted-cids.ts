@@ -1,6 +1,6 @@
 /**
- * Remembers which cids came from other nodes' restricted shares, so that a later request by cid alone is never sent to other
- * peers.
+ * Remembers which cids came from other nodes' restricted shares, so that a later request by cid alone is
+ * never sent to other peers.
  */
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import type { Clock, PeerKey } from '../../../base/ports.ts'
@@ -24,7 +24,9 @@ export interface RestrictedCidsPorts {
 
 export class RestrictedCids {
   readonly #ports: RestrictedCidsPorts
-  /** The records that are not stored yet. On a full disk, they stay in memory until a later write succeeds. */
+  /**
+   * The records that are not stored yet. On a full disk, they stay in memory until a later write succeeds.
+   */
   readonly #unsaved = new Map<string, RestrictedCid>()
   readonly #retry: DelayedTask
   #saving: Promise<void> | undefined
@@ -49,7 +51,10 @@ export class RestrictedCids {
     this.#ports.store.close()
   }
 
-  /** Returns undefined if the cid is unknown, or its provider has since made it public. @throws if the store cannot be read */
+  /**
+   * Returns undefined if the cid is unknown, or its provider has since made it public.
+   * @throws if the store cannot be read
+   */
   get(cid: string): RestrictedCid | undefined {
     const known = this.#findRecord(cid)
     const isPublic =

@@ -1,6 +1,6 @@
 /**
- * Browses and searches the restricted shares that connected peers have for this node. Their entries bypass the catalog and the
- * search engine, because both forward entries to other peers.
+ * Browses and searches the restricted shares that connected peers have for this node. Their entries bypass
+ * the catalog and the search engine, because both forward entries to other peers.
  */
 import type { Clock, PeerKey } from '../../../base/ports.ts'
 import type { FindResponse } from '../../../search/index.ts'
@@ -70,8 +70,8 @@ export class RestrictedListings {
   }
 
   /**
-   * Queries one provider for its matches. The protocol has no cursor, so a continuation repeats the request with twice the limit.
-   * Never rejects.
+   * Queries one provider for its matches. The protocol has no cursor, so a continuation repeats the request
+   * with twice the limit. Never rejects.
    *
    * @param hasNoTimeout - whether only `signal` limits the wait
    */

@@ -1,7 +1,7 @@
 /**
- * Assigns `get N` row numbers to the subfolders in a result list, which have no catalog entry. Subfolders are numbered after the
- * entries, whose numbers scripts rely on. The node and the CLI derive the same numbers independently. For a terminal, the node
- * lists subfolders as entries instead. Pure.
+ * Assigns `get N` row numbers to the subfolders in a result list, which have no catalog entry. Subfolders are
+ * numbered after the entries, whose numbers scripts rely on. The node and the CLI derive the same numbers
+ * independently. For a terminal, the node lists subfolders as entries instead. Pure.
  */
 import { compareNames, displayLocationOf, folderOf, remoteFolderPath } from '../../../base/hit-folders.ts'
 import type { PeerKey } from '../../../base/ports.ts'
@@ -28,8 +28,8 @@ const FOLDER_MIME = 'inode/directory'
 type Listed = Pick<Entry, 'path' | 'size' | 'mime'>
 
 /**
- * Numbers the ancestor folders of hits, except folders that are hits themselves. Most are not shown, but they keep their numbers
- * because older CLI versions print them.
+ * Numbers the ancestor folders of hits, except folders that are hits themselves. Most are not shown, but they
+ * keep their numbers because older CLI versions print them.
  */
 export function hitFolderRows(hits: Iterable<Hit>): NumberedFolder[] {
   const all = [...hits]
@@ -50,14 +50,17 @@ export function hitFolderRows(hits: Iterable<Hit>): NumberedFolder[] {
     .map((folder, i) => ({ ...folder, row: last + i + 1 }))
 }
 
-/** Whether a folder is an ancestor of the browsed folder. Such a folder has a row number, but is not shown. */
+/**
+ * Whether a folder is an ancestor of the browsed folder. Such a folder has a row number, but is not shown.
+ */
 export function isAboveListing({ path }: NumberedFolder, browsedPath = ''): boolean {
   return path.split('/').length < browsedPath.split('/').length
 }
 
 /**
- * Yields a listing's folders and then its files, both in natural order. A subfolder that has no entry gets one without a cid. To
- * bound memory, a listing that is too long to number is sorted in batches, and gains no entries.
+ * Yields a listing's folders and then its files, both in natural order. A subfolder that has no entry gets
+ * one without a cid. To bound memory, a listing that is too long to number is sorted in batches, and gains no
+ * entries.
  *
  * @param summary - filled in while `entries` is read
  */

@@ -18,8 +18,8 @@ export function sortDeniedLast<H extends Pick<Hit, 'row' | 'providers'>>(hits: I
 }
 
 /**
- * Sorts hits by row number within three groups: files that a provider confirmed having, unconfirmed files, and files that every
- * provider denied having.
+ * Sorts hits by row number within three groups: files that a provider confirmed having, unconfirmed files,
+ * and files that every provider denied having.
  */
 export function sortConfirmedFirst<H extends Pick<Hit, 'row' | 'providers'>>(hits: Iterable<H>): H[] {
   return [...hits].sort((a, b) => rankOf(a) - rankOf(b) || a.row - b.row)

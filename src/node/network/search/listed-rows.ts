@@ -1,6 +1,6 @@
 /**
- * The numbered rows shown to users, for `get N`. Each terminal has the rows of its own last list; a request without a terminal
- * uses the most recent list overall.
+ * The numbered rows shown to users, for `get N`. Each terminal has the rows of its own last list; a request
+ * without a terminal uses the most recent list overall.
  */
 import { folderOf, remoteFolderPath } from '../../../base/hit-folders.ts'
 import type { PeerKey } from '../../../base/ports.ts'
@@ -16,12 +16,15 @@ import { inDisplayOrder, isAboveListing, subfolderRows } from './folder-rows.ts'
 
 type SearchEnd = Partial<Pick<SearchDoneEvent, 'next' | 'similar' | 'inside' | 'truncated' | 'documents'>>
 
-/** The maximum number of terminals whose result rows are remembered. The terminal with the oldest list is evicted first. */
+/**
+ * The maximum number of terminals whose result rows are remembered. The terminal with the oldest list is
+ * evicted first.
+ */
 const MAX_TERMINALS = 64
 
 /**
- * A placeholder terminal id for a result list that is not displayed and replaces no other list. No HTTP header can contain this
- * value.
+ * A placeholder terminal id for a result list that is not displayed and replaces no other list. No HTTP
+ * header can contain this value.
  */
 export const HIDDEN_LIST_TERMINAL_ID = '\0'
 
@@ -45,8 +48,8 @@ export class ListedRows {
   }
 
   /**
-   * Starts a terminal's new result list. It replaces the previous list only when its first row is set, so a rejected or empty
-   * search leaves that list intact.
+   * Starts a terminal's new result list. It replaces the previous list only when its first row is set, so a
+   * rejected or empty search leaves that list intact.
    * @param terminal - empty for a request without a terminal
    * @param after - the token of a search that is continued, whose rows keep their numbers
    */
@@ -99,7 +102,8 @@ export class ListedRows {
     }
 
     const recordSearch = (end?: SearchEnd): void => {
-      // Do not record the start of a later result page, so that the page can be requested again if it is interrupted.
+      // Do not record the start of a later result page, so that the page can be requested again if it is
+      // interrupted.
       if (terminal === HIDDEN_LIST_TERMINAL_ID || (end === undefined && after !== undefined)) return
 
       // Results inside documents interrupt the names, which `--more` continues first.
@@ -185,8 +189,8 @@ export class ListedRows {
   }
 
   /**
-   * Whether a terminal's result list has another row with the given row's name and peer, but a different cid. Rows identified by
-   * `PEER/PATH` are ignored, because they may be the same folder.
+   * Whether a terminal's result list has another row with the given row's name and peer, but a different cid.
+   * Rows identified by `PEER/PATH` are ignored, because they may be the same folder.
    */
   async hasDuplicateName({ cid, name, from }: SavedResultRow, terminal = ''): Promise<boolean> {
     const rows = (await this.#rowsOf(terminal)) ?? []
@@ -196,8 +200,8 @@ export class ListedRows {
   }
 
   /**
-   * Maps each redundant row in a batch to the row that replaces it, so that no file is saved twice. A heading is replaced by the
-   * rows under it, and a row inside any other requested folder is replaced by that folder.
+   * Maps each redundant row in a batch to the row that replaces it, so that no file is saved twice. A heading
+   * is replaced by the rows under it, and a row inside any other requested folder is replaced by that folder.
    */
   async replacementRows(
     requests: ReadonlyMap<number, { ifShown?: boolean | undefined }>,
@@ -226,8 +230,8 @@ export class ListedRows {
   }
 
   /**
-   * Saves a list in the background, so that a search does not wait for a disk that is busy with a download. A list that is
-   * replaced before the write starts is skipped, and a list with missing rows is saved as empty.
+   * Saves a list in the background, so that a search does not wait for a disk that is busy with a download. A
+   * list that is replaced before the write starts is skipped, and a list with missing rows is saved as empty.
    */
   #saveSoon(rows: SavedResultRow[]): void {
     this.#saving = this.#saving

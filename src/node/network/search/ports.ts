@@ -48,8 +48,8 @@ export interface ReceiptSigner {
 }
 
 /**
- * Checks with a provider whether it currently has a cid. Resolves to null if the provider is unreachable or gives no definite
- * response. Never rejects.
+ * Checks with a provider whether it currently has a cid. Resolves to null if the provider is unreachable or
+ * gives no definite response. Never rejects.
  */
 export interface ProviderCheck {
   has(peer: PeerKey, cid: string, signal: AbortSignal): Promise<boolean | null>

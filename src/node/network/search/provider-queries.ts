@@ -1,5 +1,6 @@
 /**
- * Queries individual providers for their matches, and retries in the background the providers that searches have given up on.
+ * Queries individual providers for their matches, and retries in the background the providers that searches
+ * have given up on.
  */
 import type { Clock, PeerKey, Random } from '../../../base/ports.ts'
 import { estimateEntryBytes, matches, parseQuery } from '../../../catalog/index.ts'
@@ -20,7 +21,10 @@ import type { QueryLog } from './query-log.ts'
 
 /** The timeout of a background request, in ms. */
 const BACKGROUND_TIMEOUT_MS = 30_000
-/** How long searches skip an unreachable provider if this node cannot dial, and so cannot retry in the background, in ms. */
+/**
+ * How long searches skip an unreachable provider if this node cannot dial, and so cannot retry in the
+ * background, in ms.
+ */
 const UNDIALLED_ABSENCE_MS = 60_000
 /** How long a legacy provider's catalog is read before the matches so far are returned, in ms. */
 const READ_SLICE_MS = 2_000
@@ -77,8 +81,8 @@ export class ProviderQueries {
   }
 
   /**
-   * Probes one unreachable provider, if a retry is due. The probe is a query for a file that cannot exist, so it reveals nothing,
-   * and it is never flooded.
+   * Probes one unreachable provider, if a retry is due. The probe is a query for a file that cannot exist, so
+   * it reveals nothing, and it is never flooded.
    */
   async retryMissingProvider(now: number, signal: AbortSignal): Promise<void> {
     const { catalog, library, random } = this.#ports
@@ -100,8 +104,8 @@ export class ProviderQueries {
   }
 
   /**
-   * Reads a legacy provider's catalog and matches it locally. The cursor is the hash of the last page read; if that page has
-   * changed, reading restarts.
+   * Reads a legacy provider's catalog and matches it locally. The cursor is the hash of the last page read;
+   * if that page has changed, reading restarts.
    */
   async #readList(
     peer: PeerKey,

@@ -1,5 +1,6 @@
 /**
- * Writes one debug line for each query that this node sends or receives. A line never contains the query's text.
+ * Writes one debug line for each query that this node sends or receives. A line never contains the query's
+ * text.
  */
 import type { PeerKey } from '../../../base/ports.ts'
 import type { FindResponse, QueryHandling } from '../../../search/index.ts'

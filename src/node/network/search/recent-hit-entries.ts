@@ -1,6 +1,6 @@
 /**
- * The provider entries from recent hits. They substitute for the catalog if a provider's catalog is not cached, and are
- * unverified.
+ * The provider entries from recent hits. They substitute for the catalog if a provider's catalog is not
+ * cached, and are unverified.
  */
 import { setMostRecent } from '../../../base/set-most-recent.ts'
 import type { EntryStore, ProviderEntry } from '../../../catalog/index.ts'

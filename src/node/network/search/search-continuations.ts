@@ -24,7 +24,10 @@ export class SearchContinuations<Search extends { progress: SearchProgress }> {
     return this.#stored.size
   }
 
-  /** Stores a search, evicting older ones if necessary. Returns its token, or undefined if it is too large to store. */
+  /**
+   * Stores a search, evicting older ones if necessary. Returns its token, or undefined if it is too large to
+   * store.
+   */
   add(search: Search, now: number): string | undefined {
     const bytes = BASE_BYTES + search.progress.bytes
     if (bytes > MAX_BYTES) return undefined
@@ -36,7 +39,8 @@ export class SearchContinuations<Search extends { progress: SearchProgress }> {
   }
 
   /**
-   * Returns a search without removing it, so that a result page whose response was lost can be requested again.
+   * Returns a search without removing it, so that a result page whose response was lost can be requested
+   * again.
    * @throws NodeError `bad-input`
    */
   get(token: string, now: number): Search {

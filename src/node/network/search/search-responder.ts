@@ -29,7 +29,10 @@ export interface SearchResponderPorts extends Pick<SuggestionPorts, 'near'> {
   self: PeerKey
   store: Pick<StoreSearch, 'respond' | 'parse'>
   own: LocalResponder
-  /** Returns the hit for a query that looks up one of this node's active transfer codes, which no catalog lists. */
+  /**
+   * Returns the hit for a query that looks up one of this node's active transfer codes, which no catalog
+   * lists.
+   */
   sent?: ((text: string) => WireHit | undefined) | undefined
   folderPage?: ((from: PeerKey, request: FolderRequest) => FolderPage) | undefined
   budget: ResponseCpuBudget

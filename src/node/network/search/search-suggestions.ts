@@ -1,5 +1,6 @@
 /**
- * Collects suggestions for a search that found nothing, from local data and from the providers that the search had to query.
+ * Collects suggestions for a search that found nothing, from local data and from the providers that the
+ * search had to query.
  */
 import type { Clock, PeerKey } from '../../../base/ports.ts'
 import {
@@ -17,14 +18,20 @@ import type { Viewer } from '../local-content/ports.ts'
 import type { LibraryLinks } from './ports.ts'
 import type { ValidatedSearch } from './search-request.ts'
 
-/** The maximum number of providers to query. Those with restricted shares come first, then those with the most files. */
+/**
+ * The maximum number of providers to query. Those with restricted shares come first, then those with the most
+ * files.
+ */
 const MAX_PROVIDERS = 32
 const WAIT_MS = 1_500
 const MAX_RETRIES = 2
 
 export interface SuggestionPorts {
   store: Pick<EntryStore, 'search'>
-  /** Returns near matches among this node's shares. @param isUnannounced - whether to search only files that `store` lacks */
+  /**
+   * Returns near matches among this node's shares.
+   * @param isUnannounced - whether to search only files that `store` lacks
+   */
   near?: ((viewer: Viewer, query: ParsedQuery, isUnannounced: boolean) => TaggedEntry[]) | undefined
   library: Pick<LibraryLinks, 'find'>
   /** @param id - a PeerId or a cid */

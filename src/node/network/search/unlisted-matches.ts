@@ -1,6 +1,7 @@
 /**
- * Extends a search by this node with the local files that are in no catalog. The files are collected in the background, one batch
- * (`MATCHES_PER_STEP` matches) ahead of the search, so that neither their number nor a slow disk delays the other results.
+ * Extends a search by this node with the local files that are in no catalog. The files are collected in the
+ * background, one batch (`MATCHES_PER_STEP` matches) ahead of the search, so that neither their number nor a
+ * slow disk delays the other results.
  */
 import { setImmediate as yieldToOthers } from 'node:timers/promises'
 import type { Clock } from '../../../base/ports.ts'
@@ -11,7 +12,8 @@ import { disposableTimer, KEEP_ALIVE } from '../../timing/timers.ts'
 
 export const MATCHES_PER_STEP = 1_000
 /**
- * A search waits this long for the first batch of unlisted files, so that they are ranked together with the catalog's matches.
+ * A search waits this long for the first batch of unlisted files, so that they are ranked together with the
+ * catalog's matches.
  */
 const HEAD_START_MS = 250
 const SLICE_MS = 8
@@ -64,7 +66,10 @@ export class UnlistedMatches implements Pick<StoreSearch, 'find'> {
     }
   }
 
-  /** Searches the catalog and the unlisted files. A cursor has the form `<unlisted matches returned so far> <catalog cursor>`. */
+  /**
+   * Searches the catalog and the unlisted files. A cursor has the form
+   * `<unlisted matches returned so far> <catalog cursor>`.
+   */
   readonly find: StoreSearch['find'] = (query, ownOnly, cursor, accepts) => {
     const [, from = 0, inStore] = /^(\d+) (.*)$/.exec(cursor ?? '') ?? []
     const step = this.#found.slice(Number(from), Number(from) + this.#perStep)

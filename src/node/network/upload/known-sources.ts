@@ -37,8 +37,8 @@ export async function knownSources(
   const sources: KnownSource[] = []
   const candidates = [...peers]
   while (candidates.length > 0 && sources.length < MAX_SOURCES) {
-    // Look up the addresses in parallel, because each lookup can take a tick of a busy event loop, and the requester's block
-    // requests wait until this list of sources is sent.
+    // Look up the addresses in parallel, because each lookup can take a tick of a busy event loop, and the
+    // requester's block requests wait until this list of sources is sent.
     const lookups = candidates
       .splice(0, MAX_SOURCES - sources.length)
       .map(async peer => ({ peer, addresses: await contacts.addressesFor(requester, peer) }))

@@ -12,7 +12,10 @@ import type { Viewer } from '../local-content/ports.ts'
 import { RequestedFolders, type UploadedContent, type UploadPlace } from './requested-folders.ts'
 
 export const MAX_HISTORY_ROWS = 1_000
-/** The files that a row remembers, so that it counts each once. Twice as many as a folder download fetches at a time. */
+/**
+ * The files that a row remembers, so that it counts each once. Twice as many as a folder download fetches at
+ * a time.
+ */
 const MAX_RECENT_FILES = 16
 const SHOWN_NAMES = 3
 const SAVE_MS = 5_000
@@ -157,7 +160,10 @@ export class UploadLog {
     this.#saving.scheduleWithin(SAVE_MS)
   }
 
-  /** Drops the oldest row of the peer that has the most, so that one peer cannot erase the history of the others. */
+  /**
+   * Drops the oldest row of the peer that has the most, so that one peer cannot erase the history of the
+   * others.
+   */
   #dropRow(): void {
     const byPeer = Map.groupBy(this.#rows.values(), ({ peer }) => peer)
     const row = byPeer.values().reduce((most, rows) => (rows.length > most.length ? rows : most))[0] as Row

@@ -1,5 +1,6 @@
 /**
- * Manages uploads: admits peers to upload slots, applies rate limits, and records the bytes sent to each peer.
+ * Manages uploads: admits peers to upload slots, applies rate limits, and records the bytes sent to each
+ * peer.
  */
 
 import { PeerRateLimiters } from '../../../base/peer-token-buckets.ts'
@@ -22,16 +23,24 @@ import type { UploadLog } from './upload-log.ts'
 const UPLOAD_IDLE_MS = 60_000
 /** Sending bytes after being idle for longer than this triggers `onBegan`, in ms. */
 const IDLE_GAP_MS = 2_000
-/** The maximum number of upload records, one per peer and file, including finished uploads. The least recently active is evicted. */
+/**
+ * The maximum number of upload records, one per peer and file, including finished uploads. The least recently
+ * active is evicted.
+ */
 const MAX_UPLOADS = 1_024
 /** The maximum number of peers whose rate limit state is retained. */
 const MAX_LIMITED_PEERS = 1_024
 /** The maximum number of downloads tracked per peer: enough for four folders and their active files. */
 const MAX_FETCHED_ROOTS = 128
-/** The request rate limit per peer. Each small file in a batched request counts, because each needs a lookup. */
+/**
+ * The request rate limit per peer. Each small file in a batched request counts, because each needs a lookup.
+ */
 const REQUEST_RATE = { perSecond: 4_000, burst: 8_000 }
 
-/** Under a rate limit, data is sent in chunks of a fraction of one second's allowance, so that it flows steadily. */
+/**
+ * Under a rate limit, data is sent in chunks of a fraction of one second's allowance, so that it flows
+ * steadily.
+ */
 const PARTS_PER_S = 8
 const MIN_PART_BYTES = 1024
 const MAX_PART_BYTES = 64 * 1024
@@ -121,8 +130,8 @@ export class Uploads {
   }
 
   /**
-   * Counts a new stream of the peer. The peer's slot is released when its last stream closes. The host limits the number of
-   * streams.
+   * Counts a new stream of the peer. The peer's slot is released when its last stream closes. The host limits
+   * the number of streams.
    */
   onStreamOpened(peer: PeerKey): void {
     this.#streams.set(peer, (this.#streams.get(peer) ?? 0) + 1)
@@ -179,14 +188,16 @@ export class Uploads {
     }
   }
 
-  /** Records that a stream of the peer has started or finished sending blocks. An idle slot may be reassigned. */
+  /**
+   * Records that a stream of the peer has started or finished sending blocks. An idle slot may be reassigned.
+   */
   trackSending(peer: PeerKey, change: 'begins' | 'ends'): void {
     this.#slots.onStreamActivity(peer, change, this.#clock.steadyNow())
   }
 
   /**
-   * Returns the delay in ms before the peer's next request, for `files` files, may be handled. If it is 0, the request is charged
-   * to the rate limit.
+   * Returns the delay in ms before the peer's next request, for `files` files, may be handled. If it is 0,
+   * the request is charged to the rate limit.
    */
   requestWaitMs(peer: PeerKey, files = 1): number {
     const now = this.#clock.steadyNow()
@@ -317,8 +328,8 @@ export class Uploads {
   }
 
   /**
-   * Returns the peers that are downloading a file or folder, newest first, followed by peers that were recently sent blocks of
-   * it.
+   * Returns the peers that are downloading a file or folder, newest first, followed by peers that were
+   * recently sent blocks of it.
    */
   fetchersOf(root: string): PeerKey[] {
     return [

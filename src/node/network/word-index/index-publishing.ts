@@ -1,4 +1,7 @@
-/** Publishes this node's files in the word index, by executing the commands of an `IndexPublisher` over the network. */
+/**
+ * Publishes this node's files in the word index, by executing the commands of an `IndexPublisher` over the
+ * network.
+ */
 
 import { Counters } from '../../../base/counters.ts'
 import { PeerTokenBuckets } from '../../../base/peer-token-buckets.ts'
@@ -21,8 +24,8 @@ import type { IndexLinks } from './ports.ts'
 /** The timeout of a store or withdraw request, in ms. It includes dialling the index server. */
 const STORE_TIMEOUT_MS = 5_000
 /**
- * Limits on concurrent requests and DHT walks. Index servers are spread across the network, so nearly every request needs its own
- * connection.
+ * Limits on concurrent requests and DHT walks. Index servers are spread across the network, so nearly every
+ * request needs its own connection.
  */
 const MAX_REQUESTS = 16
 const MAX_WALKS = 8
@@ -75,8 +78,8 @@ export class IndexPublishing {
   }
 
   /**
-   * Sends queued requests, then publishes the records that are due, unless too many requests or walks are pending. Call it once a
-   * second.
+   * Sends queued requests, then publishes the records that are due, unless too many requests or walks are
+   * pending. Call it once a second.
    */
   publish(conditions: PublishConditions): void {
     this.#sendQueued()

@@ -1,6 +1,6 @@
 /**
- * Drives a walk (an iterative search for the servers nearest to a key) or a lookup in the word index: sends its requests and
- * feeds the responses back to it.
+ * Drives a walk (an iterative search for the servers nearest to a key) or a lookup in the word index: sends
+ * its requests and feeds the responses back to it.
  */
 import type { Clock, PeerKey } from '../../../base/ports.ts'
 import {
@@ -14,12 +14,19 @@ import type { AddressedPeer, IndexHit, IndexMessage } from '../../../wire/index-
 import { timeLimit } from '../../timing/time-limit.ts'
 import type { IndexLinks } from './ports.ts'
 
-/** The request timeout, in ms. It may exceed the walk's own timeout, because a late response is still useful. */
+/**
+ * The request timeout, in ms. It may exceed the walk's own timeout, because a late response is still useful.
+ */
 const REQUEST_TIMEOUT_MS = 5_000
-/** The maximum number of providers per response whose addresses are stored. A user downloads from fewer providers than this. */
+/**
+ * The maximum number of providers per response whose addresses are stored. A user downloads from fewer
+ * providers than this.
+ */
 const MAX_INTRODUCED = 64
 
-/** The state machine that an `IndexQueryRunner` drives: a `RemoteLookup`, or an `IndexWalk` bound to its key. */
+/**
+ * The state machine that an `IndexQueryRunner` drives: a `RemoteLookup`, or an `IndexWalk` bound to its key.
+ */
 export interface IndexQuery {
   readonly isDone: boolean
   next(now: number): LookupRequest<PeerKey, WordKey>[]
@@ -53,7 +60,10 @@ export class IndexQueryRunner {
     this.#options = options
   }
 
-  /** Sends the requests that are due. Call it once to start and then periodically, because timeouts raise no event. */
+  /**
+   * Sends the requests that are due. Call it once to start and then periodically, because timeouts raise no
+   * event.
+   */
   tick(): void {
     if (this.#hasEnded || this.#options.signal.aborted) return
     const { query, now, onDone } = this.#options

@@ -144,8 +144,9 @@ export class IndexResponder implements IndexServer {
     const ownHits = own.map(({ entry }) => ({ entry, providers: [{ peer: self, nickname }] }))
     const hits = [...ownHits, ...found.hits.map(hit => this.#toIndexHit(hit))]
     const closer = this.#closerServers(key, from)
-    // While the word index is not in use, set `full` to mark the hits as incomplete. Otherwise an older p2pnode version would
-    // treat an empty response as proof that nothing matches, and would not flood its query.
+    // While the word index is not in use, set `full` to mark the hits as incomplete. Otherwise an older
+    // p2pnode version would treat an empty response as proof that nothing matches, and would not flood its
+    // query.
     const full = found.full || (query !== undefined && !this.#options.isIndexInUse())
     return packFindResponse({ hits, full, closer }, peer => links.contactOf(peer, from))
   }

@@ -35,7 +35,9 @@ export interface IndexSearchOptions extends Pick<IndexPublishingOptions, 'links'
 
 export class IndexSearch implements SearchIndex {
   readonly #options: IndexSearchOptions
-  /** The lookup words and wire text of the last query, cached because counting word frequencies is expensive. */
+  /**
+   * The lookup words and wire text of the last query, cached because counting word frequencies is expensive.
+   */
   #lastPrepared: { query: ParsedQuery; words: string[]; text: string } | undefined
 
   constructor(options: IndexSearchOptions) {
@@ -85,7 +87,8 @@ export class IndexSearch implements SearchIndex {
   }
 
   /**
-   * Queries one index server directly, regardless of its XOR distance from the key. Rejects if the server times out or declines.
+   * Queries one index server directly, regardless of its XOR distance from the key. Rejects if the server
+   * times out or declines.
    */
   async request(
     peer: PeerKey,

@@ -12,10 +12,14 @@ export interface IndexReply {
 
 /** Sends requests to index servers, and receives peers' requests to this node. */
 export interface IndexLinks {
-  /** Starts serving requests, or stops if `server` is undefined. The advertised protocols show peers whether this node is a server. */
+  /**
+   * Starts serving requests, or stops if `server` is undefined. The advertised protocols show peers whether
+   * this node is a server.
+   */
   serve(server: IndexServer | undefined): Promise<void>
   /**
-   * Sends one request, dialling if necessary. Rejects if no response arrives, including when the peer may not be dialled.
+   * Sends one request, dialling if necessary. Rejects if no response arrives, including when the peer may not
+   * be dialled.
    *
    * @param onSent - called with the size of the request in bytes, if there was a connection to send it over
    */
@@ -31,8 +35,8 @@ export interface IndexLinks {
   /** Returns the round-trip time to the peer, or null if it has not been measured. */
   rttMs(peer: PeerKey): number | null
   /**
-   * Returns the peer's subnet, which groups peers that one operator could control. Undefined if its address is unknown or not
-   * public.
+   * Returns the peer's subnet, which groups peers that one operator could control. Undefined if its address
+   * is unknown or not public.
    */
   subnetOf(peer: PeerKey): string | undefined
   /** Returns the peer with the addresses that may be disclosed to `requester`. */
@@ -40,8 +44,8 @@ export interface IndexLinks {
   /** Returns this node's addresses that may be disclosed to `requester`. */
   ownAddresses(requester: PeerKey): string[]
   /**
-   * Records the addresses that `from` reported for a server or for itself. LAN addresses are accepted only from peers on this
-   * LAN.
+   * Records the addresses that `from` reported for a server or for itself. LAN addresses are accepted only
+   * from peers on this LAN.
    */
   recordServerAddresses(contact: AddressedPeer, from: PeerKey): void
   /** Stores the addresses that `from` reported for a provider, so that downloads can reach that provider. */
@@ -49,8 +53,8 @@ export interface IndexLinks {
   /** Returns the peers that were index servers before this node restarted. */
   rememberedServers(): Promise<PeerKey[]>
   /**
-   * Registers a handler that receives whether a connected peer is an index server. It is called each time the peer connects or
-   * changes its role.
+   * Registers a handler that receives whether a connected peer is an index server. It is called each time the
+   * peer connects or changes its role.
    */
   onPeerRole(handler: (peer: PeerKey, isServer: boolean) => void): void
 }
@@ -67,10 +71,12 @@ export interface ContentRouting {
   /** Stops republishing the record. No request is sent, so peers retain the record until it expires. */
   withdraw(cid: string): Promise<void>
   /**
-   * Yields the cids of the records being republished, including those from earlier runs. Only the hash is preserved; the codec
-   * may differ.
+   * Yields the cids of the records being republished, including those from earlier runs. Only the hash is
+   * preserved; the codec may differ.
    */
   providedCids(signal: AbortSignal): AsyncIterable<string>
-  /** Yields the peers that have published a record for the cid, whether or not they still have the content. */
+  /**
+   * Yields the peers that have published a record for the cid, whether or not they still have the content.
+   */
   find(cid: string, signal: AbortSignal): AsyncIterable<PeerKey>
 }

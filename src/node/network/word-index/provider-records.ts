@@ -1,6 +1,6 @@
 /**
- * Publishes this node's provider records in the DHT. Only the root cids of shares are published, because users pass those around
- * as links; any other cid is found by a search.
+ * Publishes this node's provider records in the DHT. Only the root cids of shares are published, because
+ * users pass those around as links; any other cid is found by a search.
  */
 
 import { backoffMs } from '../../../base/backoff.ts'
@@ -11,8 +11,8 @@ import { timeLimit } from '../../timing/time-limit.ts'
 import type { ContentRouting } from './ports.ts'
 
 /**
- * The interval between publishing two provider records, in ms. Records are published one at a time, because each contacts about
- * twenty peers.
+ * The interval between publishing two provider records, in ms. Records are published one at a time, because
+ * each contacts about twenty peers.
  */
 const TICK_MS = 1_000
 /** The maximum backoff while publishing fails, in ms. */
@@ -20,8 +20,8 @@ const MAX_BACKOFF_MS = 300 * TICK_MS
 const PROVIDE_TIMEOUT_MS = 30_000
 const MAX_RECORDS = 500
 /**
- * How long a share's cid must be stable before it is published, in ms. A changing share gets a new cid every few seconds, and
- * peers would store each one for two days.
+ * How long a share's cid must be stable before it is published, in ms. A changing share gets a new cid every
+ * few seconds, and peers would store each one for two days.
  */
 const SETTLE_MS = 10_000
 
@@ -39,8 +39,8 @@ export class ProviderRecords {
   readonly counts = new Counters<'provided' | 'withdrawn' | 'failed'>()
   readonly #init: ProviderRecordsInit
   /**
-   * For each cid, when it is due (ms) and whether it was sent to the DHT. Records from an earlier run are sent again, because
-   * addresses change.
+   * For each cid, when it is due (ms) and whether it was sent to the DHT. Records from an earlier run are
+   * sent again, because addresses change.
    */
   readonly #records = new Map<string, { dueAt: number; isAnnounced: boolean }>()
   #hasLeftovers = false
@@ -66,8 +66,8 @@ export class ProviderRecords {
   }
 
   /**
-   * Makes the next tick withdraw the stale provider records that this node published before it last restarted. Call it once the
-   * first scans have shown which shares still exist.
+   * Makes the next tick withdraw the stale provider records that this node published before it last
+   * restarted. Call it once the first scans have shown which shares still exist.
    */
   onSharesScanned(): void {
     this.#hasLeftovers = true

@@ -1,6 +1,6 @@
 /**
- * This node's part of the word index: the known servers, publishing, storing records for peers, and lookups. Drives the logic of
- * search/word-index in real time.
+ * This node's part of the word index: the known servers, publishing, storing records for peers, and lookups.
+ * Drives the logic of search/word-index in real time.
  */
 
 import type { Clock, PeerKey, Random } from '../../../base/ports.ts'
@@ -37,14 +37,20 @@ import type { IndexLinks } from './ports.ts'
 /** The intervals of the main tick and of the tick that advances DHT walks, in ms. */
 const TICK_MS = 1_000
 const WALK_TICK_MS = 50
-/** The interval of a tick that also runs while the index is unused, in ms. It expires records and detects a grown network. */
+/**
+ * The interval of a tick that also runs while the index is unused, in ms. It expires records and detects a
+ * grown network.
+ */
 const UPKEEP_MS = 15_000
 /** The interval between scans for expired records, in ms. */
 const EXPIRE_MS = 60_000
 /** The interval between DHT walks towards this node's own key, and the delay before the first one, in ms. */
 const SELF_WALK_MS = 10 * 60_000
 const FIRST_SELF_WALK_MS = 2_000
-/** The interval between DHT walks towards this node's own key while the index is needed and very few servers are known, in ms. */
+/**
+ * The interval between DHT walks towards this node's own key while the index is needed and very few servers
+ * are known, in ms.
+ */
 const SPARSE_SELF_WALK_MS = 10_000
 /** How long catalog pages may be in flight before the catalog counts as incomplete, in ms. */
 const PULL_GRACE_MS = 30_000
@@ -69,7 +75,9 @@ export interface WordIndexOptions {
   isBlocked?(peer: PeerKey): boolean
   /** Called when a peer exceeds its rate limit by too much for it to be accidental. */
   onRateAbuse?(peer: PeerKey): void
-  /** The number of known peers below which no index is used. Lower it to enable the index in a small network. */
+  /**
+   * The number of known peers below which no index is used. Lower it to enable the index in a small network.
+   */
   smallNetwork?: number | undefined
   /** The CPU budget shared by all of this node's responses. If omitted, the index uses its own. */
   responseBudget?: ResponseCpuBudget | undefined
@@ -89,7 +97,10 @@ export class WordIndex {
   readonly #joinedAt = new Map<PeerKey, number>()
   #role: 'client' | 'server' = 'client'
   #incompleteSince: number | undefined
-  /** This node's entries that were passed to the publisher, by `idOf`. They are read only while publishing is needed. */
+  /**
+   * This node's entries that were passed to the publisher, by `idOf`. They are read only while publishing is
+   * needed.
+   */
   #entries = new Map<string, Entry>()
   #areEntriesStale = true
   #stopping = new AbortController()
@@ -286,23 +297,30 @@ export class WordIndex {
     return Math.max(this.#options.catalogStatus().providers, this.#table.size)
   }
 
-  /** Whether the index is needed. False while the network is small enough for this node to know and query every provider. */
+  /**
+   * Whether the index is needed. False while the network is small enough for this node to know and query
+   * every provider.
+   */
   get isNeeded(): boolean {
     return needsWordIndex(this.knownPeerCount, this.#options.smallNetwork)
   }
 
-  /** Whether shares should be announced in the DHT, because peers may not have them in their cached catalogs. */
+  /**
+   * Whether shares should be announced in the DHT, because peers may not have them in their cached catalogs.
+   */
   get needsProviderRecords(): boolean {
     const now = this.#now()
     if (this.#options.catalogStatus().complete) this.#incompleteSince = undefined
     else this.#incompleteSince ??= now
-    // Catalog pages arrive shortly after the signed summary (head) that announces them, so a briefly incomplete catalog is
-    // ignored.
+    // Catalog pages arrive shortly after the signed summary (head) that announces them, so a briefly
+    // incomplete catalog is ignored.
     const isIncomplete = now - (this.#incompleteSince ?? now) >= PULL_GRACE_MS
     return isIncomplete || this.isNeeded || this.knownPeerCount >= MIN_PEERS_FOR_PROVIDER_RECORDS
   }
 
-  /** Reads this node's newest entries, up to the publishing limit, and passes the changes to the publisher. */
+  /**
+   * Reads this node's newest entries, up to the publishing limit, and passes the changes to the publisher.
+   */
   #readEntries(): void {
     const { self, store } = this.#options
     const { matches } = matchingEntries(store, parseQuery('size:>=0', this.#now()), {

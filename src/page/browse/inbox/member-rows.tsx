@@ -26,7 +26,10 @@ interface InboxMember {
   member: GroupFolder['members'][number] | undefined
 }
 
-/** Returns the group's other devices, and former ones whose files were received. Those that have handed in come first. */
+/**
+ * Returns the group's other devices, and former ones whose files were received. Those that have handed in
+ * come first.
+ */
 export function inboxMembersOf({ members }: GroupFolder): InboxMember[] {
   const joined = new Map(members.map(member => [member.peerId, member]))
   const present = new Map(devices.value.map(device => [device.peerId, device]))

@@ -1,6 +1,6 @@
 /**
- * The base layer of every network map: one ring per hop count, this node in the centre, and labels that mask the lines behind
- * them.
+ * The base layer of every network map: one ring per hop count, this node in the centre, and labels that mask
+ * the lines behind them.
  */
 import type { ComponentChildren } from 'preact'
 import { useEffect, useId, useRef, useState } from 'preact/hooks'
@@ -63,7 +63,10 @@ export function HopRingChart({
   lastReachedRing?: number
   /** This node's value, shown on its avatar. */
   own?: string
-  /** The positions of texts that the map draws in place of node dots. Like labels, they mask the lines behind them. */
+  /**
+   * The positions of texts that the map draws in place of node dots. Like labels, they mask the lines behind
+   * them.
+   */
   holes?: readonly (Point & { width: number })[]
   lines: ComponentChildren
   children: ComponentChildren

@@ -1,6 +1,6 @@
 /**
- * Reduces a query trace to as many nodes as the map can show. The remaining nodes collapse into one count per forwarding branch
- * and hop ring. Pure.
+ * Reduces a query trace to as many nodes as the map can show. The remaining nodes collapse into one count per
+ * forwarding branch and hop ring. Pure.
  */
 import type { QueryDelivery } from '../../../base/flood-layout.ts'
 
@@ -16,7 +16,8 @@ export const HOP_RING_COUNT = 3
 const collapsedId = (peer: string, hops: number): string => `${peer} ${hops}`
 
 /**
- * Returns the markers to draw. Each node appears once, sorted by hops and then by id, so that positions are stable.
+ * Returns the markers to draw. Each node appears once, sorted by hops and then by id, so that positions are
+ * stable.
  *
  * @param most - the maximum number of markers if nothing is collapsed
  * @param mostFolded - the maximum number of individual nodes otherwise, because the counts need more space

@@ -1,6 +1,6 @@
 /**
- * Draws a flood on the map, or the neighbours if there is no flood. Static parts are redrawn once per hop, animated parts on
- * every frame.
+ * Draws a flood on the map, or the neighbours if there is no flood. Static parts are redrawn once per hop,
+ * animated parts on every frame.
  */
 
 import { useEffect, useMemo } from 'preact/hooks'
@@ -29,7 +29,8 @@ export function FloodChart({
   const { box, size } = useSize()
 
   useEffect(() => {
-    // Mouse only: the map is a single image to a screen reader, and the tables offer the same links to keyboard users.
+    // Mouse only: the map is a single image to a screen reader, and the tables offer the same links to
+    // keyboard users.
     const browse = ({ target }: MouseEvent): void => {
       const at = (target as Element).closest('[data-peer]')?.getAttribute('data-peer')
       if (at && !isViewer.value) navigate('browse', { at })
@@ -194,7 +195,10 @@ function MovingMessages({ layout }: { layout: MapLayout }) {
   )
 }
 
-/** Draws running downloads as straight lines from their sources, because file data does not follow the query's route. */
+/**
+ * Draws running downloads as straight lines from their sources, because file data does not follow the query's
+ * route.
+ */
 function TransferLines({ layout: { you, marks } }: { layout: MapLayout }) {
   const activeSources = new Set(
     downloads.value

@@ -1,13 +1,13 @@
 /**
- * Infers the routes of an aggregate query, whose answer does not include the topology. Uses this node's neighbours, the failed
- * links and the trace of the last search. Pure.
+ * Infers the routes of an aggregate query, whose answer does not include the topology. Uses this node's
+ * neighbours, the failed links and the trace of the last search. Pure.
  */
 import type { QueryDelivery } from '../../../base/flood-layout.ts'
 import type { AggregateAnswer } from '../../../node/api/api.ts'
 
 /**
- * The hop count for a node whose route is unknown. The map draws such a node near a neighbour (hop 1); skipping hop 2 prevents a
- * line between the two.
+ * The hop count for a node whose route is unknown. The map draws such a node near a neighbour (hop 1);
+ * skipping hop 2 prevents a line between the two.
  */
 const UNKNOWN_ROUTE_HOPS = 3
 

@@ -1,6 +1,6 @@
 /**
- * Positions labels beside their dots. Of eight candidate positions, the one crossed by the fewest lines wins. A label that fits
- * nowhere is omitted. Pure.
+ * Positions labels beside their dots. Of eight candidate positions, the one crossed by the fewest lines wins.
+ * A label that fits nowhere is omitted. Pure.
  */
 import type { Point } from './layout.ts'
 
@@ -25,7 +25,10 @@ export interface Segment {
 export const LABEL_HEIGHT = 18
 /** The gap between a dot and its label, in px. */
 const LABEL_GAP = 5
-/** Candidate positions in order of preference: right and left are the easiest to read, the corners the hardest. */
+/**
+ * Candidate positions in order of preference: right and left are the easiest to read, the corners the
+ * hardest.
+ */
 const POSITIONS = [
   [1, 0],
   [-1, 0],

@@ -1,6 +1,6 @@
 /**
- * Lays out the map: this node in the centre, each hop in its own ring, and a gap at the top for the ring labels. Single-pass and
- * deterministic. Pure.
+ * Lays out the map: this node in the centre, each hop in its own ring, and a gap at the top for the ring
+ * labels. Single-pass and deterministic. Pure.
  */
 import { layOutFlood, type QueryDelivery } from '../../../base/flood-layout.ts'
 import { type CollapsedBranch, collapseTrace, HOP_RING_COUNT } from './collapse.ts'
@@ -41,8 +41,8 @@ export const MAX_DOTS = 150
 const YOU_RADIUS = { wide: 27, narrow: 21 }
 const RADIUS = { near: 7.5, far: 5, least: 2.2 }
 /**
- * The maximum and minimum aspect ratio (width / height) of a ring. Within this range, a ring has the aspect ratio of the map's
- * container.
+ * The maximum and minimum aspect ratio (width / height) of a ring. Within this range, a ring has the aspect
+ * ratio of the map's container.
  */
 const ASPECT_RATIO = { wide: 1.4, narrow: 0.8 }
 /** The margin around the rings, in px. */
@@ -50,8 +50,8 @@ const MARGIN = { wide: 34, narrow: 8 }
 /** The fraction of each ring's circumference that stays empty at the top. */
 const GAP = 0.13
 /**
- * The outer edge of each ring (`RING_EDGES`) and the radius of its nodes (`DEPTHS`), as fractions of the map's radius. Each row
- * is for one maximum hop count.
+ * The outer edge of each ring (`RING_EDGES`) and the radius of its nodes (`DEPTHS`), as fractions of the
+ * map's radius. Each row is for one maximum hop count.
  */
 const RING_EDGES = [
   [0.66, 0.84, 1],

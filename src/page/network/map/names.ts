@@ -1,5 +1,6 @@
 /**
- * Decides which nodes get a label and where it goes. Pure; the caller supplies the function that measures text.
+ * Decides which nodes get a label and where it goes. Pure; the caller supplies the function that measures
+ * text.
  */
 import { type Box, boxAround, LABEL_HEIGHT, positionLabels, type Segment } from './labels.ts'
 import type { MapLayout, MapSize, NodeMarker } from './layout.ts'

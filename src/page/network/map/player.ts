@@ -1,5 +1,6 @@
 /**
- * The replay state: which flood the map shows, and the position within its replay. The animation loop runs only during a replay.
+ * The replay state: which flood the map shows, and the position within its replay. The animation loop runs
+ * only during a replay.
  */
 import { batch, computed, signal } from '@preact/signals'
 import { useEffect } from 'preact/hooks'
@@ -11,7 +12,8 @@ export const REPLAY_SPEEDS = [0.5, 1, 2, 4] as const
 /** The most time that one frame can advance, in ms, so that a suspended replay resumes where it stopped. */
 const MAX_FRAME_MS = 100
 /**
- * How far into a hop a single step of the replay stops, as a fraction, so that the query arrows are visible between the nodes.
+ * How far into a hop a single step of the replay stops, as a fraction, so that the query arrows are visible
+ * between the nodes.
  */
 const STEP_OFFSET = 0.6
 

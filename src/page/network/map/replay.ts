@@ -1,5 +1,6 @@
 /**
- * Computes the frames of a flood's replay. A real flood takes milliseconds, so replay time is measured in hops. Pure.
+ * Computes the frames of a flood's replay. A real flood takes milliseconds, so replay time is measured in
+ * hops. Pure.
  */
 import type { QueryDelivery } from '../../../base/flood-layout.ts'
 import type { Segment } from './labels.ts'
@@ -16,7 +17,10 @@ export interface ReplayFrame {
   responses: Point[]
 }
 
-/** Limits on drawing duplicate queries: beyond the first few, a line is drawn only if it is short relative to the map's height. */
+/**
+ * Limits on drawing duplicate queries: beyond the first few, a line is drawn only if it is short relative to
+ * the map's height.
+ */
 const FEW_DUPLICATES = 6
 const MAX_DUPLICATES = 30
 const SHORT_FRACTION = 0.2

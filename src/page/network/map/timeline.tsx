@@ -61,7 +61,10 @@ export function Timeline({ flood }: { flood: Flood }) {
   )
 }
 
-/** The time axis. One hop of a replay counts as one second, so the same slider selects both the search and the hop. */
+/**
+ * The time axis. One hop of a replay counts as one second, so the same slider selects both the search and the
+ * hop.
+ */
 function TimeAxis({ flood }: { flood: Flood }) {
   const { map: w } = mapStrings.value
   const latest = floods.value.at(-1) ?? flood
@@ -128,8 +131,8 @@ function TimeAxis({ flood }: { flood: Flood }) {
 }
 
 /**
- * Returns the searches that get a label. Where searches are close together, only one is labelled, preferably the one shown on the
- * map.
+ * Returns the searches that get a label. Where searches are close together, only one is labelled, preferably
+ * the one shown on the map.
  */
 function labelledFloods(seen: readonly Flood[], flood: Flood): Flood[] {
   const minGapMs = (isWideViewport.value ? LABEL_SPAN_S.wide : LABEL_SPAN_S.narrow) * 1_000

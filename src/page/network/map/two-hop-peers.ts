@@ -1,6 +1,6 @@
 /**
- * Discovers the neighbours' neighbours. No node keeps a list of them, so a traced two-hop query is sent for a file that does not
- * exist, and every node that receives it reports back.
+ * Discovers the neighbours' neighbours. No node keeps a list of them, so a traced two-hop query is sent for a
+ * file that does not exist, and every node that receives it reports back.
  */
 import { signal } from '@preact/signals'
 import { useEffect, useMemo } from 'preact/hooks'
@@ -12,7 +12,10 @@ const HOPS = 2
 
 const tracedVisits = signal<readonly Visit[]>([])
 
-/** Returns the neighbours and their neighbours, as query deliveries. Queries again when the set of neighbours changes. */
+/**
+ * Returns the neighbours and their neighbours, as query deliveries. Queries again when the set of neighbours
+ * changes.
+ */
 export function useTwoHopPeers(isShown: boolean): readonly Visit[] {
   const from = status.value?.peerId ?? ''
   const near = peers.value.filter(({ neighbour }) => neighbour).map(({ peerId }) => peerId)

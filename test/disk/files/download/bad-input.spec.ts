@@ -1,5 +1,6 @@
 /**
- * Tests folders with unusual content: each problem is reported or skipped, and the rest of the share is unaffected.
+ * Tests folders with unusual content: each problem is reported or skipped, and the rest of the share is
+ * unaffected.
  */
 
 import assert from 'node:assert/strict'

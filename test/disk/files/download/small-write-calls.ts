@@ -1,6 +1,6 @@
 /**
- * Preloaded into a worker: reports its file system calls to the parent thread, in order, and makes fsync fail for files named
- * `failing`.
+ * Preloaded into a worker: reports its file system calls to the parent thread, in order, and makes fsync fail
+ * for files named `failing`.
  */
 import fs from 'node:fs'
 import { syncBuiltinESMExports } from 'node:module'

@@ -10,7 +10,10 @@ import { type TemporaryFolder, temporaryFolder } from '../temporary.ts'
 
 const { signal } = new AbortController()
 
-/** Marks files as hidden and returns a scanner. Sets the real attribute on Windows, and fakes the listing on other systems. */
+/**
+ * Marks files as hidden and returns a scanner. Sets the real attribute on Windows, and fakes the listing on
+ * other systems.
+ */
 function hide(folder: TemporaryFolder, names: string[]): Scanner {
   const paths = names.map(name => folder.join(name))
   if (!IS_WINDOWS)

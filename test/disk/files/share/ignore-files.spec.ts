@@ -1,5 +1,6 @@
 /**
- * Tests that files matched by `.p2pignore` are not shared, whatever the rules, the file's encoding or its location.
+ * Tests that files matched by `.p2pignore` are not shared, whatever the rules, the file's encoding or its
+ * location.
  */
 
 import assert from 'node:assert/strict'

@@ -165,7 +165,8 @@ describe('the account system of the HTTP API', () => {
   })
 
   it('verifies a password hash created by another program @slow', async () => {
-    // Python: hashlib.scrypt('contraseña'.encode(), salt=bytes(range(16)), n=2**15, r=8, p=3, maxmem=2**26, dklen=32)
+    // Python: hashlib.scrypt('contraseña'.encode(), salt=bytes(range(16)), n=2**15, r=8, p=3, maxmem=2**26,
+    // dklen=32)
     const hash = '$scrypt$ln=15,r=8,p=3$AAECAwQFBgcICQoLDA0ODw$mpVYYGMnfiuZtGH8sn4jxbZn5lL/f8rbifs9/fAJsuc'
     const passwords = new Passwords()
     assert.equal(await passwords.matches('contraseña', hash), true)

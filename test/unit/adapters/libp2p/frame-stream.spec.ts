@@ -85,7 +85,8 @@ describe('FrameStream', () => {
   })
 
   it('fails a write blocked by backpressure on a local abort, an abort signal or a remote reset', async () => {
-    // A blocked write also polls every few seconds. With that timer disabled, only the event can end the write.
+    // A blocked write also polls every few seconds. With that timer disabled, only the event can end the
+    // write.
     const { setTimeout } = globalThis
     using _ = { [Symbol.dispose]: () => mock.restoreAll() }
     mock.method(globalThis, 'setTimeout', (task: () => void, ms: number) =>

@@ -6,7 +6,9 @@ import {
 import { PublicAddressMonitor } from '../../../../src/adapters/libp2p/rendezvous/public-address-monitor.ts'
 
 const nodes = [1, 2, 3, 4].map(port => ({ host: '192.0.2.1', port }))
-/** Builds the replies of DHT nodes that observe these ports. A port of 0 means that the node does not reply. */
+/**
+ * Builds the replies of DHT nodes that observe these ports. A port of 0 means that the node does not reply.
+ */
 const pongs = (ports: readonly number[], host = '203.0.113.1') =>
   ports.flatMap((port, i) => (port === 0 ? [] : { from: nodes[i]!, to: { host, port } }))
 

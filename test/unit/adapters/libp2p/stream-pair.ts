@@ -11,7 +11,9 @@ export const MAX_FRAME_BYTES = 64 * 1024
 
 const open: MultiaddrConnection[] = []
 
-/** Returns both ends of a yamux stream: the remote end as a raw stream, and the local end as a `FrameStream`. */
+/**
+ * Returns both ends of a yamux stream: the remote end as a raw stream, and the local end as a `FrameStream`.
+ */
 export async function pair(): Promise<[Stream, FrameStream]> {
   const [here, there] = multiaddrConnectionPair() as [MultiaddrConnection, MultiaddrConnection]
   const muxer = yamux({ streamOptions: { maxStreamWindowSize: 256 * 1024 } })()

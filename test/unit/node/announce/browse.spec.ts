@@ -17,7 +17,10 @@ import { entries, entry, fakeSigner, ownCatalog, peer, publishAll } from '../../
 const NOW = 1_750_000_000_000
 const [SELF, ANA] = [peer('self'), peer('ana')]
 
-/** Sets up ana's catalog with `count` entries, and links that serve it. `change` updates the catalog and expires the old pages. */
+/**
+ * Sets up ana's catalog with `count` entries, and links that serve it. `change` updates the catalog and
+ * expires the old pages.
+ */
 async function servedCatalog(count: number) {
   let now = NOW
   const own = ownCatalog('ana')

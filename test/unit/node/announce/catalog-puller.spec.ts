@@ -25,7 +25,10 @@ const [SELF, ANA, BOB] = [peer('self'), peer('ana'), peer('bob')]
 
 type RequestHandler = (request: CatalogMessage) => AsyncIterable<CatalogMessage>
 
-/** Creates a node that pulls ana's catalog. `createSenders` returns the request handler of each peer that sent ana's head. */
+/**
+ * Creates a node that pulls ana's catalog. `createSenders` returns the request handler of each peer that sent
+ * ana's head.
+ */
 async function puller(
   count: number,
   createSenders: (honest: RequestHandler, own: OwnCatalog) => Record<string, RequestHandler>,

@@ -7,7 +7,10 @@ import type { ConnectedPeer, LinkOutcome, NeighbourRole } from '../../../../src/
 import { completeClock } from '../../../../src/node/timing/system-clock.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
 
-/** A fake network around a Supervisor: a dial succeeds if the peer is in `alive`, and a link opens if the peer accepts it. */
+/**
+ * A fake network around a Supervisor: a dial succeeds if the peer is in `alive`, and a link opens if the peer
+ * accepts it.
+ */
 class FakeNetwork {
   now = 0
   readonly contacts = new Map<PeerKey, ConnectedPeer>()

@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict'
 import { Liveness } from '../../../../src/node/network/pacing/liveness.ts'
 
-/** Returns the second at which each kind of verdict first occurs, on a connection whose pings get no response. */
+/**
+ * Returns the second at which each kind of verdict first occurs, on a connection whose pings get no response.
+ */
 function verdicts(
   bytesAt: (second: number) => number,
   seconds = Array.from({ length: 120 }, (_, i) => i + 1)

@@ -1,6 +1,6 @@
 /**
- * An in-memory cluster of nodes that store replicas for each other. There is no network or disk, so requests get immediate
- * responses.
+ * An in-memory cluster of nodes that store replicas for each other. There is no network or disk, so requests
+ * get immediate responses.
  */
 
 import { seededRandom } from '../../../../src/base/random.ts'

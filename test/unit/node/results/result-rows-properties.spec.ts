@@ -45,7 +45,10 @@ function edited(files: Texts, [kind, index]: [string, number]): Texts {
     : files
 }
 
-/** Generates originals and downloads of versions of two templates. A download may be outdated, incomplete, or both. */
+/**
+ * Generates originals and downloads of versions of two templates. A download may be outdated, incomplete, or
+ * both.
+ */
 function libraries(templates: Texts[]) {
   const plan = fc.record({
     peer: fc.constantFrom('ana', 'ben', 'cleo', 'dan', 'me', 'away'),

@@ -1,6 +1,6 @@
 /**
- * Runs searches in random networks and compares the results with the files that the nodes share. `P2PNODE_FUZZ_SEED` selects
- * different networks, and `P2PNODE_SEARCH_RUNS` sets their number.
+ * Runs searches in random networks and compares the results with the files that the nodes share.
+ * `P2PNODE_FUZZ_SEED` selects different networks, and `P2PNODE_SEARCH_RUNS` sets their number.
  */
 import assert from 'node:assert/strict'
 import { sample, seededRandom } from '../../../../src/base/random.ts'

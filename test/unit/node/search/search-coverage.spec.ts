@@ -12,7 +12,9 @@ type HitsMessage = Extract<SearchMessage, { type: 'hits' }>
 const SONG = { text: 'song' }
 const NO_DIAL = { canDial: false }
 
-/** Returns a network in which node i shares `songs[i]` songs. Node 0 knows every head and caches no entries. */
+/**
+ * Returns a network in which node i shares `songs[i]` songs. Node 0 knows every head and caches no entries.
+ */
 function netOf(
   songs: number[],
   options?: VirtualSearchesOptions,
@@ -24,7 +26,10 @@ function netOf(
   return net
 }
 
-/** Returns a network of `count` providers with one file each, reachable only by a dial or by a flood through node 1. */
+/**
+ * Returns a network of `count` providers with one file each, reachable only by a dial or by a flood through
+ * node 1.
+ */
 function behindHub(count: number, options?: VirtualSearchesOptions): VirtualSearches {
   const edges = Array.from({ length: count + 2 }, (_, i): Edge => [1, i]).filter(([, i]) => i !== 1)
   return netOf([0, 0, ...new Array(count).fill(1)], options, edges)

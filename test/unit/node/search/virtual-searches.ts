@@ -1,5 +1,6 @@
 /**
- * Runs real `Searches` instances in virtual time. Only the transport, the head gossip and the signature scheme are faked.
+ * Runs real `Searches` instances in virtual time. Only the transport, the head gossip and the signature
+ * scheme are faked.
  */
 import assert from 'node:assert/strict'
 import { hash } from 'node:crypto'
@@ -181,8 +182,8 @@ export class VirtualSearches implements AsyncDisposable {
   }
 
   /**
-   * Gives node `at` the current head of every reachable provider, and caches the entries of only the providers selected by
-   * `isCached`.
+   * Gives node `at` the current head of every reachable provider, and caches the entries of only the
+   * providers selected by `isCached`.
    */
   gossip(isCached: (provider: number) => boolean = () => false, at = 0): void {
     const { heads, store } = this.node(at)

@@ -47,8 +47,8 @@ describe('a time limit', () => {
       return new WeakRef(limit.signal)
     }
     const ended = Array.from({ length: 20 }, work)
-    // A WeakRef keeps its target alive until the end of the event-loop tick in which it was created. One garbage collection does
-    // not always free every object.
+    // A WeakRef keeps its target alive until the end of the event-loop tick in which it was created. One
+    // garbage collection does not always free every object.
     await eventually(async () => {
       await turn()
       collect()

@@ -1,6 +1,6 @@
 /**
- * An in-memory cluster of word-index nodes. Requests pass through the codec without latency, time is advanced manually, and every
- * node can reach every other.
+ * An in-memory cluster of word-index nodes. Requests pass through the codec without latency, time is advanced
+ * manually, and every node can reach every other.
  */
 import { setImmediate as turn } from 'node:timers/promises'
 import { seededRandom } from '../../../../src/base/random.ts'

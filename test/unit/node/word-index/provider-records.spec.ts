@@ -10,8 +10,8 @@ const cidOf = (name: string, codec: 'raw' | 'dag-pb' = 'raw'): string =>
   cidText(codec, sha256(Buffer.from(name)))
 
 /**
- * Creates the records of a node with three shares. The fake DHT lists every cid that was provided or attempted, plus the cids in
- * `left`.
+ * Creates the records of a node with three shares. The fake DHT lists every cid that was provided or
+ * attempted, plus the cids in `left`.
  */
 function writer(
   options: {

@@ -14,7 +14,10 @@ function files(name: string, count: number, from = 0): Entry[] {
   })
 }
 
-/** Returns eight servers that are at their record limit for `words`: 25 providers have each stored 200 files on every server. */
+/**
+ * Returns eight servers that are at their record limit for `words`: 25 providers have each stored 200 files
+ * on every server.
+ */
 async function fullCluster(...words: string[]): Promise<IndexCluster> {
   const cluster = await IndexCluster.of(8)
   // Lets the nodes discover each other while they have no records to hand over.

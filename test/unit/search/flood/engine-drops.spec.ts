@@ -97,7 +97,10 @@ describe('SearchEngine: dropped messages', () => {
 })
 
 describe('SearchEngine: a neighbour that silently drops queries', () => {
-  /** Floods a query, to which only the `reporting` neighbours respond. Returns the budgets given to neighbours 1 and 2. */
+  /**
+   * Floods a query, to which only the `reporting` neighbours respond. Returns the budgets given to neighbours
+   * 1 and 2.
+   */
   const flood = (node: SearchEngine<number>, now: number, reporting: readonly number[]): number[] => {
     const started = node.startFlood({ text: 'file', ttl: 3, budget: 22, ownOnly: false, report: true }, now)
     const budgets = [1, 2].map(

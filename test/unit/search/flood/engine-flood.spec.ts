@@ -245,7 +245,8 @@ describe('SearchEngine: departed and silent nodes', () => {
   })
 
   it('delivers hits although the query’s first route disconnects', () => {
-    // Node 3 receives the query from node 1 first, then from node 2 with a higher ttl. Node 1 then disconnects.
+    // Node 3 receives the query from node 1 first, then from node 2 with a higher ttl. Node 1 then
+    // disconnects.
     const edges: Edge[] = [
       [0, 5],
       [5, 1],

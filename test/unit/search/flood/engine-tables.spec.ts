@@ -177,7 +177,10 @@ describe('SearchEngine: undeliverable messages', () => {
 })
 
 describe('SearchEngine: a neighbour that exceeds its query rate limit', () => {
-  /** Simulates a neighbour that sends queries costing `perSecond` per second for `seconds`, alongside an honest neighbour. */
+  /**
+   * Simulates a neighbour that sends queries costing `perSecond` per second for `seconds`, alongside an
+   * honest neighbour.
+   */
   function flood({ perSecond, seconds }: { perSecond: number; seconds: number }) {
     const node = engine(3)
     const list = new StrikeList()

@@ -1,5 +1,6 @@
 /**
- * A network of search engines in virtual time. Each link preserves message order; latencies are given or seeded.
+ * A network of search engines in virtual time. Each link preserves message order; latencies are given or
+ * seeded.
  */
 import { hash } from 'node:crypto'
 import { base58btc } from 'multiformats/bases/base58'

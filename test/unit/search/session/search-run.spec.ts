@@ -26,7 +26,9 @@ const indexHit = (name: string, peer = 'ann') => ({
   providers: [{ peer, nickname: peer }]
 })
 
-/** Starts a search for `kernel` on a node with two neighbours. Index servers respond to decoys with `answer`. */
+/**
+ * Starts a search for `kernel` on a node with two neighbours. Index servers respond to decoys with `answer`.
+ */
 function searchOf({
   answer = (_decoy: string): IndexHit[] | null => null,
   hasIndex = false,

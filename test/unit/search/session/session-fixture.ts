@@ -1,5 +1,6 @@
 /**
- * Fixtures for a search session in a large network. For small networks, see node/search/search-coverage.spec.ts.
+ * Fixtures for a search session in a large network. For small networks, see
+ * node/search/search-coverage.spec.ts.
  */
 import {
   type Hit,
@@ -42,7 +43,10 @@ export function hitOf(
 export const hitsFrom = (count: number, from: string): Hit[] =>
   Array.from({ length: count }, (_, i) => hitOf(`${from}-${i}`, from))
 
-/** Senders that have just passed a decoy test and are trusted. Untested senders are covered in hit-verifier.spec.ts. */
+/**
+ * Senders that have just passed a decoy test and are trusted. Untested senders are covered in
+ * hit-verifier.spec.ts.
+ */
 const TESTED_PEERS = ['ann', 'bob', 'teller', 'holder', 'a', 'b', 'c', 'd', 'e']
 
 export function optionsOf(given: Partial<SearchSessionOptions> = {}): SearchSessionOptions {

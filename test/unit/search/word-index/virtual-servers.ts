@@ -1,5 +1,6 @@
 /**
- * Index servers in virtual time. Positions are 32-bit numbers, and each server knows its closest peers and some random ones.
+ * Index servers in virtual time. Positions are 32-bit numbers, and each server knows its closest peers and
+ * some random ones.
  */
 import { seededRandom } from '../../../../src/base/random.ts'
 import type { DistanceMetric } from '../../../../src/search/word-index/index.ts'

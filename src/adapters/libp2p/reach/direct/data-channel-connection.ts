@@ -8,14 +8,23 @@ import type { DataChannel } from 'node-datachannel'
 import type { Uint8ArrayList } from 'uint8arraylist'
 import { MAX_MESSAGE_BYTES } from './session-description.ts'
 
-/** High and low water marks of the channel's send buffer: writing pauses at the first and resumes at the second. */
+/**
+ * High and low water marks of the channel's send buffer: writing pauses at the first and resumes at the
+ * second.
+ */
 const HIGH_WATER_BYTES = 4 * 1024 * 1024
 const LOW_WATER_BYTES = 1024 * 1024
-/** A message of at least `BULK_BYTES` counts as file data, and the data channel may stay congested for `BULK_MS` after it. */
+/**
+ * A message of at least `BULK_BYTES` counts as file data, and the data channel may stay congested for
+ * `BULK_MS` after it.
+ */
 const BULK_BYTES = 4 * 1024
 const BULK_MS = 20_000
 
-/** Whether a connection is a data channel that has carried no file data recently, so that a response would arrive promptly. */
+/**
+ * Whether a connection is a data channel that has carried no file data recently, so that a response would
+ * arrive promptly.
+ */
 export function isIdleDataChannel(connection: Connection): boolean {
   const { maConn } = connection as { maConn?: unknown }
   return maConn instanceof DataChannelConnection && performance.now() - maConn.bulkAt > BULK_MS
@@ -58,8 +67,8 @@ export class DataChannelConnection extends AbstractMultiaddrConnection {
       this.#channel.sendMessageBinary(data.subarray())
       return { sentBytes: data.byteLength, canSendMore: this.#channel.bufferedAmount() < HIGH_WATER_BYTES }
     } catch (error) {
-      // The channel closes on another thread, before its close event arrives. Yamux writes from microtasks that catch nothing,
-      // so the failure is reported asynchronously, as a TCP socket does.
+      // The channel closes on another thread, before its close event arrives. Yamux writes from microtasks
+      // that catch nothing, so the failure is reported asynchronously, as a TCP socket does.
       setImmediate(() => this.abort(error as Error))
       return { sentBytes: 0, canSendMore: false }
     }
@@ -73,7 +82,9 @@ export class DataChannelConnection extends AbstractMultiaddrConnection {
     this.#end()
   }
 
-  /** Does nothing: node-datachannel cannot pause the sender, so backpressure relies on the muxer's windows. */
+  /**
+   * Does nothing: node-datachannel cannot pause the sender, so backpressure relies on the muxer's windows.
+   */
   sendPause(): void {}
   sendResume(): void {}
 }

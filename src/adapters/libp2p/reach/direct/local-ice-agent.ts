@@ -1,5 +1,6 @@
 /**
- * The local end of a path between two NATs: discovers its public address and connects to the remote agent (ICE, RFC 8445).
+ * The local end of a path between two NATs: discovers its public address and connects to the remote agent
+ * (ICE, RFC 8445).
  */
 import type { DataChannel, IceServer, PeerConnection } from 'node-datachannel'
 import { abortable } from '../../../../base/abort.ts'

@@ -1,8 +1,9 @@
 /**
  * Learns the public address of a fresh local TCP port, by connecting from it to a relay and running identify.
  *
- * The connection belongs to a temporary host that has this node's key and encrypters but serves no protocol. The main host
- * therefore never opens a stream on it, and the relay, whose own identify request fails, does not update its record of this node.
+ * The connection belongs to a temporary host that has this node's key and encrypters but serves no protocol.
+ * The main host therefore never opens a stream on it, and the relay, whose own identify request fails, does
+ * not update its record of this node.
  */
 import { identify } from '@libp2p/identify'
 import type { ComponentLogger, PrivateKey, Upgrader } from '@libp2p/interface'
@@ -20,11 +21,17 @@ export interface HolePunchComponents {
 export interface ObservedPort {
   localPort: number
   endpoint: IpEndpoint
-  /** Whether two successive connections from the local port had different public addresses, which makes `endpoint` useless. */
+  /**
+   * Whether two successive connections from the local port had different public addresses, which makes
+   * `endpoint` useless.
+   */
   hasRandomPorts: boolean
 }
 
-/** Returns a fresh local port and its public address as the relay sees it. The port is free again when this resolves. */
+/**
+ * Returns a fresh local port and its public address as the relay sees it. The port is free again when this
+ * resolves.
+ */
 export async function observePort(
   { privateKey, upgrader, logger }: HolePunchComponents,
   relay: RelayEndpoint,
@@ -59,7 +66,8 @@ export async function observePort(
   try {
     await host.unhandle(host.getProtocols())
     const first = await observe(0)
-    // If the router mapped the local port to a different public port, observes the mapping again to see whether it is stable.
+    // If the router mapped the local port to a different public port, observes the mapping again to see
+    // whether it is stable.
     const { endpoint } = first.endpoint.port === first.localPort ? first : await observe(first.localPort)
     return {
       ...first,

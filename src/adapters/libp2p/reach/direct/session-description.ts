@@ -1,22 +1,28 @@
 /**
- * Converts between the ICE parameters that peers exchange and the session descriptions (SDP, RFC 8829) that node-datachannel
- * uses.
+ * Converts between the ICE parameters that peers exchange and the session descriptions (SDP, RFC 8829) that
+ * node-datachannel uses.
  *
- * The library never parses SDP written by a peer: the peer's fields are validated and inserted into a local template.
+ * The library never parses SDP written by a peer: the peer's fields are validated and inserted into a local
+ * template.
  */
 import { isIPv4 } from 'node:net'
 import { type Multiaddr, multiaddr } from '@multiformats/multiaddr'
 import type { IceParameters } from '../../../../wire/direct-message.ts'
 import { ipOf, scopeOf, scopeOfIp } from '../../host/addresses.ts'
 
-/** Maximum size of a message. Small messages cost more, because each is a call between node-datachannel's threads and ours. */
+/**
+ * Maximum size of a message. Small messages cost more, because each is a call between node-datachannel's
+ * threads and ours.
+ */
 export const MAX_MESSAGE_BYTES = 256 * 1024
 /** Lower ports are reserved for services; routers do not assign them to NAT mappings. */
 const FIRST_UNPRIVILEGED_PORT = 1_024
 /** Candidate priority. The value is arbitrary, because all candidates have the same type. */
 const PRIORITY = 1_686_109_951
 
-/** Extracts the ICE parameters to send to a peer. Includes only public addresses, at most one per IP family. */
+/**
+ * Extracts the ICE parameters to send to a peer. Includes only public addresses, at most one per IP family.
+ */
 export function iceParametersOf(description: string): IceParameters {
   const extract = (pattern: RegExp): string => pattern.exec(description)?.[1] ?? ''
   const candidates = [...description.matchAll(/^a=candidate:\S+ 1 UDP \d+ (\S+) (\d+) typ/gim)]

@@ -1,5 +1,6 @@
 /**
- * A STUN server (Binding over UDP, RFC 8489) that reports to peers behind a NAT their public address and port.
+ * A STUN server (Binding over UDP, RFC 8489) that reports to peers behind a NAT their public address and
+ * port.
  */
 import { createSocket, type RemoteInfo, type Socket } from 'node:dgram'
 import { once } from 'node:events'
@@ -17,7 +18,10 @@ const HEADER_BYTES = 20
 const RESPONSE_RATE = { perSecond: 10, burst: 256 }
 const MAX_ADDRESSES = 1_024
 
-/** Builds the response to a datagram from the given IPv4 address and port. Undefined if the datagram is not a Binding request. */
+/**
+ * Builds the response to a datagram from the given IPv4 address and port. Undefined if the datagram is not a
+ * Binding request.
+ */
 export function stunResponse(request: Uint8Array, address: string, port: number): Buffer | undefined {
   const message = Buffer.from(request.buffer, request.byteOffset, request.length)
   const isBindingRequest =

@@ -1,6 +1,7 @@
 /**
- * `/p2pnode/punch/1.0.0`: two peers that are connected through a relay exchange the public addresses of two fresh TCP ports, and
- * dial each other from those ports. The socket is then secured like any other, with the initiator as the dialer.
+ * `/p2pnode/punch/1.0.0`: two peers that are connected through a relay exchange the public addresses of two
+ * fresh TCP ports, and dial each other from those ports. The socket is then secured like any other, with the
+ * initiator as the dialer.
  */
 
 import type { Connection, Libp2p } from '@libp2p/interface'
@@ -31,13 +32,13 @@ import { type HolePunchComponents, type ObservedPort, observePort } from './obse
 import { openSimultaneously, tcpAddress, tcpEndpointOf } from './tcp-socket.ts'
 
 /**
- * Timeout for each of two hole punching steps: learning a local port's public address, and the security handshake. Each takes
- * about five round trips.
+ * Timeout for each of two hole punching steps: learning a local port's public address, and the security
+ * handshake. Each takes about five round trips.
  */
 const STEP_TIMEOUT_MS = 8_000
 /**
- * Limit on concurrent connections to a relay for learning a port's public address. A relay accepts four connections per peer, and
- * two may already be in use.
+ * Limit on concurrent connections to a relay for learning a port's public address. A relay accepts four
+ * connections per peer, and two may already be in use.
  */
 const MAX_OBSERVATIONS = 2
 
@@ -62,12 +63,15 @@ export interface TcpHolePuncherOptions {
 
 export class TcpHolePuncher extends HostService<TcpHolePuncherOptions> {
   /**
-   * Limits the TCP hole punches that peers can make this node attempt. WebRTC has separate limits, so that it can still be tried
-   * after TCP fails.
+   * Limits the TCP hole punches that peers can make this node attempt. WebRTC has separate limits, so that it
+   * can still be tried after TCP fails.
    */
   readonly #limits = new DialBackLimits()
   readonly #observations = new KeyedTaskQueue<'all'>(MAX_OBSERVATIONS)
-  /** For each relayed connection, the side whose router assigned random public ports (symmetric NAT) at the last hole punch. */
+  /**
+   * For each relayed connection, the side whose router assigned random public ports (symmetric NAT) at the
+   * last hole punch.
+   */
   readonly #obstacles = new WeakMap<Connection, SymmetricNatPeer['router']>()
 
   async start(): Promise<void> {
@@ -77,8 +81,8 @@ export class TcpHolePuncher extends HostService<TcpHolePuncherOptions> {
   }
 
   /**
-   * Returns a peer that is still relayed because a router assigns random public ports (symmetric NAT). Prefers a case caused by
-   * our own router, which the user can change.
+   * Returns a peer that is still relayed because a router assigns random public ports (symmetric NAT).
+   * Prefers a case caused by our own router, which the user can change.
    */
   symmetricNatPeer(): SymmetricNatPeer | undefined {
     const { host } = this.options
@@ -112,7 +116,8 @@ export class TcpHolePuncher extends HostService<TcpHolePuncherOptions> {
     relayed: Connection,
     signal: AbortSignal
   ): Promise<{ own: ObservedPort; answer: HolePunchMessage }> {
-    // Opens the stream first, so that no connection to the relay is wasted on a peer that does not support the protocol.
+    // Opens the stream first, so that no connection to the relay is wasted on a peer that does not support
+    // the protocol.
     const stream = await relayed.newStream(TCP_HOLE_PUNCH_PROTOCOL.id, {
       signal,
       runOnLimitedConnection: true
@@ -145,7 +150,9 @@ export class TcpHolePuncher extends HostService<TcpHolePuncherOptions> {
     if (!own.hasRandomPorts) await this.#connect(relayed, own, endpoint, 'inbound', signal)
   }
 
-  /** Returns the initiator's endpoint if the dial-back limits allow dialling it, or the reason for refusing. */
+  /**
+   * Returns the initiator's endpoint if the dial-back limits allow dialling it, or the reason for refusing.
+   */
   #allowedEndpoint(relayed: Connection, message: HolePunchMessage): IpEndpoint | DirectConnectionRefusal {
     if (!this.options.dial || !isCircuit(relayed.remoteAddr) || message.type !== 'offer') return 'unwilling'
     if (message.end.hasRandomPorts) {
@@ -186,7 +193,8 @@ export class TcpHolePuncher extends HostService<TcpHolePuncherOptions> {
   ): Promise<Connection | undefined> {
     const { upgrader, logger } = this.options.components
     const raw = await openSimultaneously(localPort, endpoint, logger, signal)
-    // The upgrader requires the PeerId in the address, in both directions, and the muxer takes its role from the direction.
+    // The upgrader requires the PeerId in the address, in both directions, and the muxer takes its role from
+    // the direction.
     Object.assign(raw, {
       direction,
       remoteAddr: tcpAddress(endpoint).encapsulate(`/punched/p2p/${remotePeer}`)

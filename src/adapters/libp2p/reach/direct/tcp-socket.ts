@@ -14,8 +14,8 @@ import { scopeOfIp } from '../../host/addresses.ts'
 /** Connect timeout, long enough for two retransmissions of a SYN. */
 const CONNECT_MS = 5_000
 /**
- * Bounds of the random delay before retrying a refused connection, in ms. Routers that reject unsolicited SYNs allow the
- * connection only if the two SYNs cross in flight.
+ * Bounds of the random delay before retrying a refused connection, in ms. Routers that reject unsolicited
+ * SYNs allow the connection only if the two SYNs cross in flight.
  */
 const MIN_RETRY_DELAY_MS = 20
 const MAX_RETRY_DELAY_MS = 100
@@ -41,8 +41,8 @@ export async function connectFrom(
   logger: ComponentLogger,
   signal: AbortSignal
 ): Promise<SocketConnection> {
-  // The dial gets its own signal, which cannot abort after this function returns, because an abort would destroy even a connected
-  // socket.
+  // The dial gets its own signal, which cannot abort after this function returns, because an abort would
+  // destroy even a connected socket.
   using limit = timeLimit(systemClock, CONNECT_MS, signal)
   const upgrader = { upgradeOutbound: async (connection: MultiaddrConnection) => connection }
   // The transport passes options that it does not know to `net.connect`.
@@ -50,7 +50,10 @@ export async function connectFrom(
   return (await tcp()({ logger }).dial(tcpAddress(to), options as never)) as unknown as SocketConnection
 }
 
-/** Connects to a peer that is connecting to `localPort` at the same time (TCP simultaneous open, RFC 9293, 3.5). */
+/**
+ * Connects to a peer that is connecting to `localPort` at the same time (TCP simultaneous open, RFC 9293,
+ * 3.5).
+ */
 export async function openSimultaneously(
   localPort: number,
   to: IpEndpoint,
@@ -68,7 +71,10 @@ export async function openSimultaneously(
   }
 }
 
-/** Resets the socket, which frees the local port immediately. After an orderly close, Windows refuses to bind it again. */
+/**
+ * Resets the socket, which frees the local port immediately. After an orderly close, Windows refuses to bind
+ * it again.
+ */
 export async function resetSocket({ socket }: SocketConnection): Promise<void> {
   // Waits one event-loop tick, because OpenSSL may still be reading from the socket in the current one.
   await setImmediate()

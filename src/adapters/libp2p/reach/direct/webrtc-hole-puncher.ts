@@ -1,8 +1,10 @@
 /**
- * `/p2pnode/direct/1.0.0`: two unreachable peers that are connected through a relay negotiate a direct connection.
+ * `/p2pnode/direct/1.0.0`: two unreachable peers that are connected through a relay negotiate a direct
+ * connection.
  *
- * This is the WebRTC path, for when TCP hole punching fails or the peer does not support it. The relayed connection has
- * authenticated the peer, and carries the fingerprint of the certificate that the new connection must present.
+ * This is the WebRTC path, for when TCP hole punching fails or the peer does not support it. The relayed
+ * connection has authenticated the peer, and carries the fingerprint of the certificate that the new
+ * connection must present.
  */
 
 import { createRequire } from 'node:module'
@@ -33,8 +35,8 @@ import { publicEndpointsOf } from './session-description.ts'
 export const WEBRTC_SIGNALLING_PROTOCOL = PROTOCOL_IDS.direct
 
 /**
- * The timeout for each step: signalling, opening the data channel, and negotiating the muxer. Together they take over a dozen
- * round trips, on a line that a relayed download may already fill.
+ * The timeout for each step: signalling, opening the data channel, and negotiating the muxer. Together they
+ * take over a dozen round trips, on a line that a relayed download may already fill.
  */
 const STEP_TIMEOUT_MS = 6_000
 const TOTAL_TIMEOUT_MS = 3 * STEP_TIMEOUT_MS
@@ -58,8 +60,8 @@ export interface WebRtcHolePuncherOptions {
 }
 
 /**
- * Whether the optional package node-datachannel is installed with its binary, which is a separate package or a local build. The
- * binary is loaded only when a WebRTC connection is attempted.
+ * Whether the optional package node-datachannel is installed with its binary, which is a separate package or
+ * a local build. The binary is loaded only when a WebRTC connection is attempted.
  *
  * @param from - the module from which the package is resolved
  */
@@ -154,7 +156,10 @@ export class WebRtcHolePuncher extends HostService<WebRtcHolePuncherOptions> {
     }
   }
 
-  /** Returns the offered endpoints that this node may send packets to under the dial-back limits, or the reason for refusing. */
+  /**
+   * Returns the offered endpoints that this node may send packets to under the dial-back limits, or the
+   * reason for refusing.
+   */
   #allowedEndpoints(relayed: Connection, offer: IceParameters): IpEndpoint[] | DirectConnectionRefusal {
     if (!this.options.dial || !isCircuit(relayed.remoteAddr)) return 'unwilling'
     const verdicts = publicEndpointsOf(offer).map(endpoint => ({
@@ -204,8 +209,8 @@ export class WebRtcHolePuncher extends HostService<WebRtcHolePuncherOptions> {
 }
 
 /**
- * Returns upgrade options that skip encryption: the relayed connection has authenticated the peer and carried the fingerprint of
- * the new connection's certificate.
+ * Returns upgrade options that skip encryption: the relayed connection has authenticated the peer and carried
+ * the fingerprint of the new connection's certificate.
  */
 function asAuthenticated({ remotePeer }: Connection): {
   skipEncryption: true

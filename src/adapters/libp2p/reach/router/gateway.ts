@@ -1,5 +1,6 @@
 /**
- * A home router: what UPnP and NAT-PMP have in common, and how to exchange a datagram with it. Other LAN hosts are ignored.
+ * A home router: what UPnP and NAT-PMP have in common, and how to exchange a datagram with it. Other LAN
+ * hosts are ignored.
  */
 import { createSocket, type RemoteInfo } from 'node:dgram'
 import { BlockList, isIPv4 } from 'node:net'
@@ -7,11 +8,17 @@ import { abortable } from '../../../../base/abort.ts'
 import { systemClock } from '../../../../node/timing/system-clock.ts'
 import { timeLimit } from '../../../../node/timing/time-limit.ts'
 
-/** Times at which a request is sent, in ms: the start of the schedule in RFC 6886, 3.1. Most routers respond immediately or never. */
+/**
+ * Times at which a request is sent, in ms: the start of the schedule in RFC 6886, 3.1. Most routers respond
+ * immediately or never.
+ */
 const SEND_AT_MS = [0, 250, 750, 1_750]
 const RESPONSE_TIMEOUT_MS = 3_000
 
-/** Home and office networks (RFC 1918). On other networks, e.g. in a data centre, no port mapping is requested. */
+/**
+ * Home and office networks (RFC 1918). On other networks, e.g. in a data centre, no port mapping is
+ * requested.
+ */
 const HOME_NETWORKS = new BlockList()
 HOME_NETWORKS.addSubnet('10.0.0.0', 8)
 HOME_NETWORKS.addSubnet('172.16.0.0', 12)
@@ -39,7 +46,10 @@ export interface PortLease {
 export interface Router {
   /** The external address that the router reports; not validated. */
   ip: string
-  /** Whether the router identifies mappings by their internal port, so that a new mapping replaces the previous one. */
+  /**
+   * Whether the router identifies mappings by their internal port, so that a new mapping replaces the
+   * previous one.
+   */
   replacesMappings: boolean
   /** Maps an external port to the port of this node. @throws RouterRefusedError */
   addMapping(protocol: MappedProtocol, port: number, signal: AbortSignal): Promise<PortLease>

@@ -1,6 +1,6 @@
 /**
- * Maps one external port for both TCP and UDP. The two must be equal, because peers send STUN requests (UDP) to the port number
- * of a relay's TCP address.
+ * Maps one external port for both TCP and UDP. The two must be equal, because peers send STUN requests (UDP)
+ * to the port number of a relay's TCP address.
  */
 import { randomInt } from 'node:crypto'
 import { type MappedProtocol, type PortLease, PortTakenError, type Router } from './gateway.ts'
@@ -18,7 +18,10 @@ export interface Mapping extends PortLease {
 export interface MappingRequest {
   /** The preferred external port. */
   port: number
-  /** Whether an existing mapping is renewed. Peers already know its port, so the port is retained even without UDP. */
+  /**
+   * Whether an existing mapping is renewed. Peers already know its port, so the port is retained even without
+   * UDP.
+   */
   isRenewal: boolean
   onDebug(error: unknown, what: string): void
 }
@@ -48,7 +51,10 @@ export async function mapPort(
   }
 }
 
-/** Removes the TCP and UDP mappings. UDP is removed even without `hasUdp`, because an earlier request may have mapped it. */
+/**
+ * Removes the TCP and UDP mappings. UDP is removed even without `hasUdp`, because an earlier request may have
+ * mapped it.
+ */
 export async function releaseMapping({ router, port }: Mapping, signal: AbortSignal): Promise<void> {
   const protocols: MappedProtocol[] = ['TCP', 'UDP']
   const results = await Promise.allSettled(

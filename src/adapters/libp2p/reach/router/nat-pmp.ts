@@ -1,6 +1,6 @@
 /**
- * Requests a port mapping by NAT-PMP (RFC 6886), with one datagram in each direction. Most routers that support its successor,
- * PCP, also support NAT-PMP.
+ * Requests a port mapping by NAT-PMP (RFC 6886), with one datagram in each direction. Most routers that
+ * support its successor, PCP, also support NAT-PMP.
  */
 import {
   type Gateway,

@@ -17,7 +17,9 @@ import { type Mapping, mapPort, releaseMapping } from './mapping.ts'
 import { findNatPmpRouter } from './nat-pmp.ts'
 import { findUpnpRouter } from './upnp.ts'
 
-/** Longest interval between requests: a router that restarts loses its mappings, and may get another address. */
+/**
+ * Longest interval between requests: a router that restarts loses its mappings, and may get another address.
+ */
 const REFRESH_MS = 10 * 60_000
 /** Shortest interval between requests, regardless of the lifetime that the router grants. */
 const MIN_REFRESH_MS = 5_000
@@ -53,7 +55,8 @@ export class PortMappingRenewer {
   /** @param home - undefined if there is no router to query */
   async refresh(home: Gateway | undefined, now: number, signal: AbortSignal): Promise<void> {
     const before = this.held?.home
-    // Drops the mapping without releasing it, because on a new network the previous gateway's address may belong to any machine.
+    // Drops the mapping without releasing it, because on a new network the previous gateway's address may
+    // belong to any machine.
     if (before?.gateway !== home?.gateway) this.held = undefined
     else if (before?.own !== home?.own || before?.port !== home?.port) await this.release()
     this.dueAt = now + REFRESH_MS
@@ -112,8 +115,8 @@ export class PortMappingRenewer {
 }
 
 /**
- * Returns the delay until the next request: half of the remaining lifetime (RFC 6886, 3.3), clamped between `MIN_REFRESH_MS` and
- * `maxMs`.
+ * Returns the delay until the next request: half of the remaining lifetime (RFC 6886, 3.3), clamped between
+ * `MIN_REFRESH_MS` and `maxMs`.
  */
 function refreshDelayMs(leftMs: number, maxMs: number): number {
   return Math.max(MIN_REFRESH_MS, Math.min(maxMs, leftMs / 2))

@@ -1,8 +1,9 @@
 /**
  * Requests a port mapping by UPnP (Internet Gateway Device 1 and 2).
  *
- * Any machine on a LAN can respond to the SSDP search with any description URL, and the description lists further URLs. Therefore
- * only responses from the router are accepted, each URL must point to the router, and responses have size and time limits.
+ * Any machine on a LAN can respond to the SSDP search with any description URL, and the description lists
+ * further URLs. Therefore only responses from the router are accepted, each URL must point to the router, and
+ * responses have size and time limits.
  */
 import { isIPv4 } from 'node:net'
 import { systemClock } from '../../../../node/timing/system-clock.ts'
@@ -28,7 +29,10 @@ const HTTP_TIMEOUT_MS = 3_000
 /** The maximum number of WAN services to query. Routers list one for each kind of uplink. */
 const MAX_SERVICES = 4
 const PORT_TAKEN = 718
-/** Error codes of a router that supports only permanent mappings. Some routers report that as 402, invalid arguments. */
+/**
+ * Error codes of a router that supports only permanent mappings. Some routers report that as 402, invalid
+ * arguments.
+ */
 const ONLY_PERMANENT = [725, 402]
 const REASONS: Record<number, string> = {
   606: 'this device is not permitted to map ports',
@@ -123,8 +127,8 @@ async function remove(
   port: number,
   signal: AbortSignal
 ): Promise<void> {
-  // Checks who owns the port mapping first: after a router restart it may belong to another device, and many routers would still
-  // delete it.
+  // Checks who owns the port mapping first: after a router restart it may belong to another device, and many
+  // routers would still delete it.
   if ((await ownerOf(service, home, protocol, port, signal)) !== 'other')
     await soapCall(service, 'DeletePortMapping', keyOf(protocol, port), signal)
 }
@@ -219,7 +223,9 @@ async function fetchText(url: URL, options: RequestInit, signal: AbortSignal): P
   return Buffer.concat(parts).toString()
 }
 
-/** Returns the text of the first element with that name that has no namespace prefix and no child elements. */
+/**
+ * Returns the text of the first element with that name that has no namespace prefix and no child elements.
+ */
 function elementText(xml: string, name: string): string | undefined {
   const found = new RegExp(`<${name}(?:\\s[^<>]{0,200})?>([^<]{0,${MAX_URL_CHARS}})</`).exec(xml)?.[1]
   return found?.trim().replaceAll('&amp;', '&')

@@ -4,7 +4,10 @@
 import { equals } from 'multiformats/bytes'
 import { type DirectoryLink, decodeDirectoryNode } from '../../../../content/index.ts'
 
-/** Looks up a folder's node by its slot path: the names of the shard links that lead to the node, joined with `/`. */
+/**
+ * Looks up a folder's node by its slot path: the names of the shard links that lead to the node, joined with
+ * `/`.
+ */
 export type NodeLookup = (slots: string) => Uint8Array | undefined
 
 export interface ChangedLinks {
@@ -19,7 +22,9 @@ export function childSlotPath(slots: string, link: Pick<DirectoryLink, 'name'>):
   return slots === '' ? link.name : `${slots}/${link.name}`
 }
 
-/** Returns the child shards of a node that are new or differ from the old version's shard in the same slot. */
+/**
+ * Returns the child shards of a node that are new or differ from the old version's shard in the same slot.
+ */
 export function changedShards(node: Uint8Array, old: Uint8Array | undefined): DirectoryLink[] {
   const before = new Map(old && decodeDirectoryNode(old).shards.map(({ name, digest }) => [name, digest]))
   return decodeDirectoryNode(node).shards.filter(

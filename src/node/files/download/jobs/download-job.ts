@@ -31,7 +31,10 @@ import { type Checkpoints, reverifyBlocks, VerifiedBlocks } from './verified-blo
 
 /** The interval at which sources are retried and requests are issued even if no data arrives, in ms. */
 const TICK_MS = 250
-/** A shared abort reason, because capturing a stack trace for each of a thousand small files is measurably slow. */
+/**
+ * A shared abort reason, because capturing a stack trace for each of a thousand small files is measurably
+ * slow.
+ */
 const ENDED = new Error('the download has ended')
 
 export interface JobOptions {
@@ -40,11 +43,18 @@ export interface JobOptions {
   checkpoints?: Checkpoints
   /** The manifest, if the root node contained all of it. */
   manifest?: Manifest | undefined
-  /** The size from the root node, so that a file that does not fit on disk is refused before its manifest is fetched. */
+  /**
+   * The size from the root node, so that a file that does not fit on disk is refused before its manifest is
+   * fetched.
+   */
   size?: number | undefined
-  /** Set for a file inside a folder. The folder's job has checked the destination, and syncs the directories. */
+  /**
+   * Set for a file inside a folder. The folder's job has checked the destination, and syncs the directories.
+   */
   folder?: {
-    /** The log of the file's verified blocks, which other downloaders may subscribe to before this job starts. */
+    /**
+     * The log of the file's verified blocks, which other downloaders may subscribe to before this job starts.
+     */
     log: PieceLog | undefined
     /** The file's download fails after this long without a source, in ms. */
     patienceMs: number
@@ -341,7 +351,8 @@ export class DownloadJob implements Job {
       if (part === undefined) throw new Error('the file already exists')
       if (size !== null) this.#setSize(size)
 
-      // The part file of an encrypted file holds other bytes than its blocks. Where gaps are costly, zeros arrive in their turn.
+      // The part file of an encrypted file holds other bytes than its blocks. Where gaps are costly, zeros
+      // arrive in their turn.
       const skipsZeros = this.#task.key === undefined && !part.hasCostlyGaps
       const zeros = skipsZeros ? zeroBlocksOf(manifest) : new Bitset(manifest.blocks)
       const flags = await this.#verifyPart(part, manifest, zeros)
@@ -380,7 +391,10 @@ export class DownloadJob implements Job {
     }
   }
 
-  /** Completes the blocks of zeros, but leaves one block to fetch, because the file's date and flags arrive with it. */
+  /**
+   * Completes the blocks of zeros, but leaves one block to fetch, because the file's date and flags arrive
+   * with it.
+   */
   async #fillZeroBlocks({ manifest, part, blocks }: Omit<Fetch, 'swarm'>, zeros: Bitset): Promise<void> {
     if (zeros.count === 0) return
 
@@ -395,8 +409,8 @@ export class DownloadJob implements Job {
   }
 
   /**
-   * Copies matching blocks from local files. Skipped if the complete file exists locally, because that file then acts as a
-   * source.
+   * Copies matching blocks from local files. Skipped if the complete file exists locally, because that file
+   * then acts as a source.
    */
   async #reuseLocalBlocks(fetch: Omit<Fetch, 'swarm'>): Promise<void> {
     const [{ cid }, target] = [this.#task, this.#target]
@@ -410,7 +424,9 @@ export class DownloadJob implements Job {
     )
   }
 
-  /** Reserves disk space and opens the part file. Returns undefined if the file is already at its destination. */
+  /**
+   * Reserves disk space and opens the part file. Returns undefined if the file is already at its destination.
+   */
   #openPartFileOnce(size: number | null): Promise<PartFile | undefined> {
     this.#opening ??= this.#openPartFile(size)
     return this.#opening
@@ -425,7 +441,8 @@ export class DownloadJob implements Job {
     if (found === undefined) {
       const part = { id, target: this.#target }
       const allocated = isStandalone && size !== null ? await files.allocatedBytes(part) : 0
-      // The size of a single-block file is unknown, but it fits in the disk space that downloads always leave free.
+      // The size of a single-block file is unknown, but it fits in the disk space that downloads always leave
+      // free.
       if (isStandalone) await this.#ports.reserve((size ?? 1) - Math.max(this.#bytesDone, allocated))
       return await files.open({ ...part, key, size: size ?? undefined })
     }
@@ -439,7 +456,8 @@ export class DownloadJob implements Job {
   /** @returns the result, if nothing has to be fetched */
   async #plan(size: number | null): Promise<DownloadedFile | undefined> {
     const { name, target, onExists } = this.#task
-    // A folder at the file's destination fails the download now instead of after the transfer, because waiting would not help.
+    // A folder at the file's destination fails the download now instead of after the transfer, because
+    // waiting would not help.
     const wouldOverwriteFolder = onExists === 'overwrite' && (await this.#ports.files.stat(target))?.isFolder
     if (wouldOverwriteFolder) {
       const message = `${target} is a folder and cannot be overwritten by a file`

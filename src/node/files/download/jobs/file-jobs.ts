@@ -1,6 +1,6 @@
 /**
- * Fetches the files of a folder that need their own job: large files, files being read, and small files that did not arrive with
- * their group.
+ * Fetches the files of a folder that need their own job: large files, files being read, and small files that
+ * did not arrive with their group.
  */
 
 import { Bitset } from '../../../../base/bitset.ts'
@@ -19,8 +19,8 @@ import type { FileToFetch, FolderPlan } from './folder-plan.ts'
 import { parseRootNode } from './root-node-job.ts'
 
 /**
- * The time without a source after which a file's job yields to the folder's other files, in ms. It is retried once those files
- * are saved.
+ * The time without a source after which a file's job yields to the folder's other files, in ms. It is retried
+ * once those files are saved.
  */
 const FILE_TIMEOUT_MS = 30_000
 
@@ -84,8 +84,8 @@ export class FileJobs {
     const mayHaveSome = wanted.isLarge && !isNew
 
     const onChange = (): void => {
-      // Only large files count, because a single-block file has a source even before that peer has confirmed that it has the
-      // block.
+      // Only large files count, because a single-block file has a source even before that peer has confirmed
+      // that it has the block.
       if (wanted.isLarge && job.canProgress) this.lastProgressAt = this.#ports.clock.steadyNow()
       this.#ports.onChange()
     }
@@ -158,7 +158,10 @@ export class FileJobs {
     }
   }
 
-  /** Records a source's contribution. A peer that sent invalid data for one file is banned for the other files too. */
+  /**
+   * Records a source's contribution. A peer that sent invalid data for one file is banned for the other files
+   * too.
+   */
   #recordSource({ peer, bytes, state }: SourceView): void {
     this.#contributions.set(peer, {
       peer,

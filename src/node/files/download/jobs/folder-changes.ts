@@ -21,13 +21,16 @@ import type { FetchListing, LocalVersion } from './folder-listing.ts'
 export const MAX_FOLLOWED_FILES = 250_000
 
 /**
- * Files in these states are retried on every update of a followed folder. An incremental update checks other files only if they
- * changed.
+ * Files in these states are retried on every update of a followed folder. An incremental update checks other
+ * files only if they changed.
  */
 const RETRIED: readonly RowState[] = ['pending', 'waiting', 'skipped', 'unavailable']
 const UNSETTLED: readonly RowState[] = [...RETRIED, 'edited', 'conflict', 'orphan']
 
-/** Returns the local folder version that a new listing is compared with, or undefined while the local copy has no index rows. */
+/**
+ * Returns the local folder version that a new listing is compared with, or undefined while the local copy has
+ * no index rows.
+ */
 export function baseVersionOf(
   record: DownloadRecord,
   copy: LocalCopy | undefined,
@@ -82,7 +85,8 @@ export function versionChangesOf(
   const selected = record.names && new Set(record.names)
   const isSelected = (row: DownloadedFileRow): boolean =>
     selected?.has(row.source) ?? isWanted(row.path, row.source.split(SOURCE_SUFFIX)[0] as string)
-  // A file that was retained after the author deleted it is not removed later, even if the follow's settings have changed.
+  // A file that was retained after the author deleted it is not removed later, even if the follow's settings
+  // have changed.
   const isOpen = (row: DownloadedFileRow): boolean =>
     !rows.has(row.source) && row.state !== 'kept' && (isFolderRow(row) || isSelected(row))
 
@@ -93,7 +97,8 @@ export function versionChangesOf(
   if (copy.follow !== undefined && files > MAX_FOLLOWED_FILES) throw tooManyFilesError(record.name)
 
   const { only: typed, sourceName = record.name } = record
-  // A pattern that matches nothing yet may or may not start with the folder's own name, so both forms are stored.
+  // A pattern that matches nothing yet may or may not start with the folder's own name, so both forms are
+  // stored.
   const later = relativizePatterns(listing.unmatched, sourceName, each => !listing.unmatched.includes(each))
   const only = listing.isDifference
     ? copy.only

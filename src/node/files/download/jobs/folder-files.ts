@@ -50,8 +50,8 @@ export class FolderFiles {
   }
 
   /**
-   * Runs `work` at most once at a time per file. All callers await the same work, because a reader may have started a file ahead
-   * of the queue.
+   * Runs `work` at most once at a time per file. All callers await the same work, because a reader may have
+   * started a file ahead of the queue.
    */
   async runOnce(wanted: FileToFetch[], work: (left: readonly FileToFetch[]) => Promise<void>): Promise<void> {
     this.#ports.signal.throwIfAborted()
@@ -86,8 +86,8 @@ export class FolderFiles {
   }
 
   /**
-   * Records a file's failure; the other files continue. A first download aborts if the disk is not writable, an update only if
-   * the disk is unavailable.
+   * Records a file's failure; the other files continue. A first download aborts if the disk is not writable,
+   * an update only if the disk is unavailable.
    */
   onFailure(wanted: FileToFetch, error: unknown): void {
     this.#ports.signal.throwIfAborted()
@@ -98,7 +98,9 @@ export class FolderFiles {
     this.failed.set(wanted, error)
   }
 
-  /** Registers a file that is already on disk, so that readers and other downloaders can get it from there. */
+  /**
+   * Registers a file that is already on disk, so that readers and other downloaders can get it from there.
+   */
   #addExisting(file: FolderFile): void {
     const { path, placed: target, manifest } = file
     const { root: cid, size, blocks } = manifest

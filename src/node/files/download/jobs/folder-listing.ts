@@ -45,7 +45,10 @@ export interface ListedFolder extends ListedNode {
 export interface LocalVersion {
   rowBySourcePath(source: string): DownloadedFileRow | undefined
   rowsByLocalPath(path: string): DownloadedFileRow[]
-  /** Returns a stored directory node. If this method is present, only the entries that differ from the local version are listed. */
+  /**
+   * Returns a stored directory node. If this method is present, only the entries that differ from the local
+   * version are listed.
+   */
   directoryNode?(folder: string, slots: string): Uint8Array | undefined
   /** The `only` patterns of the local version, relative to the folder. */
   only?: string[] | undefined
@@ -56,7 +59,10 @@ export interface FetchListing {
   /** The listing is incremental: unchanged files and subtrees are omitted. */
   isDifference: boolean
   files: ListedFile[]
-  /** All files, wanted or not. Small files have the same order at every downloader: breadth first, in directory order. */
+  /**
+   * All files, wanted or not. Small files have the same order at every downloader: breadth first, in
+   * directory order.
+   */
   allFiles: ListedFile[]
   /** `allFiles` is complete, so other downloaders form the same groups of small files. */
   hasAllFiles: boolean
@@ -248,7 +254,8 @@ class TreeWalk {
     })
     if (read.isPrivate) found.privateFolders.push(item.path)
 
-    // A tree can link to the same folder under a thousand names, so only the total entry count reveals its size.
+    // A tree can link to the same folder under a thousand names, so only the total entry count reveals its
+    // size.
     this.#entries += changed.length
     if (this.#entries > MAX_DIRECTORY_ENTRIES)
       throw badContentError(`${this.#root} has more than ${MAX_DIRECTORY_ENTRIES} entries`)
@@ -345,7 +352,10 @@ interface Parent extends Pick<Links, 'isRemoved'> {
   apart: ReadonlyMap<string, string>
 }
 
-/** Returns the source path and the local path of each directory link. An entry that already exists locally keeps its path. */
+/**
+ * Returns the source path and the local path of each directory link. An entry that already exists locally
+ * keeps its path.
+ */
 function pathsOf(
   links: readonly DirectoryLink[],
   { folder, path, isRemoved, apart }: Parent,
@@ -390,8 +400,9 @@ function sourceName(name: string): string {
 }
 
 /**
- * Assigns local names. Some file systems treat `A` and `a` as the same name, so one of them is numbered. Names that are valid
- * everywhere are assigned first: `a:b.txt`, which has to change, must not take the name of `a_b.txt`.
+ * Assigns local names. Some file systems treat `A` and `a` as the same name, so one of them is numbered.
+ * Names that are valid everywhere are assigned first: `a:b.txt`, which has to change, must not take the name
+ * of `a_b.txt`.
  */
 export function withLocalNames<Link extends { name: string }>(
   links: readonly Link[],
@@ -407,7 +418,8 @@ export function withLocalNames<Link extends { name: string }>(
     const safe = entry.name
     const key = safe.toLowerCase()
 
-    // Continues from the last number used, because a malicious folder can have a million names that map to the same local name.
+    // Continues from the last number used, because a malicious folder can have a million names that map to
+    // the same local name.
     let number = numbers.get(key) ?? 1
     while (taken.has(entry.name.toLowerCase()) || isTaken(entry.name))
       entry.name = files.numberedName(safe, ++number)

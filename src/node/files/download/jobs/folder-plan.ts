@@ -1,6 +1,6 @@
 /**
- * Plans a folder download: lists the folder, lets `LocalCopyUpdater` move and recognise local files, and determines which files to
- * fetch.
+ * Plans a folder download: lists the folder, lets `LocalCopyUpdater` move and recognise local files, and
+ * determines which files to fetch.
  */
 
 import { join, posix, sep } from 'node:path'
@@ -34,7 +34,10 @@ export interface FolderPlan extends Pick<FetchListing, 'nodes' | 'unread' | 'fol
   path: string
   /** The directory was just created, so it contains only files fetched in this run. */
   isNew: boolean
-  /** Whether other downloaders form the same groups of small files, so that they can exchange those groups with this node. */
+  /**
+   * Whether other downloaders form the same groups of small files, so that they can exchange those groups
+   * with this node.
+   */
   isShared: boolean
   updater: LocalCopyUpdater
   /** The files that have to be fetched. The large ones come last, in natural order. */
@@ -68,15 +71,16 @@ export async function planFolder(
   const mayMiss = skipMissing && record.update === undefined
   const read = (cid: string, old?: NodeLookup) =>
     listed.read(cid, () => {
-      // The listing needs the root node of each large file. If the owner is offline, only the peers that list the files have it.
+      // The listing needs the root node of each large file. If the owner is offline, only the peers that list
+      // the files have it.
       if (candidates.files.has(cid))
         for (const peer of expectedPeers()) if (candidates.holders.includes(peer)) pool.addSource(peer)
       return readFolder(cid, pool, findLocal, { signal, isOptional: mayMiss && cid !== record.cid, old })
     })
 
   const copy = downloadedFiles.localCopy(record.copy ?? record.id)
-  // When this node recovers its own share from followers, it signed the file names itself, so they are trusted and only Windows
-  // needs their portable form.
+  // When this node recovers its own share from followers, it signed the file names itself, so they are
+  // trusted and only Windows needs their portable form.
   const names = record.recovery && sep === '/' ? { ...files, safeName: String } : files
   const listing = await listFolder(record, read, names, baseVersionOf(record, copy, downloadedFiles))
   const exceedsFollowLimit = copy?.follow !== undefined && listing.files.length > MAX_FOLLOWED_FILES
@@ -114,7 +118,8 @@ export async function planFolder(
   const leaves = all.flatMap(({ path, cid, size, isLarge }) => (isLarge ? [] : { path, cid, size }))
 
   const listedBytes = bytesThere + bytesOf(wanted)
-  // The sizes of unread entries are slight overestimates, which would make a replica exceed its declared size.
+  // The sizes of unread entries are slight overestimates, which would make a replica exceed its declared
+  // size.
   const unreadBytes = record.owner === 'replica' ? 0 : bytesOf(listing.wantedUnread)
   // An earlier run may have counted those entries exactly.
   if (unread.length === 0 || (record.size ?? 0) <= listedBytes)
@@ -156,7 +161,10 @@ function wantedFile(
   }
 }
 
-/** Returns the total size of the files. A small file's listed size is unverified, so it is capped at one block. */
+/**
+ * Returns the total size of the files. A small file's listed size is unverified, so it is capped at one
+ * block.
+ */
 export function bytesToFetch(files: ReadonlyArray<Pick<ListedFile, 'size' | 'isLarge'>>): number {
   return files.reduce((sum, { size, isLarge }) => sum + (isLarge ? size : Math.min(size, BLOCK_BYTES)), 0)
 }

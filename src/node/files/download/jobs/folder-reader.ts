@@ -1,5 +1,6 @@
 /**
- * Reads a folder from its sources, trying one peer after another. The nodes are verified top-down from the cid.
+ * Reads a folder from its sources, trying one peer after another. The nodes are verified top-down from the
+ * cid.
  */
 
 import type { Clock } from '../../../../base/ports.ts'
@@ -14,11 +15,14 @@ import { SourceRefusedError } from '../sources/source-requests.ts'
 import { changedShards, childSlotPath, type NodeLookup } from './changed-links.ts'
 
 /**
- * Another peer is tried if this time passes, in ms, without a directory node and with fewer than `MIN_PROGRESS_BYTES` received.
+ * Another peer is tried if this time passes, in ms, without a directory node and with fewer than
+ * `MIN_PROGRESS_BYTES` received.
  */
 const NODE_TIMEOUT_MS = 15_000
 const MIN_PROGRESS_BYTES = 16 * 1024
-/** Limits on requesting changed shards individually. A folder with a million names has three levels of shards. */
+/**
+ * Limits on requesting changed shards individually. A folder with a million names has three levels of shards.
+ */
 const MAX_SINGLE_SHARDS = 256
 const MAX_SHARD_LEVELS = 6
 const CONCURRENT_SHARDS = 8
@@ -35,7 +39,8 @@ export type FolderOrFile =
  * Reads the nodes of a dag-pb cid, locally if possible and otherwise from the pool's sources.
  *
  * @param own - finds a local folder with this cid
- * @param options.isOptional - return undefined if the connected sources do not have it, instead of waiting for another source
+ * @param options.isOptional - return undefined if the connected sources do not have it, instead of waiting
+ * for another source
  * @param options.old - the nodes of the local version
  * @throws the reason of `signal`
  */
@@ -75,7 +80,8 @@ export async function readFolder(
 }
 
 /**
- * Requests only the changed shards. Returns undefined if so many have changed that fetching the complete folder is faster.
+ * Requests only the changed shards. Returns undefined if so many have changed that fetching the complete
+ * folder is faster.
  *
  * @throws as `requestNodes` does
  */

@@ -49,8 +49,8 @@ export async function resultOf(
 }
 
 /**
- * Adds the number of changed files to the error, because a failed update prints no report, and the retry's report omits those
- * changes.
+ * Adds the number of changed files to the error, because a failed update prints no report, and the retry's
+ * report omits those changes.
  */
 function withChangeCounts(
   failure: NodeError | undefined,
@@ -66,8 +66,8 @@ function withChangeCounts(
 }
 
 /**
- * Returns the error to report for the run, if any. A full or unavailable disk pauses the download, which then resumes by itself.
- * Any other error in a single file fails the download.
+ * Returns the error to report for the run, if any. A full or unavailable disk pauses the download, which then
+ * resumes by itself. Any other error in a single file fails the download.
  */
 export function failureOf(plan: FolderPlan): NodeError | undefined {
   const all = plan.updater.failures()

@@ -1,5 +1,6 @@
 /**
- * Caches the listing of a queued folder download, so that its next run needs no peer that has the complete folder.
+ * Caches the listing of a queued folder download, so that its next run needs no peer that has the complete
+ * folder.
  */
 import type { FolderOrFile } from './folder-reader.ts'
 

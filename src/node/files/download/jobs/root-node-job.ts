@@ -1,5 +1,6 @@
 /**
- * Fetches the root node of a cid to determine whether it is a large file or a folder, which the cid alone does not show.
+ * Fetches the root node of a cid to determine whether it is a large file or a folder, which the cid alone
+ * does not show.
  */
 
 import { abortable } from '../../../../base/abort.ts'

@@ -25,11 +25,14 @@ import {
 const CONCURRENT_GROUPS = 3
 /** The maximum number of files per batch write, which keeps all its files open until they are synced. */
 const MAX_BATCH_FILES = 256
-/** The time after which small files that no source of the folder can serve are searched for individually, in ms. */
+/**
+ * The time after which small files that no source of the folder can serve are searched for individually, in
+ * ms.
+ */
 const SWARM_TIMEOUT_MS = 3_000
 /**
- * Replaces SWARM_TIMEOUT_MS while other downloaders are connected or a source has timed out, because a search for each file would
- * add to their load.
+ * Replaces SWARM_TIMEOUT_MS while other downloaders are connected or a source has timed out, because a search
+ * for each file would add to their load.
  */
 const CROWD_TIMEOUT_MS = 20_000
 
@@ -55,7 +58,8 @@ export class SmallFileFetcher {
   }
 
   /**
-   * Copies the small files that exist locally, and starts fetching the rest from peers, which continues until the download ends.
+   * Copies the small files that exist locally, and starts fetching the rest from peers, which continues until
+   * the download ends.
    */
   async start(): Promise<void> {
     const { random, pool } = this.#ports
@@ -101,7 +105,10 @@ export class SmallFileFetcher {
     )
   }
 
-  /** Sends the next requests for small files, and adds the peers that have only some files of the folder as sources. */
+  /**
+   * Sends the next requests for small files, and adds the peers that have only some files of the folder as
+   * sources.
+   */
   tick(): void {
     const { pool, candidates, expectedPeers, onChange } = this.#ports
     if (this.runner === undefined) return
@@ -116,7 +123,8 @@ export class SmallFileFetcher {
   }
 
   /**
-   * Resolves when all small files have arrived, the sources have refused the rest, or nothing could be requested for `timeoutMs`.
+   * Resolves when all small files have arrived, the sources have refused the rest, or nothing could be
+   * requested for `timeoutMs`.
    */
   async waitForSwarm(timeoutMs: () => number): Promise<void> {
     const { clock, signal } = this.#ports
@@ -143,8 +151,8 @@ export class SmallFileFetcher {
   }
 
   /**
-   * Writes a group. Groups that arrive during a write are batched into the next write, because creating files in a directory is
-   * slow while other files are being synced.
+   * Writes a group. Groups that arrive during a write are batched into the next write, because creating files
+   * in a directory is slow while other files are being synced.
    */
   #write(group: ReadonlyArray<[FileToFetch, SmallFileContent]>): Promise<void> {
     if (this.#next === undefined || this.#next.leaves.size + group.length > MAX_BATCH_FILES)

@@ -1,6 +1,7 @@
 /**
- * Downloads the small files of a folder as a swarm. The pieces are groups of files, which every downloader of the folder forms
- * identically (SPEC.md, 5). A file that the swarm does not deliver is downloaded individually.
+ * Downloads the small files of a folder as a swarm. The pieces are groups of files, which every downloader of
+ * the folder forms identically (SPEC.md, 5). A file that the swarm does not deliver is downloaded
+ * individually.
  */
 import { Bitset } from '../../../../base/bitset.ts'
 import { compareNames } from '../../../../base/hit-folders.ts'
@@ -13,7 +14,10 @@ import type { BlockSession, PieceOptions, RefusedResponse, SourcePorts } from '.
 import { PieceLog } from '../sources/piece-log.ts'
 import type { FetchedPiece, FetchPlan } from '../sources/swarm-runner.ts'
 
-/** The minimum group size assumed for scheduling, which limits the number of groups in flight when the files are tiny. */
+/**
+ * The minimum group size assumed for scheduling, which limits the number of groups in flight when the files
+ * are tiny.
+ */
 const MIN_GROUP_BYTES = SMALL_FILE_PIECE_BYTES / 2
 
 export interface SingleBlockFile {
@@ -39,7 +43,10 @@ export interface SmallFilePorts extends Pick<SourcePorts, 'random'> {
 export class SmallFiles {
   readonly log: PieceLog
   readonly #groups: SingleBlockFile[][]
-  /** Maps the path of each file that cannot be served yet to its group, and to the number of such files in that group. */
+  /**
+   * Maps the path of each file that cannot be served yet to its group, and to the number of such files in
+   * that group.
+   */
   readonly #unserved = new Map<string, { piece: number; left: number }>()
 
   /** @param files - all small files of the folder, wanted or not, in the order of the listing */
@@ -120,8 +127,8 @@ export function smallFileContentOf({
 }
 
 /**
- * Splits files into groups of consecutive files, limited by MAX_BLOCKS_PER_REQUEST and SMALL_FILE_PIECE_BYTES. A larger file forms its own
- * group.
+ * Splits files into groups of consecutive files, limited by MAX_BLOCKS_PER_REQUEST and
+ * SMALL_FILE_PIECE_BYTES. A larger file forms its own group.
  */
 export function groupSmallFiles<F extends Pick<SingleBlockFile, 'size'>>(files: readonly F[]): F[][] {
   const groups: F[][] = []
@@ -141,7 +148,9 @@ export function groupSmallFiles<F extends Pick<SingleBlockFile, 'size'>>(files: 
   return groups
 }
 
-/** Returns the stream capacity that the files need, in bytes. A file of unknown size counts as a full block. */
+/**
+ * Returns the stream capacity that the files need, in bytes. A file of unknown size counts as a full block.
+ */
 function bytesOf(files: ReadonlyArray<Pick<SingleBlockFile, 'size'>>): number {
   return files.reduce((sum, { size }) => sum + Math.min(size || BLOCK_BYTES, BLOCK_BYTES), 0)
 }

@@ -1,7 +1,8 @@
 /**
  * Tracks which blocks of a download are verified, and persists that state between runs.
  *
- * The flags are written after the data, without a sync. They are only a hint for the next run, which rehashes the flagged blocks.
+ * The flags are written after the data, without a sync. They are only a hint for the next run, which rehashes
+ * the flagged blocks.
  */
 
 import { Bitset } from '../../../../base/bitset.ts'
@@ -17,12 +18,15 @@ import type { PartFile } from '../../saving/ports.ts'
 import type { DownloadStore } from '../download-ports.ts'
 import type { DownloadRecord } from '../download-record.ts'
 
-/** The verified-block flags are saved after this much time or this many bytes. A crash only costs rehashing. */
+/**
+ * The verified-block flags are saved after this much time or this many bytes. A crash only costs rehashing.
+ */
 const SAVE_FLAGS_MS = 500
 const SAVE_FLAGS_BYTES = 8 * 1024 * 1024
 /**
- * The number of blocks after a verified block that are checked even if they are not recorded as downloaded. This recovers blocks
- * written since progress was last saved, which usually follow recorded blocks because a source sends in file order.
+ * The number of blocks after a verified block that are checked even if they are not recorded as downloaded.
+ * This recovers blocks written since progress was last saved, which usually follow recorded blocks because a
+ * source sends in file order.
  */
 const UNFLAGGED_BLOCKS = 4
 
@@ -75,8 +79,8 @@ export class VerifiedBlocks {
 }
 
 /**
- * Verifies the blocks that an earlier run wrote. A block counts only if its hash still matches, because the flags may be
- * partially written and the file may have changed.
+ * Verifies the blocks that an earlier run wrote. A block counts only if its hash still matches, because the
+ * flags may be partially written and the file may have changed.
  *
  * @param saved - the flags saved by that run; ignored if their length does not match the file
  * @param zeros - the blocks to skip, because a hole matches their hash even if nothing has arrived
@@ -117,7 +121,9 @@ export function bytesInBitmap(flags: Bitset, size: number): number {
   return flags.count * BLOCK_BYTES - (flags.has(last) ? BLOCK_BYTES - blockLength(size, last) : 0)
 }
 
-/** Like `bytesInBitmap`, for stored flags. Returns 0 if their length does not match a file of `size` bytes. */
+/**
+ * Like `bytesInBitmap`, for stored flags. Returns 0 if their length does not match a file of `size` bytes.
+ */
 export function bytesInSavedBitmap(flags: Uint8Array, size: number): number {
   const blocks = blockCount(size)
   return flags.length === Math.ceil(blocks / 8) ? bytesInBitmap(Bitset.fromBytes(flags, blocks), size) : 0

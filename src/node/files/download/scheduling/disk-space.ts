@@ -1,10 +1,14 @@
 /**
- * Tracks the free space of the disks that downloads write to: the last measurement, minus the bytes written since.
+ * Tracks the free space of the disks that downloads write to: the last measurement, minus the bytes written
+ * since.
  */
 import { setMostRecent } from '../../../../base/set-most-recent.ts'
 import { type DiskPausePorts, diskAt } from '../disk-pause.ts'
 
-/** How long a measurement may be reused, in ms, so that thousands of small downloads into one directory can share it. */
+/**
+ * How long a measurement may be reused, in ms, so that thousands of small downloads into one directory can
+ * share it.
+ */
 const MEASUREMENT_TTL_MS = 1_000
 const MAX_DIRECTORIES = 64
 
@@ -18,7 +22,10 @@ export class DiskSpace {
     this.#ports = ports
   }
 
-  /** Measures the free space of a directory's disk. @returns the disk id, or undefined if the disk does not respond */
+  /**
+   * Measures the free space of a directory's disk.
+   * @returns the disk id, or undefined if the disk does not respond
+   */
   async measure(directory: string, { mayReuse = false } = {}): Promise<number | undefined> {
     const [recent, at] = [this.#recent.get(directory), this.#ports.clock.steadyNow()]
     const isFresh = recent !== undefined && at - recent.at < MEASUREMENT_TTL_MS

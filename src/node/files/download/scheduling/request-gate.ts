@@ -1,6 +1,6 @@
 /**
- * Paces the block requests of all downloads with `mayRequest`: tracks each source's load, and wakes the requesters that had to
- * wait. A requester fetches one file, or the small files of one folder.
+ * Paces the block requests of all downloads with `mayRequest`: tracks each source's load, and wakes the
+ * requesters that had to wait. A requester fetches one file, or the small files of one folder.
  */
 import type { Clock, PeerKey } from '../../../../base/ports.ts'
 import type { PlannedBlockRequest } from '../../../../swarm/index.ts'
@@ -20,8 +20,8 @@ export interface DownloadPermissions {
   /** Whether the download lacks at most one block. */
   isSmall(): boolean
   /**
-   * Called when the last missing block of a file, or of a folder's small files, has been requested, so a source may have become
-   * free.
+   * Called when the last missing block of a file, or of a folder's small files, has been requested, so a
+   * source may have become free.
    */
   onAllBlocksRequested(): void
 }
@@ -33,20 +33,23 @@ export interface Permit {
   end(): void
 }
 
-/** The handle through which the fetch of one file, or of a folder's small files, obtains permission for each block request. */
+/**
+ * The handle through which the fetch of one file, or of a folder's small files, obtains permission for each
+ * block request.
+ */
 export interface RequestGateHandle
   extends Pick<DownloadPermissions, 'hasSlot' | 'isAbandoned' | 'onAllBlocksRequested'> {
   /**
-   * Removes this requester from all wait queues. Must be called before each round of `permit` calls, and without arguments when
-   * the requester has finished.
+   * Removes this requester from all wait queues. Must be called before each round of `permit` calls, and
+   * without arguments when the requester has finished.
    *
    * @param awaited - the sources from which a streaming client needs one of its next blocks
    * @param orderedSource - the source at which this file waits for the earlier files of its folder
    */
   reset(awaited?: readonly PeerKey[], orderedSource?: PeerKey): void
   /**
-   * Returns a permit, or undefined if the request has to wait. The requester's `wake` callback is then called when it should try
-   * again.
+   * Returns a permit, or undefined if the request has to wait. The requester's `wake` callback is then called
+   * when it should try again.
    */
   permit(wanted: PlannedBlockRequest, bytes: number): Permit | undefined
 }
@@ -54,7 +57,10 @@ export interface RequestGateHandle
 interface Client {
   download: DownloadPermissions
   wake(): void
-  /** The requester's sequence number, in order of creation. Within a download, the oldest requester is served first. */
+  /**
+   * The requester's sequence number, in order of creation. Within a download, the oldest requester is served
+   * first.
+   */
   serial: number
   /** The position of the requester's file in its folder's order. */
   rank: number
@@ -112,7 +118,8 @@ export class RequestGate {
   requester(download: DownloadPermissions, wake: () => void, rank = 0): RequestGateHandle {
     const client: Client = { download, wake, serial: this.#count++, rank }
     /**
-     * The per-source queues in which this requester is registered, because it waits for a permit or needs a block for streaming.
+     * The per-source queues in which this requester is registered, because it waits for a permit or needs a
+     * block for streaming.
      */
     const queues = new Set<SourceQueue>()
 
@@ -165,8 +172,8 @@ export class RequestGate {
   }
 
   /**
-   * Returns the ids of the downloads that are waiting while their source serves a file that is being streamed, and have no open
-   * request.
+   * Returns the ids of the downloads that are waiting while their source serves a file that is being
+   * streamed, and have no open request.
    */
   downloadsBehindReaders(): Set<string> {
     const queues = [...this.#queues.values()]

@@ -1,10 +1,13 @@
 /**
- * Decides whether a running download may send its next request to a source. Few bytes of bulk (non-prompt) requests are kept in
- * flight, because a request cannot be overtaken once it is sent. Pure.
+ * Decides whether a running download may send its next request to a source. Few bytes of bulk (non-prompt)
+ * requests are kept in flight, because a request cannot be overtaken once it is sent. Pure.
  */
 import { BLOCK_BYTES } from '../../../../wire/limits.ts'
 
-/** The interval between bulk requests of other downloads to a source while a reader is waiting for that source, in ms. */
+/**
+ * The interval between bulk requests of other downloads to a source while a reader is waiting for that
+ * source, in ms.
+ */
 export const BULK_REQUEST_INTERVAL_MS = 20_000
 /** The bulk bytes that may be in flight from a source that has delivered nothing recently. */
 const MIN_OPEN_BYTES = 64 * 1024

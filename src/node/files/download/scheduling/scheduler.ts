@@ -1,6 +1,6 @@
 /**
- * Decides which downloads run, which search, and why each of the others waits. Pure. The rules are in docs/reference/downloads.md,
- * and `request-order.ts` orders the requests of the running downloads.
+ * Decides which downloads run, which search, and why each of the others waits. Pure. The rules are in
+ * docs/reference/downloads.md, and `request-order.ts` orders the requests of the running downloads.
  */
 import type { PeerKey } from '../../../../base/ports.ts'
 import { realPathsOverlap } from '../../../paths.ts'
@@ -20,9 +20,14 @@ export const MAX_RUNNING_DOWNLOADS = 16
  * MAX_RUNNING_DOWNLOADS. Any more are scheduled as `file` downloads.
  */
 export const MAX_URGENT_DOWNLOADS = 8
-/** Replica downloads run only while fewer than this many downloads are running, but one replica download may always run. */
+/**
+ * Replica downloads run only while fewer than this many downloads are running, but one replica download may
+ * always run.
+ */
 const MAX_WITH_REPLICAS = 4
-/** The number of waiting downloads whose listings are prefetched, for each kind and set of candidate sources. */
+/**
+ * The number of waiting downloads whose listings are prefetched, for each kind and set of candidate sources.
+ */
 export const MAX_PREFETCHED_LISTINGS = 32
 
 export interface Schedule {
@@ -66,8 +71,8 @@ function isRunning({ status, hasSource }: DownloadSnapshot): boolean {
 }
 
 /**
- * Sorts downloads by priority: urgent ones, those moved to the front, the rest by least recently served account, and replicas
- * last.
+ * Sorts downloads by priority: urgent ones, those moved to the front, the rest by least recently served
+ * account, and replicas last.
  */
 function sortByPriority(
   all: readonly DownloadSnapshot[],
@@ -100,8 +105,8 @@ function frontOf(waiting: readonly DownloadSnapshot[]): DownloadSnapshot[] {
 }
 
 /**
- * The resources that one scheduling pass has allocated: source slots, destination paths, disk space and concurrency slots. A
- * running download keeps all but its source slots.
+ * The resources that one scheduling pass has allocated: source slots, destination paths, disk space and
+ * concurrency slots. A running download keeps all but its source slots.
  */
 class Grants {
   readonly sourceSlots: SourceSlots

@@ -1,6 +1,6 @@
 /**
- * Allocates the slots of each source: one for a folder download, plus a few for file downloads and for updates of followed
- * folders. Streamed files, transfers by send code and replicas need no slot. Pure.
+ * Allocates the slots of each source: one for a folder download, plus a few for file downloads and for
+ * updates of followed folders. Streamed files, transfers by send code and replicas need no slot. Pure.
  */
 import type { PeerKey } from '../../../../base/ports.ts'
 import type { DownloadKind, DownloadSnapshot } from './scheduler-types.ts'
@@ -20,8 +20,8 @@ export class SourceSlots {
   readonly #accounts = new Map<PeerKey, string>()
 
   /**
-   * A running file download keeps its slots. The slots of a running folder download are only reserved for its account, so an
-   * earlier folder download of that account can preempt it.
+   * A running file download keeps its slots. The slots of a running folder download are only reserved for its
+   * account, so an earlier folder download of that account can preempt it.
    */
   constructor(running: readonly DownloadSnapshot[]) {
     for (const { id, kind, account, sources, turns } of running)

@@ -1,5 +1,6 @@
 /**
- * Fetches the blocks of one file: gets its manifest from the first source that has it, and then requests blocks from all sources.
+ * Fetches the blocks of one file: gets its manifest from the first source that has it, and then requests
+ * blocks from all sources.
  */
 
 import { blockLength, type ManifestVerifier } from '../../../../content/index.ts'
@@ -13,8 +14,8 @@ import { type FetchedPiece, SwarmRunner } from './swarm-runner.ts'
 export interface FetcherPorts extends Omit<SourcePorts, 'files' | 'store'> {
   isInFolder: boolean
   /**
-   * Reports the file size from the root node, so that the other nodes, which may be many, are not fetched for a file that does
-   * not fit on the disk.
+   * Reports the file size from the root node, so that the other nodes, which may be many, are not fetched for
+   * a file that does not fit on the disk.
    */
   onSize(size: number): void
   /** Called when all inner nodes have been received and verified. Resolves once `begin` has been called. */
@@ -29,7 +30,10 @@ export interface FilePlan {
   blocks: number
   /** The file size in bytes; null for a single-block file whose size is not known yet. */
   size: number | null
-  /** Verifies and writes a received block. Resolves to false if the block is invalid, and rejects if it cannot be written. */
+  /**
+   * Verifies and writes a received block. Resolves to false if the block is invalid, and rejects if it cannot
+   * be written.
+   */
   save(block: number, response: Extract<BlockResponse, { kind: 'block' }>): Promise<boolean>
 }
 
@@ -53,7 +57,8 @@ export class BlockFetcher {
       blockCount: () => this.#runner?.plan.pieces,
       downloadFrom: async (source, session) => {
         if (this.#runner === undefined) await this.#getManifest(source, session)
-        // Without a confirmation, each retry of a refusing source would count as progress and restart the timeout.
+        // Without a confirmation, each retry of a refusing source would count as progress and restart the
+        // timeout.
         if (this.#runner?.plan.pieces === 1 && this.#pool.hasRefused(source.peer))
           await confirmSingleBlock(session, this.#cid, source.ended.signal)
         await this.#runner?.downloadFrom(source, session)

@@ -27,13 +27,18 @@ export class DownloadRateLimiter {
     this.#bucket = perSecond === null ? undefined : new TokenBucket({ perSecond, burst }, this.#clock.now())
   }
 
-  /** Returns the number of blocks that may be requested now. Rounds up, or a low rate limit might never allow a block. */
+  /**
+   * Returns the number of blocks that may be requested now. Rounds up, or a low rate limit might never allow
+   * a block.
+   */
   allowedBlocks(reservedBytes = 0): number {
     if (this.#bucket === undefined) return Number.POSITIVE_INFINITY
     return Math.max(0, Math.ceil((this.#bucket.available(this.#clock.now()) - reservedBytes) / BLOCK_BYTES))
   }
 
-  /** Returns a budget for background work, which gets only the bandwidth that other downloads leave unused. */
+  /**
+   * Returns a budget for background work, which gets only the bandwidth that other downloads leave unused.
+   */
   backgroundBudget(): RequestBudget {
     return {
       allowedBlocks: () => this.allowedBlocks(this.#burst / 2),

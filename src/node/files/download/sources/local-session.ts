@@ -1,5 +1,6 @@
 /**
- * Presents a local file or folder as a download source, so that local content is copied and verified like remote content.
+ * Presents a local file or folder as a download source, so that local content is copied and verified like
+ * remote content.
  */
 
 import { blockLength, ContentError } from '../../../../content/index.ts'

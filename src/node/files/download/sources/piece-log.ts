@@ -1,6 +1,6 @@
 /**
- * The pieces that a running download can serve, in the order in which it obtained them, for other downloaders to subscribe to.
- * The pieces of a file are its blocks; those of a folder are groups of its small files.
+ * The pieces that a running download can serve, in the order in which it obtained them, for other downloaders
+ * to subscribe to. The pieces of a file are its blocks; those of a folder are groups of its small files.
  */
 import { Bitset } from '../../../../base/bitset.ts'
 import type { PeerKey } from '../../../../base/ports.ts'
@@ -9,8 +9,8 @@ import { ChangeSignal } from '../../../timing/change-signal.ts'
 
 export interface PieceLogSource {
   /**
-   * Returns the piece log of `root`, or undefined unless it is being downloaded and served. The download then also tries
-   * `follower` as a source.
+   * Returns the piece log of `root`, or undefined unless it is being downloaded and served. The download then
+   * also tries `follower` as a source.
    */
   pieceLogFor(root: string, follower: PeerKey): FollowedPieceLog | undefined
 }

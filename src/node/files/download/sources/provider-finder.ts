@@ -1,5 +1,6 @@
 /**
- * Finds providers of a cid: from provider hints and the catalog, or by running a search and a DHT lookup concurrently.
+ * Finds providers of a cid: from provider hints and the catalog, or by running a search and a DHT lookup
+ * concurrently.
  */
 
 import type { Clock, PeerKey } from '../../../../base/ports.ts'
@@ -30,7 +31,10 @@ export class ProviderFinder implements ProviderLookup {
   readonly #searches: Pick<Searches, 'search'>
   readonly #routing: Pick<ContentRouting, 'find' | 'isReady'> | undefined
   readonly #hints = new Map<string, readonly PeerKey[]>()
-  /** The cids that have already been searched for. A retry is a background search, which floods only occasionally. */
+  /**
+   * The cids that have already been searched for. A retry is a background search, which floods only
+   * occasionally.
+   */
   readonly #searchedCids = new Map<string, true>()
 
   constructor(options: {
@@ -51,8 +55,8 @@ export class ProviderFinder implements ProviderLookup {
   }
 
   /**
-   * Records that a link or a search named these peers as providers. Peers in `denied` have reported not having the cid, and are
-   * tried last.
+   * Records that a link or a search named these peers as providers. Peers in `denied` have reported not
+   * having the cid, and are tried last.
    */
   addHints(cid: string, peers: readonly PeerKey[], denied: readonly PeerKey[] = []): void {
     if (peers.length === 0) return

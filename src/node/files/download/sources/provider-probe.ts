@@ -1,5 +1,6 @@
 /**
- * Checks whether a provider reported by another peer currently has a file, using the file protocol as a download would.
+ * Checks whether a provider reported by another peer currently has a file, using the file protocol as a
+ * download would.
  */
 import type { Clock, PeerKey } from '../../../../base/ports.ts'
 import { SeenTable } from '../../../../base/seen-table.ts'
@@ -9,11 +10,13 @@ import type { BlockClient, HaveResponse } from '../download-ports.ts'
 
 /** The timeout for checking one provider, including any dial, in ms. */
 const TIMEOUT_MS = 1_500
-/** The part of TIMEOUT_MS allowed for looking up the provider's address, in ms. The rest is left for the dial. */
+/**
+ * The part of TIMEOUT_MS allowed for looking up the provider's address, in ms. The rest is left for the dial.
+ */
 const LOCATE_MS = 1_000
 /**
- * The maximum number of concurrent address lookups. Each queries a dozen peers or more, which would otherwise multiply the cost
- * of a search.
+ * The maximum number of concurrent address lookups. Each queries a dozen peers or more, which would otherwise
+ * multiply the cost of a search.
  */
 const MAX_LOCATING = 2
 /** How long an address lookup is remembered, in ms, and for how many peers. */
@@ -26,7 +29,9 @@ export interface ProviderProbeOptions {
   canReach(peer: PeerKey): boolean
   /** Connects to a peer if that is allowed; rejects if the peer is unreachable. */
   reach(peer: PeerKey, signal: AbortSignal): Promise<void>
-  /** Looks up a peer's address by querying other peers. May reject. Undefined if lookups are not available. */
+  /**
+   * Looks up a peer's address by querying other peers. May reject. Undefined if lookups are not available.
+   */
   locate?: ((peer: PeerKey, signal: AbortSignal) => Promise<void>) | undefined
   clock: Clock
 }
@@ -63,7 +68,10 @@ export class ProviderProbe implements ProviderCheck {
     }
   }
 
-  /** Connects to a peer, first looking up its address if necessary. @param maxLocating - the maximum number of concurrent lookups */
+  /**
+   * Connects to a peer, first looking up its address if necessary.
+   * @param maxLocating - the maximum number of concurrent lookups
+   */
   async reach(peer: PeerKey, signal: AbortSignal, maxLocating = Number.POSITIVE_INFINITY): Promise<void> {
     const { canReach, reach } = this.#options
     if (!canReach(peer)) await (this.#locating.get(peer) ?? this.#locate(peer, signal, maxLocating))

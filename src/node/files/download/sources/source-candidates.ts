@@ -1,13 +1,16 @@
 /**
- * Tracks the peers that may have a download's content or some files of its folder, and which of those peers have failed to
- * deliver.
+ * Tracks the peers that may have a download's content or some files of its folder, and which of those peers
+ * have failed to deliver.
  */
 import type { PeerKey } from '../../../../base/ports.ts'
 import type { DownloadRecord } from '../download-record.ts'
 
 /** The maximum number of a folder's files that are looked up in the catalog, sampled evenly. */
 const MAX_LOOKED_UP = 2_000
-/** The maximum number of peers to use that have some of a folder's files; the peers with the most files are chosen. */
+/**
+ * The maximum number of peers to use that have some of a folder's files; the peers with the most files are
+ * chosen.
+ */
 const MAX_HOLDERS = 8
 const MAX_FOUND = 64
 
@@ -25,7 +28,10 @@ export class SourceCandidates {
   #holders = new Map<PeerKey, Set<string>>()
   /** Peers that the download has found by itself. */
   readonly #found = new Set<PeerKey>()
-  /** The connection on which each peer failed to deliver. A peer that did not respond may only have been overloaded. */
+  /**
+   * The connection on which each peer failed to deliver. A peer that did not respond may only have been
+   * overloaded.
+   */
   readonly #missed = new Map<PeerKey, { connection: number | undefined; wasSilent: boolean }>()
 
   /** The peers that list some of the folder's files. */
@@ -33,7 +39,10 @@ export class SourceCandidates {
     return [...this.#holders.keys()]
   }
 
-  /** @param providers - peers that currently serve the complete download, in addition to the peers in its record */
+  /**
+   * @param providers - peers that currently serve the complete download, in addition to the peers in its
+   * record
+   */
   update({ sourcePolicy: policy, peers = [], sources }: DownloadRecord, providers: readonly PeerKey[]): void {
     const useful = sources.flatMap(({ peerId, bytes }) => (bytes > 0 ? peerId : []))
     this.#known =

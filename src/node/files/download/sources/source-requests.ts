@@ -1,5 +1,6 @@
 /**
- * Requests a file's manifest and block availability from a source, and validates the responses as they arrive.
+ * Requests a file's manifest and block availability from a source, and validates the responses as they
+ * arrive.
  */
 import { Bitset } from '../../../../base/bitset.ts'
 import { ManifestVerifier } from '../../../../content/index.ts'
@@ -44,7 +45,8 @@ export async function requestManifest(
 }
 
 /**
- * Requests which blocks a source has. No request is sent for a single-block file, which cannot be partially available.
+ * Requests which blocks a source has. No request is sent for a single-block file, which cannot be partially
+ * available.
  *
  * @throws SourceError, SourceRefusedError
  */
@@ -92,8 +94,8 @@ export async function confirmSingleBlock(
 }
 
 /**
- * Merges the date and permissions that sources report for a file, which cannot be verified. The oldest date wins, because a
- * downloaded file may carry the date of its download.
+ * Merges the date and permissions that sources report for a file, which cannot be verified. The oldest date
+ * wins, because a downloaded file may carry the date of its download.
  */
 export function mergeFileAttributes(
   known: FileAttributes,

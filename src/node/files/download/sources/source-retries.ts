@@ -1,24 +1,31 @@
 /**
- * Decides when a source that has left is retried: soon if it was useful, and with exponential backoff while it keeps failing.
+ * Decides when a source that has left is retried: soon if it was useful, and with exponential backoff while
+ * it keeps failing.
  */
 
 import { backoffMs } from '../../../../base/backoff.ts'
 import type { PeerKey } from '../../../../base/ports.ts'
 import { setMostRecent } from '../../../../base/set-most-recent.ts'
 
-/** The initial backoff for a useful source whose connection closed, in ms. A node takes about a second to restart. */
+/**
+ * The initial backoff for a useful source whose connection closed, in ms. A node takes about a second to
+ * restart.
+ */
 const CLOSED_BACKOFF_MS = 250
 /** The initial backoff for a useful source that timed out, in ms. */
 const TIMEOUT_BACKOFF_MS = 2_000
 /**
- * The initial backoff for a source that does not have the content, in ms. A file may become available a moment after its share
- * link is known.
+ * The initial backoff for a source that does not have the content, in ms. A file may become available a
+ * moment after its share link is known.
  */
 const REFUSED_BACKOFF_MS = 500
 const QUICK_REFUSALS = 4
 /** The initial backoff for a source that delivered nothing, in ms. */
 const UNPRODUCTIVE_BACKOFF_MS = 10_000
-/** The retry interval for a source without a relay reservation, in ms. A node that has just started gets one within seconds. */
+/**
+ * The retry interval for a source without a relay reservation, in ms. A node that has just started gets one
+ * within seconds.
+ */
 const NO_PATH_RETRY_MS = 1_000
 const QUICK_PATH_RETRIES = 30
 const MAX_BACKOFF_MS = 30_000
@@ -40,7 +47,8 @@ export class SourceRetries {
 
   /**
    * Schedules the next attempt for a source that has left.
-   * @param isUseful - whether the source delivered something; such a source is retried without being rediscovered
+   * @param isUseful - whether the source delivered something; such a source is retried without being
+   * rediscovered
    */
   onLeft(
     peer: PeerKey,
@@ -50,7 +58,8 @@ export class SourceRetries {
     connectedAt?: number
   ): void {
     const known = this.#retries.get(peer)
-    // A source that reconnects and fails again before delivering a block backs off like one that stays offline.
+    // A source that reconnects and fails again before delivering a block backs off like one that stays
+    // offline.
     const failures = (known?.failures ?? 0) + 1
     const wasUseful = isUseful || known?.isUseful === true
 
@@ -93,7 +102,9 @@ export class SourceRetries {
     return (this.#retries.get(peer)?.at ?? 0) <= now
   }
 
-  /** Ends the backoff of the sources with a new connection that were useful, or failed without a connection. */
+  /**
+   * Ends the backoff of the sources with a new connection that were useful, or failed without a connection.
+   */
   resetBackoffIfReconnected(connectedAt: (peer: PeerKey) => number | undefined): void {
     for (const [peer, retry] of this.#retries) {
       if (!retry.isUseful && retry.connectedAt !== undefined) continue
@@ -104,7 +115,9 @@ export class SourceRetries {
     }
   }
 
-  /** Returns the sources that were useful or are waiting for a network path, and whose backoff has expired. */
+  /**
+   * Returns the sources that were useful or are waiting for a network path, and whose backoff has expired.
+   */
   peersToRetry(now: number): PeerKey[] {
     return [...this.#retries]
       .filter(([, { at, isUseful, awaitsPath }]) => (isUseful || awaitsPath) && at <= now)

@@ -1,6 +1,6 @@
 /**
- * Searches for the sources of one download. Known providers are tried repeatedly; the network is searched only if they do not
- * deliver, because every queried peer learns that this node wants the cid.
+ * Searches for the sources of one download. Known providers are tried repeatedly; the network is searched
+ * only if they do not deliver, because every queried peer learns that this node wants the cid.
  */
 import { abortable } from '../../../../base/abort.ts'
 import { backoffMs } from '../../../../base/backoff.ts'
@@ -13,11 +13,15 @@ import type { SourcePorts } from '../download-ports.ts'
 const MIN_INTERVAL_MS = 1_000
 const MAX_INTERVAL_MS = 60_000
 /**
- * The network is searched when no known source has delivered for this long, in ms, or immediately when all have refused. A node
- * that restarts, or is dialled over a slow connection, needs two or three seconds; `get` waits for 30 s.
+ * The network is searched when no known source has delivered for this long, in ms, or immediately when all
+ * have refused. A node that restarts, or is dialled over a slow connection, needs two or three seconds; `get`
+ * waits for 30 s.
  */
 const NETWORK_SEARCH_DELAY_MS = 5_000
-/** The maximum interval between network searches, in ms. Unavailable content is searched for as long as the node runs. */
+/**
+ * The maximum interval between network searches, in ms. Unavailable content is searched for as long as the
+ * node runs.
+ */
 const MAX_NETWORK_SEARCH_INTERVAL_MS = 10 * 60_000
 
 export interface SourceSearchPorts extends Pick<SourcePorts, 'finder' | 'clock' | 'restrictedSignal'> {
@@ -56,8 +60,8 @@ export class SourceSearch {
         const known = await finder.knownProviders(this.#cid)
         for (const peer of known) hasNewSource = addSource(peer) || hasNewSource
         if (this.#maySearchNetwork(known)) {
-          // Neighbours may be downloading the same content. No search finds them, and their source may be too busy for a
-          // handshake.
+          // Neighbours may be downloading the same content. No search finds them, and their source may be too
+          // busy for a handshake.
           if (!known.every(this.#ports.hasRefusedOrIsBanned)) this.#ports.tryNeighbours()
           hasNewSource = (await this.#searchNetwork(signal)) || hasNewSource
         }
@@ -123,8 +127,8 @@ export class SourceSearch {
   }
 
   /**
-   * Waits for `ms`, and returns true if woken early. It always waits at least MIN_INTERVAL_MS, so that a source that leaves
-   * immediately costs little.
+   * Waits for `ms`, and returns true if woken early. It always waits at least MIN_INTERVAL_MS, so that a
+   * source that leaves immediately costs little.
    */
   async #wait(ms: number, signal: AbortSignal): Promise<boolean> {
     const { promise, resolve } = Promise.withResolvers<true>()

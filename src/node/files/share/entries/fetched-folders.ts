@@ -1,7 +1,7 @@
 /**
- * Downloaded folders inside a share whose names on disk no longer yield their cid, because a file was given a portable or
- * numbered name, or other files were added. Each folder is served from its stored directory nodes for as long as the share has
- * all of its files.
+ * Downloaded folders inside a share whose names on disk no longer yield their cid, because a file was given a
+ * portable or numbered name, or other files were added. Each folder is served from its stored directory nodes
+ * for as long as the share has all of its files.
  */
 import type { Entry } from '../../../../wire/entry.ts'
 import type { ListedContent } from '../../../network/library/folder-pages.ts'
@@ -51,8 +51,8 @@ export class FetchedFolders {
   }
 
   /**
-   * Loads the downloaded folders stored before this node started. Never rejects, because the files of a damaged folder are still
-   * shared.
+   * Loads the downloaded folders stored before this node started. Never rejects, because the files of a
+   * damaged folder are still shared.
    */
   async load(): Promise<void> {
     for (const { path, cid } of this.#saved.folders ?? []) {
@@ -80,8 +80,8 @@ export class FetchedFolders {
   }
 
   /**
-   * Serves the downloaded folders whose files are all still in the share. Forgets the stored directory nodes of any folder whose
-   * cid can be computed from the share's files alone.
+   * Serves the downloaded folders whose files are all still in the share. Forgets the stored directory nodes
+   * of any folder whose cid can be computed from the share's files alone.
    */
   refresh({
     folderAt,

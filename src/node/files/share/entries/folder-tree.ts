@@ -1,5 +1,6 @@
 /**
- * Builds the IPFS directories of a set of files. Add all files and folders before building, because a built tree must not change.
+ * Builds the IPFS directories of a set of files. Add all files and folders before building, because a built
+ * tree must not change.
  */
 import { binarySearchFirst } from '../../../../base/binary-search-first.ts'
 import {
@@ -34,11 +35,17 @@ interface Folder {
   newest: number | undefined
   /** The built directory. Its nodes are encoded again on request. */
   built: BuiltDirectory | undefined
-  /** The directory as p2pnode 0.1.0 built it, if that gives a different cid. Share links from that version refer to this cid. */
+  /**
+   * The directory as p2pnode 0.1.0 built it, if that gives a different cid. Share links from that version
+   * refer to this cid.
+   */
   earlier: BuiltDirectory | undefined
   builder: DirectoryBuilder
   earlierBuilder: DirectoryBuilder | undefined
-  /** The sums of `encodedLinkSize` for the files, for the built subfolders, and for the subfolders as version 0.1.0 built them. */
+  /**
+   * The sums of `encodedLinkSize` for the files, for the built subfolders, and for the subfolders as version
+   * 0.1.0 built them.
+   */
   fileBytes: number
   folderBytes: number
   earlierFolderBytes: number
@@ -82,7 +89,10 @@ export class FolderTree {
     yield* this.#buildFolder(this.#root)
   }
 
-  /** Returns the cid of a folder, where the empty path is the root. Undefined if the folder does not exist or is not built yet. */
+  /**
+   * Returns the cid of a folder, where the empty path is the root. Undefined if the folder does not exist or
+   * is not built yet.
+   */
   cidAt(path: string): string | undefined {
     return this.#folderAt(path)?.built?.cid
   }
@@ -196,7 +206,10 @@ function setBuilds(folder: Folder, builds: Builds): void {
   else editEntry(folder.parent, folder.name, () => Object.assign(folder, builds))
 }
 
-/** Applies a change to a folder's entry. Every such change must go through this function, which keeps the sums correct. */
+/**
+ * Applies a change to a folder's entry. Every such change must go through this function, which keeps the sums
+ * correct.
+ */
 function editEntry(folder: Folder, name: string, edit: () => void): void {
   const before = folder.files.size + folder.folders.size
   countEntry(folder, name, -1)
@@ -241,7 +254,10 @@ function buildsOf({ built, earlier }: Folder): BuiltDirectory[] {
   return [built, earlier].filter(one => one != null)
 }
 
-/** Builds a folder in the current layout and, if it differs, in the layout of version 0.1.0. All subfolders must be built. */
+/**
+ * Builds a folder in the current layout and, if it differs, in the layout of version 0.1.0. All subfolders
+ * must be built.
+ */
 function* buildBoth(folder: Folder): Generator<void, Builds> {
   const isShardedNow = isSharded(folder.fileBytes, folder.folderBytes)
   const wasShardedEarlier = isShardedLegacy(folder.fileBytes, folder.earlierFolderBytes)

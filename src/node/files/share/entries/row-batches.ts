@@ -1,14 +1,21 @@
 /**
- * Batches one share's row changes for the index, so that a thousand files hashed in quick succession become one transaction.
+ * Batches one share's row changes for the index, so that a thousand files hashed in quick succession become
+ * one transaction.
  */
 import type { Clock } from '../../../../base/ports.ts'
 import type { FileIndex, NewRow, SectionKey } from '../../../network/library/ports.ts'
 import { KEEP_ALIVE } from '../../../timing/timers.ts'
 
-/** How long row changes are collected before an index write, in ms: when idle, after a batch, and after a large batch. */
+/**
+ * How long row changes are collected before an index write, in ms: when idle, after a batch, and after a
+ * large batch.
+ */
 const WAIT_MS = { first: 20, next: 100, large: 500 }
 const LARGE_BATCH = 200
-/** The size at which a batch is written immediately. It is large because each commit rewrites much of the key index. */
+/**
+ * The size at which a batch is written immediately. It is large because each commit rewrites much of the key
+ * index.
+ */
 const FULL_BATCH = 2_500
 
 export interface RowChange {
@@ -44,7 +51,10 @@ export class RowBatches {
     return this.#writing !== undefined || this.#queued.size > 0
   }
 
-  /** Whether the next batch is full while another is being written. Await `waitForCapacity` before adding many more changes. */
+  /**
+   * Whether the next batch is full while another is being written. Await `waitForCapacity` before adding many
+   * more changes.
+   */
   get isFull(): boolean {
     return this.#queued.size >= FULL_BATCH
   }

@@ -1,7 +1,9 @@
 /**
- * Reconciles the files on disk with the index rows of a share or reshare, for a first scan, a restart or a watcher event.
+ * Reconciles the files on disk with the index rows of a share or reshare, for a first scan, a restart or a
+ * watcher event.
  *
- * The caller reports each file that it finds. Files that it has not reported when it calls `removeUnseen` are treated as deleted.
+ * The caller reports each file that it finds. Files that it has not reported when it calls `removeUnseen` are
+ * treated as deleted.
  */
 import { setImmediate as yieldToOthers } from 'node:timers/promises'
 import type { FileRow } from '../../../network/library/ports.ts'
@@ -31,8 +33,8 @@ export class RowReconciler {
   }
 
   /**
-   * Retains the index rows at and below a path that a scan could not examine. Does nothing while the share's stored rows are
-   * hidden from peers until a scan confirms them.
+   * Retains the index rows at and below a path that a scan could not examine. Does nothing while the share's
+   * stored rows are hidden from peers until a scan confirms them.
    */
   retainRowsBelow(path: string): void {
     if (this.#entries.oldRows.isShown) this.#unsure.add(path)
@@ -42,7 +44,10 @@ export class RowReconciler {
     return isUnderAny(path, this.#unsure)
   }
 
-  /** Whether `removeUnseen` would remove anything. @param scope - the paths that were scanned; the empty path means everything */
+  /**
+   * Whether `removeUnseen` would remove anything.
+   * @param scope - the paths that were scanned; the empty path means everything
+   */
   async hasUnseenFiles(scope: ReadonlySet<string>): Promise<boolean> {
     if (this.#unseenFiles(scope).length > 0) return true
     for await (const rows of this.#unseenRows(scope)) if (rows.length > 0) return true
@@ -58,7 +63,8 @@ export class RowReconciler {
       for (const row of rows) if (this.#isUnseen(row)) this.#entries.removeRow(row)
       await this.#entries.rows.waitForCapacity()
     }
-    // The index rows of files that the scan did not find must be deleted before the share's stored rows are served.
+    // The index rows of files that the scan did not find must be deleted before the share's stored rows are
+    // served.
     if (!this.#entries.oldRows.isShown) await this.#entries.rows.whenFlushed()
   }
 

@@ -24,8 +24,8 @@ import { ShareFolder } from './share-folder.ts'
 import { UnconfirmedRows } from './unconfirmed-rows.ts'
 
 /**
- * The maximum time that a changed file's old index row is retained, in ms. It stays until the new row replaces it, so that the
- * file does not disappear for peers.
+ * The maximum time that a changed file's old index row is retained, in ms. It stays until the new row
+ * replaces it, so that the file does not disappear for peers.
  */
 const OUTDATED_MS = 2_000
 
@@ -54,8 +54,8 @@ export interface EntriesOwner
   /** Called when the row at a path has been written or removed, and as soon as it is known to be stale. */
   onRowChanged?(path: string, isServed: boolean): void
   /**
-   * Selects the folders to announce under their author's cid. `root` replaces the cid computed from the local files. Defaults to
-   * `fetched`.
+   * Selects the folders to announce under their author's cid. `root` replaces the cid computed from the local
+   * files. Defaults to `fetched`.
    */
   originalFolders?(fetched: readonly FolderEntry[]): OriginalFolders
 }
@@ -78,7 +78,10 @@ export class ShareEntries implements ListedContent {
   #cancelWithdrawal: (() => void) | undefined
   /** Real paths of the files whose index rows are being removed. */
   #removedFiles: string[] = []
-  /** The cached index row of a single-file share, valid until the next write. A node may have thousands of such shares. */
+  /**
+   * The cached index row of a single-file share, valid until the next write. A node may have thousands of
+   * such shares.
+   */
   #single: { row: FileRow | undefined } | undefined
   /** Whether the index is being refilled with files that were first shared at an unknown earlier time. */
   #isRefilling = false
@@ -206,8 +209,8 @@ export class ShareEntries implements ListedContent {
   }
 
   /**
-   * Queues the index row of a file that was hashed with the metadata `file`, and classified by the privacy ledger. The file stays
-   * pending until its row is written.
+   * Queues the index row of a file that was hashed with the metadata `file`, and classified by the privacy
+   * ledger. The file stays pending until its row is written.
    */
   add(
     known: ScannedFile,
@@ -287,8 +290,8 @@ export class ShareEntries implements ListedContent {
   }
 
   /**
-   * Marks an index row as outdated, because its file has changed and will get a new row. Removes the row immediately if the share
-   * is not serving its stored rows yet.
+   * Marks an index row as outdated, because its file has changed and will get a new row. Removes the row
+   * immediately if the share is not serving its stored rows yet.
    */
   markRowOutdated(row: FileRow): void {
     if (!this.oldRows.isShown) {
@@ -314,7 +317,10 @@ export class ShareEntries implements ListedContent {
     return { ...view, cid, remarks, ...(this.oldRows.isOffline && { files: 0, bytes: 0, hashed: 0 }) }
   }
 
-  /** Called when a scan has confirmed or replaced every index row. @param rules - see `UnconfirmedRows.onScanned` */
+  /**
+   * Called when a scan has confirmed or replaced every index row.
+   * @param rules - see `UnconfirmedRows.onScanned`
+   */
   async onScanned(rules: Map<string, string>): Promise<void> {
     this.#isRefilling = false
     await this.oldRows.onScanned(rules)
@@ -414,7 +420,9 @@ export class ShareEntries implements ListedContent {
   }
 }
 
-/** Whether an entry passes the catalog's validation, which rejects e.g. a name that is too long or malformed. */
+/**
+ * Whether an entry passes the catalog's validation, which rejects e.g. a name that is too long or malformed.
+ */
 export function isAnnounceable(entry: Entry): boolean {
   return tryOrUndefined(WireError, () => checkEntry(entry) ?? true) === true
 }

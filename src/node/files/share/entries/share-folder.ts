@@ -44,7 +44,10 @@ export class ShareFolder {
     return this.#cid !== undefined && this.#cid === this.#ports.index.section(this.#section.id)?.cid
   }
 
-  /** Schedules a rebuild if the folder has changed. Call it when all known files are hashed. The first build starts immediately. */
+  /**
+   * Schedules a rebuild if the folder has changed. Call it when all known files are hashed. The first build
+   * starts immediately.
+   */
   scheduleBuild(): void {
     if (this.#closed || this.#building || this.isCurrent || this.#cancelTimer !== undefined) return
     const { timers } = this.#ports.clock
@@ -68,8 +71,8 @@ export class ShareFolder {
   }
 
   /**
-   * Builds the folder cids now. A caller that changes no index row during the build can use this method instead of
-   * `scheduleBuild`.
+   * Builds the folder cids now. A caller that changes no index row during the build can use this method
+   * instead of `scheduleBuild`.
    *
    * @param beforeDone - runs once the cids are built
    */

@@ -1,10 +1,10 @@
 /**
- * Decides whether a share serves its stored index rows before a scan has confirmed them, after a restart or when its disk is
- * remounted.
+ * Decides whether a share serves its stored index rows before a scan has confirmed them, after a restart or
+ * when its disk is remounted.
  *
- * The rows are served if the root, the ignore files and the privacy terms (the privacy ledger revision and share settings under
- * which the rows were classified) are unchanged. Otherwise the whole share waits for the scan. In either case, every read of a file
- * checks its file stamp.
+ * The rows are served if the root, the ignore files and the privacy terms (the privacy ledger revision and
+ * share settings under which the rows were classified) are unchanged. Otherwise the whole share waits for the
+ * scan. In either case, every read of a file checks its file stamp.
  */
 import type { FileIndex, SectionKey } from '../../../network/library/ports.ts'
 import type { ShareScanner } from '../share-ports.ts'
@@ -18,7 +18,10 @@ interface Memo {
 export interface UnconfirmedRowsPorts {
   index: FileIndex
   scanner: Pick<ShareScanner, 'ignoreDigests'>
-  /** Returns a value that changes whenever the share might have to withhold a file. Undefined while any file may be private. */
+  /**
+   * Returns a value that changes whenever the share might have to withhold a file. Undefined while any file
+   * may be private.
+   */
   privacyRevision(): string | undefined
   /** Called when `isShown` has changed. */
   onChange(): void
@@ -30,10 +33,16 @@ export class UnconfirmedRows {
   readonly #ports: UnconfirmedRowsPorts
   #state: 'undecided' | 'shown' | 'doubted'
   #isOffline = false
-  /** Whether the index rows are known to have been classified under the current privacy ledger revision and share settings. */
+  /**
+   * Whether the index rows are known to have been classified under the current privacy ledger revision and
+   * share settings.
+   */
   #areClassified: boolean
   #rules: Map<string, string>
-  /** Counts the decisions on whether to serve the stored index rows, so that a slow check does not override a later decision. */
+  /**
+   * Counts the decisions on whether to serve the stored index rows, so that a slow check does not override a
+   * later decision.
+   */
   #decisions = 0
 
   constructor(section: SectionKey, ports: UnconfirmedRowsPorts) {
@@ -77,8 +86,8 @@ export class UnconfirmedRows {
   }
 
   /**
-   * Called while the share's root is missing. The share's files stay listed, though unreadable, until a grace period is over,
-   * because a drive may be unmounted only briefly.
+   * Called while the share's root is missing. The share's files stay listed, though unreadable, until a grace
+   * period is over, because a drive may be unmounted only briefly.
    */
   onRootMissing(isGraceOver: boolean): void {
     this.#setVisibility(this.#checkTerms(), isGraceOver)
@@ -105,7 +114,8 @@ export class UnconfirmedRows {
   }
 
   /**
-   * Stores the current privacy ledger revision, the share's privacy settings and the digests of the ignore files. Never rejects.
+   * Stores the current privacy ledger revision, the share's privacy settings and the digests of the ignore
+   * files. Never rejects.
    */
   async save(): Promise<void> {
     const { index, privacyRevision, onError } = this.#ports

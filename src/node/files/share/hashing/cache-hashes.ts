@@ -9,7 +9,10 @@ const CONCURRENT_STATS = 32
 
 export type FinalizedFile = Pick<FolderFile, 'placed' | 'manifest' | 'wasThere'> & { placedAt?: number }
 
-/** Caches the hashes of files that were verified as they were written, so they are not hashed again. Skips files modified since. */
+/**
+ * Caches the hashes of files that were verified as they were written, so they are not hashed again. Skips
+ * files modified since.
+ */
 export async function cacheHashes(
   files: readonly FinalizedFile[],
   { scanner, cache }: { scanner: Pick<ShareScanner, 'metadata'>; cache: Pick<HashCache, 'put'> }

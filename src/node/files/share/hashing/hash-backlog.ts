@@ -1,6 +1,6 @@
 /**
- * A queue of files that wait to be hashed. A scan can find a million files in a minute, and hashing them may take days, so they
- * are stored compressed, at about 30 bytes each.
+ * A queue of files that wait to be hashed. A scan can find a million files in a minute, and hashing them may
+ * take days, so they are stored compressed, at about 30 bytes each.
  */
 import { deserialize, serialize } from 'node:v8'
 import { deflateRawSync, inflateRawSync } from 'node:zlib'
@@ -59,8 +59,8 @@ export class HashBacklog {
   }
 
   /**
-   * Drops the queued files at and below `paths`, because a new scan will add the ones that are still shared. The empty path means
-   * the whole share.
+   * Drops the queued files at and below `paths`, because a new scan will add the ones that are still shared.
+   * The empty path means the whole share.
    */
   forget(paths: ReadonlySet<string>): void {
     if (this.#chunks.length === 0) return

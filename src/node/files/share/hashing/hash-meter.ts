@@ -24,7 +24,10 @@ export class HashMeter {
     this.#partialBytes += bytes
   }
 
-  /** Records that a file has finished, successfully or not. `bytes` is the total that was passed to `add` for it. */
+  /**
+   * Records that a file has finished, successfully or not. `bytes` is the total that was passed to `add` for
+   * it.
+   */
   finishFile(bytes: number): void {
     this.#files.add(1, this.#uptime())
     this.#partialBytes -= bytes
@@ -37,8 +40,8 @@ export class HashMeter {
     const filesPerS = this.#files.rate(now)
     const bytesPerS = this.#bytes.rate(now)
     const estimates = [secondsFor(total.bytes - bytesDone, bytesPerS)]
-    // Files per second stays at zero for minutes while a large file is hashed, but predicts the remaining time of many small
-    // files better than bytes per second.
+    // Files per second stays at zero for minutes while a large file is hashed, but predicts the remaining
+    // time of many small files better than bytes per second.
     if (filesPerS > 0) estimates.push(secondsFor(total.files - done.files, filesPerS))
     const etaS = Math.max(...estimates)
     return {

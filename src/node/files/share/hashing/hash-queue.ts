@@ -1,6 +1,6 @@
 /**
- * The queue of files to hash. A recently written file waits until it stops changing, several files are hashed concurrently, and a
- * file that changes during hashing is queued again.
+ * The queue of files to hash. A recently written file waits until it stops changing, several files are hashed
+ * concurrently, and a file that changes during hashing is queued again.
  */
 import type { Clock } from '../../../../base/ports.ts'
 import { reasonOf } from '../../../../base/reasons.ts'
@@ -11,7 +11,10 @@ import { type FileHasher, type FileMetadata, RECENT_WRITE_MS, type ShareScanner 
 
 /** A file counts as stable once its last write is this old, in ms, and a second check finds it unchanged. */
 const STABLE_MS = 200
-/** The minimum interval between two checks of a file, in ms. It is needed because FAT stores file times in steps of 2 s. */
+/**
+ * The minimum interval between two checks of a file, in ms. It is needed because FAT stores file times in
+ * steps of 2 s.
+ */
 const STABILITY_CHECK_MS = 50
 const CONCURRENT_CHECKS = 32
 /** The number of files that are submitted to the hasher concurrently, which is enough to fill its batches. */
@@ -71,7 +74,10 @@ export class HashQueue {
     return this.#paused
   }
 
-  /** Pauses hashing. Running hashes stop within about 50 ms and keep their progress. Stability checks continue. */
+  /**
+   * Pauses hashing. Running hashes stop within about 50 ms and keep their progress. Stability checks
+   * continue.
+   */
   pause(): void {
     this.#paused = true
     this.#ports.hasher.pause()
@@ -102,8 +108,8 @@ export class HashQueue {
   }
 
   /**
-   * Returns the time since the file was last written. It can be negative if the clock was changed or the file is on another
-   * machine.
+   * Returns the time since the file was last written. It can be negative if the clock was changed or the file
+   * is on another machine.
    */
   #ageMs({ file }: HashJob): number {
     return this.#ports.clock.now() - Number(file.mtimeNs / 1_000_000n)
@@ -164,7 +170,8 @@ export class HashQueue {
       this.#hashing++
       this.#inBackground(this.#hash(job))
     }
-    // Compacts the array only rarely, because copying it after every file would dominate the time for a large share.
+    // Compacts the array only rarely, because copying it after every file would dominate the time for a large
+    // share.
     if (this.#nextIndex < this.#ready.length / 2) return
     this.#ready = this.#ready.slice(this.#nextIndex)
     this.#nextIndex = 0

@@ -1,6 +1,6 @@
 /**
- * Hashes the files of one share and tracks the progress. Each hashed file is classified by the privacy ledger and gets an index
- * row.
+ * Hashes the files of one share and tracks the progress. Each hashed file is classified by the privacy ledger
+ * and gets an index row.
  */
 
 import type { Clock } from '../../../../base/ports.ts'
@@ -18,8 +18,8 @@ import type { HashOutcome, HashQueue } from './hash-queue.ts'
 /** How long a new folder version waits for a file that keeps changing, or for a large file, in ms. */
 const LATE_AFTER_MS = 2_000
 /**
- * A folder version waits until files below this size are hashed, unless they keep changing, so that a change to many files
- * becomes one version.
+ * A folder version waits until files below this size are hashed, unless they keep changing, so that a change
+ * to many files becomes one version.
  */
 const LARGE_BYTES = 32 * 2 ** 20
 /** Once this many files are submitted for hashing, further files wait in the backlog. */
@@ -56,7 +56,8 @@ export class ShareHashing {
   }
 
   /**
-   * Adds a file. If its hash is already known for certain, the privacy ledger classifies the file immediately.
+   * Adds a file. If its hash is already known for certain, the privacy ledger classifies the file
+   * immediately.
    *
    * @param digest - the digest of the whole file, if the scan has read it
    */
@@ -157,8 +158,8 @@ export class ShareHashing {
       if ((seen ?? scanned).size >= MIN_BACKUP_BYTES || file.size < MIN_BACKUP_BYTES)
         this.#classify(known, file, root, file.size > BLOCK_BYTES ? digests : undefined)
       else {
-        // The file was nearly empty when the scan checked it for secrets, so it is rescanned. A path with accents needs a full
-        // scan, because only the file system knows how they are encoded.
+        // The file was nearly empty when the scan checked it for secrets, so it is rescanned. A path with
+        // accents needs a full scan, because only the file system knows how they are encoded.
         this.#entries.remove(known)
         rescan(known.path === known.path.normalize('NFD') ? known.path : '')
       }

@@ -1,9 +1,10 @@
 /**
- * Tracks private files on disks that renumber their inodes, such as exFAT. The privacy ledger's records identify such a file by a
- * permanent id, and its `FileLocation` maps the current inode number to that id. Locations are refreshed from their paths.
+ * Tracks private files on disks that renumber their inodes, such as exFAT. The privacy ledger's records
+ * identify such a file by a permanent id, and its `FileLocation` maps the current inode number to that id.
+ * Locations are refreshed from their paths.
  *
- * No operating system reports a remount reliably, so a sample of files on each disk is checked regularly, and all files are
- * checked if one has changed.
+ * No operating system reports a remount reliably, so a sample of files on each disk is checked regularly, and
+ * all files are checked if one has changed.
  */
 import { randomUUID } from 'node:crypto'
 import { basename } from 'node:path'
@@ -19,8 +20,8 @@ import type { PrivatePaths } from './private-paths.ts'
 
 const CHECK_MS = 5_000
 /**
- * The sample size per disk. The files with the highest inode numbers are sampled, because a remount is most likely to change
- * those numbers.
+ * The sample size per disk. The files with the highest inode numbers are sampled, because a remount is most
+ * likely to change those numbers.
  */
 const SAMPLED_FILES = 16
 const CONCURRENT_STATS = 16
@@ -39,7 +40,10 @@ interface Observation {
   file: FileMetadata | undefined
 }
 
-/** Whether a file's modification time fits a recorded private download, either unchanged or edited since it was received. */
+/**
+ * Whether a file's modification time fits a recorded private download, either unchanged or edited since it
+ * was received.
+ */
 export function mayBeRecordedFile(
   { mtimeNs }: FileMetadata,
   { modified, at }: Pick<FileLocation, 'modified' | 'at'>
@@ -80,8 +84,8 @@ export class FileLocations {
   }
 
   /**
-   * Returns the recorded location of a file. A file that was moved before its new inode number was known is recognised by its
-   * name.
+   * Returns the recorded location of a file. A file that was moved before its new inode number was known is
+   * recognised by its name.
    */
   find(file: FileMetadata): FileLocation | undefined {
     if (!file.isRenumbered) return undefined
@@ -126,8 +130,8 @@ export class FileLocations {
   }
 
   /**
-   * Expires the location at a path where a share has found nothing, so that a later file of that name is treated as a different
-   * file.
+   * Expires the location at a path where a share has found nothing, so that a later file of that name is
+   * treated as a different file.
    */
   expire(path: string): void {
     const location = this.#ports.store.locationAt(path)
@@ -185,7 +189,10 @@ export class FileLocations {
     await store.flush()
   }
 
-  /** Returns the identity of a disk's top folder, which differs between a mounted disk and its empty mount point. */
+  /**
+   * Returns the identity of a disk's top folder, which differs between a mounted disk and its empty mount
+   * point.
+   */
   async #rootOf(disk: string): Promise<string> {
     const top = await this.#ports.scanner.inspect(disk)
     this.#signal.throwIfAborted()

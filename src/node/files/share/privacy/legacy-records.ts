@@ -1,6 +1,6 @@
 /**
- * Converts between the privacy ledger's paths and the per-share lists of private paths that group backups and earlier releases
- * use.
+ * Converts between the privacy ledger's paths and the per-share lists of private paths that group backups and
+ * earlier releases use.
  */
 import { join } from 'node:path'
 import { containsRealPath, pathInside } from '../../../paths.ts'
@@ -58,8 +58,8 @@ export function withPrivatePaths(share: SavedShare, paths: readonly PrivatePath[
 }
 
 /**
- * Yields the private paths from the index of downloaded files. Earlier releases recorded no paths outside shares, but that index
- * knows where private downloads were saved.
+ * Yields the private paths from the index of downloaded files. Earlier releases recorded no paths outside
+ * shares, but that index knows where private downloads were saved.
  */
 export function* privatePathsOfDownloads(downloadedFiles: DownloadedFileIndex): Generator<PrivatePath> {
   for (const { id, root, origin, follow } of downloadedFiles.copies()) {

@@ -7,8 +7,8 @@ export interface PrivateContentArrival {
   /** The time of arrival, in ms since the epoch. */
   at: number
   /**
-   * The ids of the shares that may publish this privately received content: either the user approved it for the share, or the
-   * share had `includeReceived` set when the content was received.
+   * The ids of the shares that may publish this privately received content: either the user approved it for
+   * the share, or the share had `includeReceived` set when the content was received.
    */
   allowedIn?: string[] | undefined
 }
@@ -16,8 +16,8 @@ export interface PrivateContentArrival {
 /** A privately downloaded file, identified by its inode and its content. */
 export interface PrivateFile extends PrivateContentArrival {
   /**
-   * The inode number, or empty once it belongs to another file. On a disk that renumbers its inodes, the `id` of a
-   * `FileLocation`.
+   * The inode number, or empty once it belongs to another file. On a disk that renumbers its inodes, the `id`
+   * of a `FileLocation`.
    */
   inode: string
   /** Creation time, or modification time if `isUndated`; ns since the epoch. */
@@ -48,9 +48,15 @@ export interface PrivatePath extends PrivateContentArrival {
 export interface FileLocation {
   /** Real path. */
   path: string
-  /** The file's permanent id, which its records hold instead of an inode number. Empty until the file has been examined. */
+  /**
+   * The file's permanent id, which its records hold instead of an inode number. Empty until the file has been
+   * examined.
+   */
   id: string
-  /** The file's inode number and creation time at `path`. Empty if the disk's inodes have been renumbered since. */
+  /**
+   * The file's inode number and creation time at `path`. Empty if the disk's inodes have been renumbered
+   * since.
+   */
   number: string
   /** The file's modification time at `path`, in ns since the epoch. */
   modified: string
@@ -78,7 +84,10 @@ export interface LegacyPrivacyLedger {
   fileStamp(): string
   /** Returns all readable records. @throws NodeError `disk` */
   read(): PrivacyLedgerRecords & { doubt: PrivacyLedgerGap | undefined; hasPaths: boolean }
-  /** Removes the ledger's files, and moves damaged ones aside. Files that are left by a crash during removal read as undamaged. */
+  /**
+   * Removes the ledger's files, and moves damaged ones aside. Files that are left by a crash during removal
+   * read as undamaged.
+   */
   remove(onCorrupt: (path: string, error: unknown) => void): Promise<void>
 }
 
@@ -104,8 +113,8 @@ export interface PrivacyLedgerEvidence {
 }
 
 /**
- * Stores the ledger. A change takes effect immediately, even on a full disk, and is durable after `flush`. Every method may throw
- * NodeError `disk`.
+ * Stores the ledger. A change takes effect immediately, even on a full disk, and is durable after `flush`.
+ * Every method may throw NodeError `disk`.
  */
 export interface PrivacyLedgerStore {
   /** Changes whenever a record changes, and is stored with the records. */
@@ -128,19 +137,23 @@ export interface PrivacyLedgerStore {
   /** Imports the records of the separate node that runs `get --outside`, if they have changed. */
   importOutsideRecords(signal: AbortSignal): Promise<void>
 
-  /** Whether any record has this inode, cid or file path. It takes one query, and none while the ledger is empty. */
+  /**
+   * Whether any record has this inode, cid or file path. It takes one query, and none while the ledger is
+   * empty.
+   */
   hasRecordFor(inode: string, cid: string, path: string): boolean
   /** Returns the records with this inode number, oldest first. */
   filesWithInode(inode: string): PrivateFile[]
   /**
-   * Returns the records of when a cid was received privately. Of records with the same `allowedIn`, returns only the earliest.
+   * Returns the records of when a cid was received privately. Of records with the same `allowedIn`, returns
+   * only the earliest.
    */
   earliestArrivalsOf(cid: string): PrivateContentArrival[]
   putFile(record: PrivateFile): void
   deleteFile(record: PrivateFile): void
   /**
-   * Detaches one private file's record from its inode number. The record must have this `born` time, and either this inode number
-   * or, failing that, `isUndated` set.
+   * Detaches one private file's record from its inode number. The record must have this `born` time, and
+   * either this inode number or, failing that, `isUndated` set.
    */
   retireInode(inode: string, born: string): void
 
@@ -159,8 +172,8 @@ export interface PrivacyLedgerStore {
   forgetExpectedCids(download: string): void
 
   /**
-   * Returns the time at which the first private download of a cid began, or the creation time of its oldest private file if that
-   * is earlier, in ms.
+   * Returns the time at which the first private download of a cid began, or the creation time of its oldest
+   * private file if that is earlier, in ms.
    */
   arrivalTimeOf(cid: string): number | undefined
   addArrivals(cids: readonly string[], at: number): void
@@ -173,7 +186,9 @@ export interface PrivacyLedgerStore {
   locationAt(path: string): FileLocation | undefined
   /** Returns the file locations with this path or inode number, and the `isLost` locations with this name. */
   findLocations(path: string, number: string, name: string): FileLocation[]
-  /** Returns the file locations on a disk. Locations without `isLost` come first, by descending inode number. */
+  /**
+   * Returns the file locations on a disk. Locations without `isLost` come first, by descending inode number.
+   */
   locationsOn(disk: string, limit?: number): FileLocation[]
   putLocation(location: FileLocation): void
   deleteLocation(path: string): void

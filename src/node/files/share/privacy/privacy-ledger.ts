@@ -1,7 +1,7 @@
 /**
- * The single authority on whether a file may be published. Downloads and uploads record the files that they receive privately,
- * and shares query the privacy ledger for each file. No record belongs to a share, so it does not matter whether the share or the
- * download came first.
+ * The single authority on whether a file may be published. Downloads and uploads record the files that they
+ * receive privately, and shares query the privacy ledger for each file. No record belongs to a share, so it
+ * does not matter whether the share or the download came first.
  */
 
 import { basename, dirname, join, relative } from 'node:path'
@@ -60,7 +60,10 @@ export interface FileToPublish {
   isContribution?: boolean
   /** Whether the share has published nothing yet. */
   isFirstScan?: boolean
-  /** The time at which the share found the file in this state, in ms. Used if the index does not have the file yet. */
+  /**
+   * The time at which the share found the file in this state, in ms. Used if the index does not have the file
+   * yet.
+   */
   since?: number | null | undefined
   /** Whether the share has published this content before. */
   wasPublished(where: 'here' | 'anywhere'): boolean
@@ -71,8 +74,8 @@ interface FileRecords {
   /** The records that match the file's inode. */
   records: PrivateFile[]
   /**
-   * The records of privately received content that match the file's cid, from finished and from unfinished downloads
-   * respectively.
+   * The records of privately received content that match the file's cid, from finished and from unfinished
+   * downloads respectively.
    */
   copies: PrivateContentArrival[]
   expected: PrivateContentArrival[]
@@ -88,14 +91,15 @@ export class PrivacyLedger {
   readonly #locations: FileLocations
   readonly #stopping = new AbortController()
   /**
-   * Destinations of the follows and downloads that have run since the node started. They stay private even while they are
-   * missing.
+   * Destinations of the follows and downloads that have run since the node started. They stay private even
+   * while they are missing.
    */
   readonly #active = new Set<string>()
   readonly #listeners = new Set<(path: string | undefined) => void>()
   /**
-   * In a copied data folder, the files that may be private without a record: all files that were in the downloads folder at
-   * startup, and files elsewhere that appeared between the ledger's last commit and the copy's first start.
+   * In a copied data folder, the files that may be private without a record: all files that were in the
+   * downloads folder at startup, and files elsewhere that appeared between the ledger's last commit and the
+   * copy's first start.
    */
   #unrecorded: { folder: string; sinceMs: number; untilMs: number; beforeMs: number } | undefined
   /** The identities of the published files that were edited after a copied data folder's first start. */
@@ -136,30 +140,32 @@ export class PrivacyLedger {
   }
 
   /**
-   * A value that changes whenever a record changes, and when the ledger is replaced, restored, damaged or copied. A restart alone
-   * does not change it.
+   * A value that changes whenever a record changes, and when the ledger is replaced, restored, damaged or
+   * copied. A restart alone does not change it.
    */
   get revision(): string {
     return [this.#ports.store.revision, this.gap, this.#unrecorded?.beforeMs].join(':')
   }
 
   /**
-   * The reason why the ledger may lack records. While it is set, any file may be private, and shares publish only content that
-   * they have published before.
+   * The reason why the ledger may lack records. While it is set, any file may be private, and shares publish
+   * only content that they have published before.
    */
   get gap(): PrivacyLedgerGap | undefined {
     return this.#ports.store.gap
   }
 
   /**
-   * Returns the reason why privacy records may be missing for a share: the ledger's current `gap`, or an earlier gap that the
-   * user has not confirmed for that share.
+   * Returns the reason why privacy records may be missing for a share: the ledger's current `gap`, or an
+   * earlier gap that the user has not confirmed for that share.
    */
   gapFor(share: SharePrivacy): PrivacyLedgerGap | undefined {
     return this.gap ?? share.doubt
   }
 
-  /** Whether the ledger was restored, copied or damaged, and the user has not run `shares --confirm` since. */
+  /**
+   * Whether the ledger was restored, copied or damaged, and the user has not run `shares --confirm` since.
+   */
   get isUnconfirmed(): boolean {
     return this.gap !== undefined || this.#unrecorded !== undefined
   }
@@ -174,14 +180,17 @@ export class PrivacyLedger {
   }
 
   /**
-   * @param listener - called when the withheld files at or beside a real path, or everywhere if it is undefined, should be
-   *   reclassified
+   * @param listener - called when the withheld files at or beside a real path, or everywhere if it is
+   *   undefined, should be reclassified
    */
   onReclassifyNeeded(listener: (path: string | undefined) => void): void {
     this.#listeners.add(listener)
   }
 
-  /** Decides whether a share may publish a file. A private file is recorded, so that it is still recognised after a move. */
+  /**
+   * Decides whether a share may publish a file. A private file is recorded, so that it is still recognised
+   * after a move.
+   */
   classify(share: SharePrivacy, candidate: FileToPublish): PrivacyVerdict {
     const { file, cid, isNamed, isContribution, wasPublished } = candidate
     const known = this.#recordsOf(file, cid)
@@ -219,7 +228,10 @@ export class PrivacyLedger {
     }
   }
 
-  /** Reports a change at a published path. An edit keeps the file's creation time, which must not put it in doubt again. */
+  /**
+   * Reports a change at a published path. An edit keeps the file's creation time, which must not put it in
+   * doubt again.
+   */
   onPublishedFileChanged(before: FileMetadata, file: FileMetadata): void {
     if (this.#unrecorded === undefined || identityOf(before) !== identityOf(file)) return
 
@@ -256,7 +268,8 @@ export class PrivacyLedger {
   }
 
   /**
-   * Records a private download. Call it before the download writes anything, and again once its files are known.
+   * Records a private download. Call it before the download writes anything, and again once its files are
+   * known.
    *
    * @param expected - the cids that it will fetch, so that files which are moved before it ends stay private
    * @throws NodeError `disk`
@@ -322,7 +335,8 @@ export class PrivacyLedger {
   }
 
   /**
-   * Marks an upload as private. Call it before the file gets its final name, and call `finishDownload` afterwards.
+   * Marks an upload as private. Call it before the file gets its final name, and call `finishDownload`
+   * afterwards.
    * @throws NodeError `disk`
    */
   async markPrivate(path: string, cid: string): Promise<void> {
@@ -343,7 +357,8 @@ export class PrivacyLedger {
   }
 
   /**
-   * Marks the ledger as complete again, once the owner has checked the files that were withheld because records might be missing.
+   * Marks the ledger as complete again, once the owner has checked the files that were withheld because
+   * records might be missing.
    * @throws NodeError `disk`
    */
   async clearGap(): Promise<void> {
@@ -358,7 +373,10 @@ export class PrivacyLedger {
     return this.#paths.within(folder)
   }
 
-  /** Copies the private paths of a folder that was moved or copied to its new location. @throws NodeError `disk` */
+  /**
+   * Copies the private paths of a folder that was moved or copied to its new location.
+   * @throws NodeError `disk`
+   */
   async copyPaths(from: string, to: string): Promise<void> {
     this.#paths.addMissing(
       this.pathsWithin(from).map(record => ({ ...record, path: join(to, relative(from, record.path)) }))
@@ -366,7 +384,10 @@ export class PrivacyLedger {
     await this.#ports.store.flush()
   }
 
-  /** Returns the records that expire if their path no longer exists, for some paths inside a share or for the whole share. */
+  /**
+   * Returns the records that expire if their path no longer exists, for some paths inside a share or for the
+   * whole share.
+   */
   expirablePaths(root: string, inside: Iterable<string> | undefined): PrivatePath[] {
     const isFetching = ({ download }: PrivatePath): boolean =>
       download !== undefined && this.#ports.store.expectedCidsOf(download).length > 0
@@ -393,7 +414,8 @@ export class PrivacyLedger {
   }
 
   /**
-   * Imports the downloads of `get --outside`, and refreshes the inode numbers on disks that change them. Call it before a scan.
+   * Imports the downloads of `get --outside`, and refreshes the inode numbers on disks that change them. Call
+   * it before a scan.
    *
    * @param root - the real path to be scanned; only its disks are waited for
    * @throws only the abort reason of `signal`
@@ -411,8 +433,8 @@ export class PrivacyLedger {
   }
 
   /**
-   * Imports the private paths that earlier releases and backups list in each share. Takes effect even if it throws NodeError
-   * `disk`.
+   * Imports the private paths that earlier releases and backups list in each share. Takes effect even if it
+   * throws NodeError `disk`.
    */
   async importLegacyPaths(shares: readonly SavedShare[]): Promise<void> {
     const { store } = this.#ports
@@ -444,7 +466,10 @@ export class PrivacyLedger {
     return this.#paths.downloadsWritingTo(absolute).some(({ kind }) => kind === 'follow')
   }
 
-  /** Whether a file is recognised, by its path or its inode, as a private download that the share may not publish. */
+  /**
+   * Whether a file is recognised, by its path or its inode, as a private download that the share may not
+   * publish.
+   */
   #isDownload(
     share: SharePrivacy,
     { file, cid, isNamed, wasPublished }: FileToPublish,
@@ -454,7 +479,8 @@ export class PrivacyLedger {
     if (path !== undefined && !mayPublishIn(share, path)) return true
     const records = isNamed ? [] : known.records
     if (records.length === 0 || records.some(record => mayPublishIn(share, record))) return false
-    // If the inode and creation time do not identify the file permanently, the matching records may describe another file.
+    // If the inode and creation time do not identify the file permanently, the matching records may describe
+    // another file.
     return hasStableIdentity(file) || records.some(record => record.cid === cid) || !wasPublished('here')
   }
 
@@ -465,8 +491,8 @@ export class PrivacyLedger {
   }
 
   /**
-   * Whether a file had its content before that content first arrived privately. The mtime is no evidence, because downloads keep
-   * the author's mtime.
+   * Whether a file had its content before that content first arrived privately. The mtime is no evidence,
+   * because downloads keep the author's mtime.
    */
   #predatesArrival({ file, cid, since }: Pick<FileToPublish, 'file' | 'cid' | 'since'>): boolean {
     const arrivedAt = this.#ports.store.arrivalTimeOf(cid) ?? -Infinity
@@ -494,8 +520,8 @@ export class PrivacyLedger {
   }
 
   /**
-   * Creates the record that content was received privately at a destination. No share may publish files that are received into a
-   * followed folder.
+   * Creates the record that content was received privately at a destination. No share may publish files that
+   * are received into a followed folder.
    */
   #newArrivalAt(...spellings: string[]): PrivateContentArrival {
     const isInFollow = (path: string): boolean =>

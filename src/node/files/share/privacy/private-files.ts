@@ -1,5 +1,6 @@
 /**
- * Recognises private downloads under any name: by inode, which survives moves and edits, and by cid, which survives copying.
+ * Recognises private downloads under any name: by inode, which survives moves and edits, and by cid, which
+ * survives copying.
  */
 
 import { storedInode } from '../../../network/local-content/file-stamp.ts'
@@ -7,7 +8,10 @@ import type { FileMetadata } from '../../../network/local-content/ports.ts'
 import { type FileLocations, mayBeRecordedFile } from './file-locations.ts'
 import type { PrivacyLedgerStore, PrivateContentArrival, PrivateFile } from './ports.ts'
 
-/** The maximum number of records for a file that is edited in place. The received content and the latest edits are retained. */
+/**
+ * The maximum number of records for a file that is edited in place. The received content and the latest edits
+ * are retained.
+ */
 const MAX_RECORDS_PER_FILE = 16
 
 export interface FileWithCid {
@@ -31,12 +35,16 @@ export class PrivateFiles {
     this.#isPublic = isPublic
   }
 
-  /** Returns the records of a file. Inode numbers are reused, so without a creation time they may belong to an earlier file. */
+  /**
+   * Returns the records of a file. Inode numbers are reused, so without a creation time they may belong to an
+   * earlier file.
+   */
   recordsOf(file: FileMetadata): PrivateFile[] {
     const { birthtimeNs, mtimeNs } = file
     const location = this.#locations.find(file)
     if (location !== undefined) return this.#store.filesWithInode(location.id)
-    // On a disk that renumbers its inodes, only records from earlier releases contain the actual inode number.
+    // On a disk that renumbers its inodes, only records from earlier releases contain the actual inode
+    // number.
     return this.#store.filesWithInode(storedInode(file.inode)).filter(({ born, isUndated, at }) => {
       if (!isUndated) return born === String(birthtimeNs || mtimeNs)
       return !birthtimeNs && (!file.isRenumbered || mayBeRecordedFile(file, { modified: born, at }))
@@ -60,7 +68,10 @@ export class PrivateFiles {
     return !wasPublic && this.#isSecret({ file, cid }) && !this.hasContent(cid)
   }
 
-  /** @param areNew - the files were just created, so they inherit nothing from an earlier file with their inode number */
+  /**
+   * @param areNew - the files were just created, so they inherit nothing from an earlier file with their
+   * inode number
+   */
   add(files: readonly FileWithCid[], { at, allowedIn = [] }: PrivateContentArrival, areNew = false): void {
     const store = this.#store
     for (const { file, cid } of files) {

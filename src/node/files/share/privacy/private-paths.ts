@@ -9,7 +9,10 @@ import type { PrivacyLedgerStore, PrivateContentArrival, PrivatePath } from './p
 /** The suffix of a download that is saved beside an existing name. */
 const NUMBER_SUFFIX = / \(\d+\)/g
 
-/** The privacy ledger's path records. The records of follows and unfinished downloads are few, so they are also indexed in memory. */
+/**
+ * The privacy ledger's path records. The records of follows and unfinished downloads are few, so they are
+ * also indexed in memory.
+ */
 export class PrivatePaths {
   readonly byDownload = new MultiMap<string, PrivatePath>()
   /** The records of unfinished downloads, by destination path without number suffixes. */

@@ -11,8 +11,8 @@ export function isReleasedByOwner({ id }: SharePrivacy, { allowedIn }: PrivateCo
 }
 
 /**
- * Whether a share may publish privately received content: the user has approved it for that share, or it was received no later
- * than the share's `privateUntil`.
+ * Whether a share may publish privately received content: the user has approved it for that share, or it was
+ * received no later than the share's `privateUntil`.
  */
 export function mayPublishIn(share: SharePrivacy, arrival: PrivateContentArrival): boolean {
   return isReleasedByOwner(share, arrival) || arrival.at <= (share.privateUntil ?? -Infinity)

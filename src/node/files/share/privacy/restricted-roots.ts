@@ -1,6 +1,6 @@
 /**
- * Keeps the directory of a restricted share out of a share with a wider audience, even if the directory is moved elsewhere on its
- * disk.
+ * Keeps the directory of a restricted share out of a share with a wider audience, even if the directory is
+ * moved elsewhere on its disk.
  */
 import type { RootMetadata, SavedShare, ScanOptions } from '../share-ports.ts'
 
@@ -33,9 +33,9 @@ function admitsReadersOf({ to, network }: SavedShare, outer: Outer): boolean {
 }
 
 /**
- * Returns the `isRestricted` predicate for one scan of `outer`, or undefined if no directory is restricted. Matching directories
- * are added to `keptOut`, so that they are not published when the restricted share is removed or another directory takes its
- * path.
+ * Returns the `isRestricted` predicate for one scan of `outer`, or undefined if no directory is restricted.
+ * Matching directories are added to `keptOut`, so that they are not published when the restricted share is
+ * removed or another directory takes its path.
  */
 export function restrictedFolderPredicate(
   outer: Outer,

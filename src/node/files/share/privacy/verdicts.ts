@@ -30,7 +30,10 @@ export const WITHHELD_ERRORS = {
   }
 } as const satisfies Record<string, Partial<ShareError>>
 
-/** Returns the error for a withheld file. The suggested command names the share, so that it approves files in that share only. */
+/**
+ * Returns the error for a withheld file. The suggested command names the share, so that it approves files in
+ * that share only.
+ */
 export function withheldError(
   share: string,
   verdict: keyof typeof WITHHELD_ERRORS

@@ -1,5 +1,6 @@
 /**
- * Published paths that are absent because another directory has replaced the share's top folder. They do not count as deleted.
+ * Published paths that are absent because another directory has replaced the share's top folder. They do not
+ * count as deleted.
  */
 import type { SavedShare } from '../share-ports.ts'
 
@@ -26,8 +27,9 @@ export class MissingPaths {
   }
 
   /**
-   * Records the published paths that are absent from the disk, if they are more than half of all published paths. They then stay
-   * recorded even when only a few remain absent, because the user may still be copying the files back.
+   * Records the published paths that are absent from the disk, if they are more than half of all published
+   * paths. They then stay recorded even when only a few remain absent, because the user may still be copying
+   * the files back.
    */
   recordIfMostAbsent(published: number, absent: readonly string[]): void {
     if (this.#saved.isLacking || absent.length > published / 2) this.#set(absent)

@@ -1,6 +1,6 @@
 /**
- * Tracks the disks that are mounted inside a share. An unmounted disk leaves an empty folder or no folder, which is not a
- * deletion.
+ * Tracks the disks that are mounted inside a share. An unmounted disk leaves an empty folder or no folder,
+ * which is not a deletion.
  */
 import { foldersAbove } from '../published-paths.ts'
 import type { SavedShare, ShareScanner } from '../share-ports.ts'

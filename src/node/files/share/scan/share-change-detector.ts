@@ -9,11 +9,14 @@ import type { ShareWatch, ShareWatcher } from '../share-ports.ts'
 /** The interval between two scans of unwatched paths, in ms. */
 const POLL_MS = 60_000
 /**
- * The minimum interval between rescans, as a multiple of the last scan's duration. Rescans then take at most 1 % of the time for
- * paths with a file system watch, and 20 % for paths without one.
+ * The minimum interval between rescans, as a multiple of the last scan's duration. Rescans then take at most
+ * 1 % of the time for paths with a file system watch, and 20 % for paths without one.
  */
 const INTERVAL_FACTOR = { watched: 100, polled: 4 }
-/** The cap on the interval that is derived from a scan's duration, in ms, because the machine may have slept during the scan. */
+/**
+ * The cap on the interval that is derived from a scan's duration, in ms, because the machine may have slept
+ * during the scan.
+ */
 const MAX_SCALED_INTERVAL_MS = 60 * 60_000
 
 export class ShareChangeDetector {
@@ -55,8 +58,8 @@ export class ShareChangeDetector {
   }
 
   /**
-   * Returns the paths that are due for a scan, where the empty path means the whole share. Call it regularly, but not during a
-   * scan.
+   * Returns the paths that are due for a scan, where the empty path means the whole share. Call it regularly,
+   * but not during a scan.
    *
    * @param rescanMs - the interval between two scans of the watched paths
    */

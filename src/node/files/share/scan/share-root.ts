@@ -1,17 +1,21 @@
 /**
- * Tracks the root of a share: whether it exists, whether it is still the same directory, and how long it has been missing.
+ * Tracks the root of a share: whether it exists, whether it is still the same directory, and how long it has
+ * been missing.
  */
 
 import { dirname } from 'node:path'
 import type { ShareError } from '../../../api/api.ts'
 import type { RootMetadata, SavedShare, ShareScanner } from '../share-ports.ts'
 
-/** How long a share's entries are retained while its folder is missing, in ms. This covers a drive that is briefly unmounted. */
+/**
+ * How long a share's entries are retained while its folder is missing, in ms. This covers a drive that is
+ * briefly unmounted.
+ */
 export const MISSING_GRACE_MS = 60 * 60_000
 
 /**
- * If the wall clock differs from the elapsed time by more than this, in ms, it is assumed to have been changed. The value is a
- * guess.
+ * If the wall clock differs from the elapsed time by more than this, in ms, it is assumed to have been
+ * changed. The value is a guess.
  */
 const CLOCK_JUMP_MS = 10_000
 
@@ -47,8 +51,8 @@ export class ShareRoot {
   readonly #ports: RootPorts
   #metadata: RootMetadata | undefined
   /**
-   * The `uptime` at which the root was found missing. It is earlier than the node's start if the root went missing before a
-   * restart.
+   * The `uptime` at which the root was found missing. It is earlier than the node's start if the root went
+   * missing before a restart.
    */
   #missingSince: number | undefined
 
@@ -98,8 +102,8 @@ export class ShareRoot {
   }
 
   /**
-   * Whether `folder` differs from the directory that held the share's files, e.g. because it is the empty mount point of an
-   * unmounted drive.
+   * Whether `folder` differs from the directory that held the share's files, e.g. because it is the empty
+   * mount point of an unmounted drive.
    */
   isReplacement(folder: RootMetadata): boolean {
     const { inode, born = birthtimeOf(folder) } = this.#saved
@@ -149,15 +153,18 @@ export class ShareRoot {
   }
 
   /**
-   * Whether a missing shared file was deleted, i.e. its original parent folder still exists. This cannot be determined for a
-   * shared folder, which may be an unmounted drive.
+   * Whether a missing shared file was deleted, i.e. its original parent folder still exists. This cannot be
+   * determined for a shared folder, which may be an unmounted drive.
    */
   async isDeleted(): Promise<boolean> {
     const folder = await this.#ports.scanner.inspect(dirname(this.#saved.path))
     return typeof folder !== 'string' && !this.isReplacement(folder)
   }
 
-  /** Returns the inode of the folder that holds the share's files: the root itself, or the parent of a shared file. */
+  /**
+   * Returns the inode of the folder that holds the share's files: the root itself, or the parent of a shared
+   * file.
+   */
   async #folderInode({ kind, real, inode }: RootMetadata): Promise<string | undefined> {
     if (kind === 'folder') return String(inode)
     const folder = await this.#ports.scanner.inspect(dirname(real))

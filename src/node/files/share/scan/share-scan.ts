@@ -1,6 +1,6 @@
 /**
- * Keeps one share in sync with the disk. It watches the share, scans changed paths, submits new files for hashing, and removes
- * the entries of deleted files.
+ * Keeps one share in sync with the disk. It watches the share, scans changed paths, submits new files for
+ * hashing, and removes the entries of deleted files.
  */
 
 import { relative, sep } from 'node:path'
@@ -38,7 +38,10 @@ import { NestedMounts } from './nested-mounts.ts'
 import { ShareChangeDetector } from './share-change-detector.ts'
 import { missingRootError, type RootFailure, type RootPorts, ShareRoot } from './share-root.ts'
 
-/** Paths are scanned concurrently, because each takes several event-loop ticks, and ticks are long on a busy node. */
+/**
+ * Paths are scanned concurrently, because each takes several event-loop ticks, and ticks are long on a busy
+ * node.
+ */
 const CONCURRENT_PATHS = 64
 /** The default maximum number of files in one share. */
 const MAX_FILES = 1_000_000
@@ -139,10 +142,13 @@ export class ShareScan {
     this.onFilesChanged([inside])
   }
 
-  /** Runs the periodic check of the root and the disks mounted inside the share, and starts any rescan that is due. */
+  /**
+   * Runs the periodic check of the root and the disks mounted inside the share, and starts any rescan that is
+   * due.
+   */
   async check(rescanMs: number): Promise<void> {
-    // Skip the check during a scan. Otherwise a scan that takes longer than the interval would be followed immediately by the
-    // next one, indefinitely.
+    // Skip the check during a scan. Otherwise a scan that takes longer than the interval would be followed
+    // immediately by the next one, indefinitely.
     if (this.#running != null) return
     const due = this.#watching.takePathsToRescan(this.#ports.uptime(), rescanMs)
     if (due.length > 0) this.onFilesChanged(due.includes('') ? undefined : due)
@@ -206,7 +212,10 @@ export class ShareScan {
     this.#allDirty = true
   }
 
-  /** Handles a missing root. A missing folder may be an unmounted drive, but a file that is missing from its parent was deleted. */
+  /**
+   * Handles a missing root. A missing folder may be an unmounted drive, but a file that is missing from its
+   * parent was deleted.
+   */
   async #onMissing(failure: RootFailure): Promise<void> {
     const { files, onChange } = this.#share
     const hasChanged = this.root.onMissing() || failure !== this.#absence
@@ -317,12 +326,15 @@ export class ShareScan {
     return true
   }
 
-  /** Expires the privacy ledger's private paths that no longer exist, within `scope` or in the whole share. */
+  /**
+   * Expires the privacy ledger's private paths that no longer exist, within `scope` or in the whole share.
+   */
   async #expirePrivatePaths(scope: ReadonlySet<string> | undefined): Promise<void> {
     const { files } = this.#share
     const { ledger, scanner } = this.#ports
     const deleted: PrivatePath[] = []
-    // Expire no private path while files wait to be hashed, because an interrupted private download may have written them.
+    // Expire no private path while files wait to be hashed, because an interrupted private download may have
+    // written them.
     if (files.backlog.files > 0) return
     for (const record of ledger.expirablePaths(this.root.realPath, scope)) {
       const inside = pathInside(this.root.realPath, record.path).normalize('NFC')
@@ -401,7 +413,9 @@ export class ShareScan {
     } else this.#handleChanged(found, known, row, merge, isDistrusted)
   }
 
-  /** Handles a new file, or a file that no longer matches its index row or the metadata from an earlier scan. */
+  /**
+   * Handles a new file, or a file that no longer matches its index row or the metadata from an earlier scan.
+   */
   #handleChanged(
     found: FoundFile,
     known: ScannedFile | undefined,
@@ -432,8 +446,8 @@ export class ShareScan {
   }
 
   /**
-   * Whether a pending file is still valid. A file whose name is normalised differently, or whose symlink has a new target, is a
-   * different file.
+   * Whether a pending file is still valid. A file whose name is normalised differently, or whose symlink has
+   * a new target, is a different file.
    */
   #isStillValid(known: ScannedFile, file: FileMetadata): boolean {
     const stage = hashStageOf(known)
@@ -445,8 +459,8 @@ export class ShareScan {
   }
 
   /**
-   * Whether the privacy ledger's verdict still matches a file's index row. A published file is classified once per node start,
-   * and a withheld file once per scan.
+   * Whether the privacy ledger's verdict still matches a file's index row. A published file is classified
+   * once per node start, and a withheld file once per scan.
    */
   #hasSameVerdict({ path, cid, withheld }: FileRow, file: FileMetadata): boolean {
     if (withheld === undefined && this.#hasClassified) return true

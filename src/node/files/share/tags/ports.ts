@@ -16,8 +16,8 @@ export interface MusicFile {
 
 export interface TagReader {
   /**
-   * Returns the tags of each file. A result is empty if the tags are absent, damaged or too large, and undefined if the file has
-   * changed or cannot be read now.
+   * Returns the tags of each file. A result is empty if the tags are absent, damaged or too large, and
+   * undefined if the file has changed or cannot be read now.
    */
   read(files: readonly MusicFile[], signal: AbortSignal): Promise<Array<MusicMetadata | undefined>>
 }

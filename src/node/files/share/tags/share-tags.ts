@@ -63,8 +63,8 @@ export class ShareTags {
   }
 
   /**
-   * Restarts reading tags from the share's first index row. Called when the tags option is toggled, the index is lost, or failed
-   * files are due for a retry.
+   * Restarts reading tags from the share's first index row. Called when the tags option is toggled, the index
+   * is lost, or failed files are due for a retry.
    */
   restart(): void {
     this.#lastRowId = 0
@@ -72,7 +72,10 @@ export class ShareTags {
     this.resume()
   }
 
-  /** Starts reading tags if there is work. Call it when the share has new index rows, or hashing is no longer paused. */
+  /**
+   * Starts reading tags if there is work. Call it when the share has new index rows, or hashing is no longer
+   * paused.
+   */
   resume(): void {
     if (this.#running === undefined && this.#hasWork()) this.#running = this.#run()
   }
@@ -82,7 +85,10 @@ export class ShareTags {
     await this.#running
   }
 
-  /** Waits for the tag reading in progress and cancels the retry. Call it after the share's signal has aborted. */
+  /**
+   * Waits for the tag reading in progress and cancels the retry. Call it after the share's signal has
+   * aborted.
+   */
   async close(): Promise<void> {
     await this.#running
     await this.#retry.cancel()

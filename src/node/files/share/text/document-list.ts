@@ -1,5 +1,6 @@
 /**
- * The documents that one share serves, and which of them have been read. A document is a cid, which may have several paths. Pure.
+ * The documents that one share serves, and which of them have been read. A document is a cid, which may have
+ * several paths. Pure.
  */
 import type { Share } from '../../../api/api.ts'
 import type { DocumentFormat } from './formats.ts'

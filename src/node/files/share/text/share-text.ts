@@ -1,6 +1,6 @@
 /**
- * The `text` option of one share: it creates and deletes the share's text index. Without the option, it only notes whether the
- * share has documents.
+ * The `text` option of one share: it creates and deletes the share's text index. Without the option, it only
+ * notes whether the share has documents.
  */
 
 import type { Share } from '../../../api/api.ts'
@@ -8,7 +8,10 @@ import { namingPath } from '../share-name.ts'
 import { documentFormatOf, isOfficeFormat } from './formats.ts'
 import { TextIndexer, type TextIndexerPorts, type TextOwner } from './text-indexer.ts'
 
-/** The number of paths of each kind that are remembered, so that deleting one document does not hide the others. */
+/**
+ * The number of paths of each kind that are remembered, so that deleting one document does not hide the
+ * others.
+ */
 const MAX_EXAMPLES = 8
 
 export class ShareText {
@@ -29,7 +32,9 @@ export class ShareText {
     return this.#indexer
   }
 
-  /** Starts indexing or deletes the index, as the option requires. Resolves when an unwanted index is deleted. */
+  /**
+   * Starts indexing or deletes the index, as the option requires. Resolves when an unwanted index is deleted.
+   */
   async applyOption(): Promise<void> {
     if (!this.#share.saved.text) this.#deleteIndex()
     else if (!this.#isClosed && this.#ports.isStarted())

@@ -1,5 +1,6 @@
 /**
- * Keeps one share's text index in step with its files, and searches it. It exists only while the share has the `text` option.
+ * Keeps one share's text index in step with its files, and searches it. It exists only while the share has
+ * the `text` option.
  */
 
 import { setImmediate as yieldToOthers } from 'node:timers/promises'
@@ -18,7 +19,10 @@ import type { TextIndex, TextPorts } from './ports.ts'
 const RETRY_MS = 60_000
 /** A document is purged when two checks in a row find it unserved, so that a renamed file keeps its text. */
 const PURGE_CHECK_MS = 60 * 60_000
-/** Reading stops below this much free space, which leaves room for the largest document and for the node's other files. */
+/**
+ * Reading stops below this much free space, which leaves room for the largest document and for the node's
+ * other files.
+ */
 const MIN_FREE_BYTES = 256 * 2 ** 20
 const WARNINGS = {
   space: "documents are not being read, because the data folder's disk has less than 256 MiB free",
@@ -45,7 +49,9 @@ export class TextIndexer implements CollectionText {
   readonly #closed = new AbortController()
   readonly #retry: DelayedTask
   readonly #purgeCheck: DelayedTask
-  /** The paths of documents that the watcher has reported, which are hidden until a scan has examined them. */
+  /**
+   * The paths of documents that the watcher has reported, which are hidden until a scan has examined them.
+   */
   readonly #doubted = new Set<string>()
   #documents = new DocumentList(new Map())
   #index: TextIndex | undefined

@@ -1,6 +1,6 @@
 /**
- * Without the Local Network permission, macOS lets a program bind and join a multicast group, and fails its sends and
- * connections to the LAN with EHOSTUNREACH.
+ * Without the Local Network permission, macOS lets a program bind and join a multicast group, and fails its
+ * sends and connections to the LAN with EHOSTUNREACH.
  */
 import assert from 'node:assert/strict'
 import type { Socket } from 'node:dgram'

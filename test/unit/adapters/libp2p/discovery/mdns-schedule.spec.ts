@@ -36,7 +36,9 @@ function answersOf(link: MdnsSchedule, end: number): number[] {
 
 const QUESTION: MdnsQuestion = { from: '10.0.0.2', isQuestion: true, isUnfinished: false, knowsUs: false }
 
-/** The first packet of a truncated query. `rest` is its continuation, which lists this node as a known answer. */
+/**
+ * The first packet of a truncated query. `rest` is its continuation, which lists this node as a known answer.
+ */
 const unfinished: MdnsQuestion = { ...QUESTION, isUnfinished: true }
 const rest: MdnsQuestion = { ...QUESTION, isQuestion: false, knowsUs: true }
 

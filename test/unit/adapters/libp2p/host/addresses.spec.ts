@@ -30,7 +30,10 @@ describe('addresses', () => {
     it(`${address} is ${reach}`, () => assert.equal(scopeOf(multiaddr(address)), reach))
   }
 
-  /** A first and a last address of each special-purpose range. `next` is a public address just outside the range, if there is one. */
+  /**
+   * A first and a last address of each special-purpose range. `next` is a public address just outside the
+   * range, if there is one.
+   */
   const special: Array<{ range: string; first: string; last: string; next?: string }> = [
     { range: '192.0.0.0/24 (RFC 6890)', first: '192.0.0.0', last: '192.0.0.255', next: '192.0.1.0' },
     { range: '192.0.2.0/24 (RFC 5737)', first: '192.0.2.0', last: '192.0.2.255', next: '192.0.3.0' },

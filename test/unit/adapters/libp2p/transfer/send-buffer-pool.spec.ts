@@ -8,7 +8,9 @@ import { BLOCK_BYTES, MAX_STREAM_IN_FLIGHT_BYTES } from '../../../../../src/wire
 
 const HEADROOM = 64
 
-/** Models one stream between a well-behaved client and a server, with the data in flight in both directions. */
+/**
+ * Models one stream between a well-behaved client and a server, with the data in flight in both directions.
+ */
 class Stream {
   readonly memory = new SendBufferPool(HEADROOM)
   /** The buffers that the pool has allocated. */

@@ -1,6 +1,6 @@
 /**
- * Simulates one node's downloads in virtual time. The scheduler and request gate are real; peers, connections and disks are
- * simulated.
+ * Simulates one node's downloads in virtual time. The scheduler and request gate are real; peers, connections
+ * and disks are simulated.
  */
 import { join } from 'node:path'
 import type { Random } from '../../../../../src/base/ports.ts'

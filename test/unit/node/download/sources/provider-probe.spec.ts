@@ -7,8 +7,8 @@ import { ManualClock } from '../../../../support/manual-clock.ts'
 const NEVER = new AbortController().signal
 
 /**
- * Creates a probe whose provider returns or throws `response` for `have`. `state` records the dials and whether the session was
- * closed.
+ * Creates a probe whose provider returns or throws `response` for `have`. `state` records the dials and
+ * whether the session was closed.
  */
 function provider(response: HaveResponse | Error) {
   const state = { isClosed: false, reached: [] as string[] }
@@ -74,8 +74,8 @@ describe('ProviderProbe, which asks a provider whether it has a cid,', () => {
 
   describe('when it knows no address for the provider', () => {
     /**
-     * Creates a probe that knows no addresses. A lookup finds only the peers in `elsewhere`, and `state.sought` records the
-     * lookups.
+     * Creates a probe that knows no addresses. A lookup finds only the peers in `elsewhere`, and
+     * `state.sought` records the lookups.
      */
     function probeWithoutAddresses(elsewhere: readonly string[] | 'nobody answers') {
       const state = { clock: new ManualClock(), known: new Set<string>(), sought: [] as string[], aborted: 0 }

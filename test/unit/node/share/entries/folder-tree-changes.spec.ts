@@ -62,7 +62,10 @@ async function nodesBySlots(folder: ServedFile): Promise<Uint8Array[]> {
   return nodes
 }
 
-/** Returns a name whose link takes about 875 bytes, so 300 links reach the sharding threshold and 1,200 reach the node size limit. */
+/**
+ * Returns a name whose link takes about 875 bytes, so 300 links reach the sharding threshold and 1,200 reach
+ * the node size limit.
+ */
 function longName(i: number): string {
   return `${['a', 'é', '\uffee', '😀'][i % 4]}${i}`.padEnd(826, '-')
 }
