@@ -51,7 +51,8 @@ describe('p2pnode testnet', () => {
     requires(this, 'POSIX signals')
     const { run, temp } = await start(['1'])
     const [, token, url] = await eventually(
-      () => /curl -H "authorization: (.*)" (\S+)/.exec(run.lines.join('\n')) ?? assert.fail(run.stderr),
+      () =>
+        /curl -H "authorization: (.*)"[ \\\n]+(\S+)/.exec(run.lines.join('\n')) ?? assert.fail(run.stderr),
       { within: 50_000 }
     )
     const request = (): Promise<Response> =>
@@ -60,7 +61,11 @@ describe('p2pnode testnet', () => {
         signal: AbortSignal.timeout(30_000)
       })
     assert.deepEqual(await (await request()).json(), { peers: [] })
-    assert.match(run.lines[0] as string, /^NAME +API +DATA +ADDRESS$/)
+    assert.match(run.lines[0] as string, /^NAME +API +ADDRESS$/)
+    assert.deepEqual(
+      run.lines.filter(line => line.replace(temp, '/tmp').length > 80),
+      []
+    )
 
     await run.end('SIGKILL')
     await eventually(() => assert.rejects(request(), TypeError))

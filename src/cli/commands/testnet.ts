@@ -1,6 +1,7 @@
 /**
  * testnet: keeps a network of real nodes running on this machine, for shell scripts and HTTP clients.
  */
+import { basename, dirname, join } from 'node:path'
 import type { Command } from 'commander'
 import { readApiFile } from '../../adapters/http/api-file.ts'
 import { untilAborted } from '../../base/abort.ts'
@@ -81,14 +82,23 @@ async function readyText({ proc }: Context, nodes: readonly ListedNode[]): Promi
   const rows = table(nodes, [
     { title: 'NAME', cellText: ({ name }) => name },
     { title: 'API', cellText: ({ api }) => api },
-    { title: 'DATA', cellText: ({ data }) => data },
-    { title: 'ADDRESS', cellText: ({ address }) => address }
+    { title: 'ADDRESS', cellText: ({ address }) => address.replace(/^\/ip4\/(.+)\/tcp\/(\d+)\/.*/, '$1:$2') }
   ])
+  const dataFolder = join(dirname(dirname(first.data)), 'NAME', basename(first.data))
+
+  // cmd and PowerShell continue a line with different characters, so Windows gets one long line.
+  const gap = proc.platform === 'win32' ? ' ' : ' \\\n    '
+  const commandFor = ({ data }: ListedNode, words: string): string =>
+    commandLineFor(proc, data, words).replace(' --data ', `${gap}--data `)
+
   return `${rows}
+Each node's data folder is:
+  ${dataFolder}
+
 In another terminal:
-  ${commandLineFor(proc, first.data, 'share FILE')}
-  ${commandLineFor(proc, last.data, 'search WORD')}
-  curl -H "authorization: Bearer ${token}" ${first.api}/api/v1/peers
+  ${commandFor(first, 'share FILE')}
+  ${commandFor(last, 'search WORD')}
+  curl -H "authorization: Bearer ${token}"${gap}${first.api}/api/v1/peers
 
 Each node has its own token, in api.json in its data folder.
 Ctrl-C stops all nodes and deletes their folders, including downloads.
