@@ -4,7 +4,21 @@
  */
 import { CID } from 'multiformats/cid'
 import { QueryError } from './errors.ts'
-import type { ParsedQuery } from './query-text.ts'
+
+/** The fields of a parsed query that these filters set. */
+export interface FilterValues {
+  /** Media types, `video` or `video/mp4`, in lower case. Empty to match any type. */
+  mimes: string[]
+  /** File extensions without the leading dot, in lower case. Empty to match any extension. */
+  exts: string[]
+  /** Cids as text, version 1 in base32. Empty to match any cid. */
+  cids: string[]
+  /** The size range in bytes, inclusive at both ends. */
+  minSize: number
+  maxSize: number
+  /** The earliest modification time that matches, in ms since the epoch. */
+  newerThan: number
+}
 
 const EXAMPLES = {
   mime: 'mime:video',
@@ -64,7 +78,7 @@ export function isFilter(term: string): boolean {
  *   value and a unit on every number, because a following word could otherwise be mistaken for the unit
  * @throws QueryError `bad-filter`
  */
-export function addFilter(query: ParsedQuery, term: string, now: number): string[] | undefined {
+export function addFilter(query: FilterValues, term: string, now: number): string[] | undefined {
   const [, minus, name, value = ''] = FILTER.exec(term) ?? []
   if (name === undefined) return undefined
   const field = name.toLowerCase() as Filter
@@ -83,7 +97,7 @@ export function addFilter(query: ParsedQuery, term: string, now: number): string
  * the value is invalid.
  */
 const PARSERS: Readonly<
-  Record<Filter, (query: ParsedQuery, value: string, now: number) => string | undefined>
+  Record<Filter, (query: FilterValues, value: string, now: number) => string | undefined>
 > = {
   mime(query, value) {
     const mime = /^([a-z0-9][\w.+-]*)(?:\/(?:\*|([\w.+-]+))?)?$/i.exec(value)
