@@ -1,8 +1,32 @@
 /**
- * The reasons why a hit of this node's search is not shown, or its query was not sent. `--explain` prints the
- * counts.
+ * The reasons why the engine drops a message, and why a hit of this node's search is not shown or its query
+ * was not sent. `--explain` prints the counts for a search.
  */
-import type { SearchDropReason } from './actions.ts'
+
+/** The reasons why the engine drops a message or a hit. */
+export type SearchDropReason =
+  | 'not-neighbour'
+  | 'malformed'
+  | 'too-many-words'
+  | 'over-rate'
+  | 'sweep-over-rate'
+  | 'duplicate'
+  | 'carried-enough'
+  | 'unknown-query'
+  | 'unasked-hits'
+  | 'unasked-report'
+  | 'unasked-cancel'
+  | 'cancelled'
+  | 'hit-repeated'
+  | 'hit-limit'
+  | 'receipt-limit'
+  | 'no-way-back'
+  | 'no-budget'
+  | 'send-rate'
+  | 'send-failed'
+  | 'rounds-full'
+  | 'no-time'
+  | 'no-report'
 
 /** The reasons why the engine does not deliver a hit, named as in its counters. */
 export type EngineHitDropReason = Extract<SearchDropReason, 'unasked-hits' | 'hit-limit' | 'cancelled'>
