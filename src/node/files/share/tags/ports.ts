@@ -2,7 +2,7 @@
  * Ports for reading the music tags of shared files from disk.
  */
 import type { MusicMetadata } from '../../../../wire/tags.ts'
-import type { FileMetadata } from '../share-ports.ts'
+import type { FileMetadata } from '../../../network/local-content/ports.ts'
 
 export interface TagPorts {
   reader: TagReader
