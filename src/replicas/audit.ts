@@ -15,24 +15,6 @@ const BUDGET = { rehashedBytes: 4 * 1024 ** 3, sentBytes: 32 * BLOCK_BYTES, copi
 /** A holder rehashes a replica on its own after this many audit intervals without a rehash request. */
 const MISSED_AUDITS = 4
 
-/** An audit in progress. */
-export interface Audit {
-  /**
-   * The start time, which becomes `checkedAt` if the audit passes. Null for an audit without a rehash, which
-   * does not show that the entire replica was intact.
-   */
-  begunAt: number | null
-  step: 'request-rehash' | 'await-rehash' | 'prove'
-  /** This node's uptime when the holder first reported having every byte, in ms. */
-  completeAt?: number | undefined
-}
-
-export interface BlockRef {
-  /** The cid of a file, or of a folder whose directory nodes are missing. */
-  cid: string
-  block: number
-}
-
 /**
  * The size of an audit's sample. Sampling ends when this many bytes are verified or this many requests are
  * made.

@@ -1,9 +1,7 @@
 export {
   AUDIT_SAMPLE_SIZES,
-  type Audit,
   type AuditSample,
   auditIntervalMs,
-  type BlockRef,
   isAuditDue,
   type RemoteReplica,
   replicasDueForRehash
@@ -12,8 +10,10 @@ export { HolderStallDetector } from './holder-stall-detector.ts'
 export { REPLICA_DEFAULTS, type ReplicaOptions } from './options.ts'
 export { chooseHolders, type HolderCandidate, inPlacementOrder } from './placement.ts'
 export {
+  type Audit,
   addHolder,
   applyPollResponse,
+  type BlockRef,
   canServeReplica,
   expiryReasonOf,
   type Holder,

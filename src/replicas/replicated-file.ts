@@ -7,7 +7,6 @@
  */
 import type { PeerKey } from '../base/ports.ts'
 import type { ReplicaOrder, ReplicaOrderKey, ReplicaStatusResponse } from '../wire/replica-message.ts'
-import type { Audit, BlockRef } from './audit.ts'
 import type { ReplicaOptions } from './options.ts'
 import { inPlacementOrder } from './placement.ts'
 
@@ -50,6 +49,24 @@ export interface Holder {
   needsOrder?: boolean
   /** The list of other holders that was last sent to this holder. */
   told?: string | undefined
+}
+
+/** An audit in progress. */
+export interface Audit {
+  /**
+   * The start time, which becomes `checkedAt` if the audit passes. Null for an audit without a rehash, which
+   * does not show that the entire replica was intact.
+   */
+  begunAt: number | null
+  step: 'request-rehash' | 'await-rehash' | 'prove'
+  /** This node's uptime when the holder first reported having every byte, in ms. */
+  completeAt?: number | undefined
+}
+
+export interface BlockRef {
+  /** The cid of a file, or of a folder whose directory nodes are missing. */
+  cid: string
+  block: number
 }
 
 /** The replica that this node stores for the author. */
