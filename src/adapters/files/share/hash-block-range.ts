@@ -5,9 +5,21 @@
  */
 import { hash } from 'node:crypto'
 import { closeSync, fstatSync } from 'node:fs'
+import type { FileMetadata } from '../../../node/files/share/share-ports.ts'
 import { BLOCK_BYTES, HASH_BYTES } from '../../../wire/limits.ts'
 import { isUnchanged, openToRead, readFully } from './file-metadata.ts'
-import type { BlockRangeToHash, HashResponse } from './hash-pool.ts'
+
+/** A range of blocks to hash, and the expected metadata of their file. */
+export interface BlockRangeToHash {
+  file: FileMetadata
+  firstBlock: number
+  blocks: number
+}
+
+export type HashResponse =
+  | { kind: 'hashed'; digests: Uint8Array }
+  | { kind: 'changed' | 'vanished' }
+  | { kind: 'failed'; code: string }
 
 const buffer = Buffer.allocUnsafeSlow(BLOCK_BYTES)
 

@@ -15,6 +15,7 @@ import { BLOCK_BYTES, HASH_BYTES } from '../../../wire/limits.ts'
 import type { DiskGate } from '../../os/disk-gate.ts'
 import { diskGateOfRealPath } from '../../os/disks.ts'
 import { describeDiskError } from '../common/disk-error.ts'
+import type { BlockRangeToHash, HashResponse } from './hash-block-range.ts'
 import { newReadThread, type ReadThread, sharedReadThread } from './read-thread.ts'
 
 /**
@@ -42,18 +43,6 @@ const PAUSE_FACTOR = 9
 const MIN_PAUSING_BYTES = 8 * BLOCK_BYTES
 const SMALL_FILE_BYTES = 64 * 1_024
 const STOPPING_ERROR = new Error('the node is stopping')
-
-/** A range of blocks to hash, and the expected metadata of their file. */
-export interface BlockRangeToHash {
-  file: FileMetadata
-  firstBlock: number
-  blocks: number
-}
-
-export type HashResponse =
-  | { kind: 'hashed'; digests: Uint8Array }
-  | { kind: 'changed' | 'vanished' }
-  | { kind: 'failed'; code: string }
 
 interface Task {
   unit: BlockRangeToHash
