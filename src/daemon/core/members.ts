@@ -7,8 +7,11 @@ import { EnvelopeSigner } from '../../adapters/libp2p/announce/envelope.ts'
 import { directConnection } from '../../adapters/libp2p/connected.ts'
 import { envelopeKindOf, GROUP_SIGNER } from '../../adapters/libp2p/group/group-signer.ts'
 import { isPublicDirectAddress } from '../../adapters/libp2p/host/addresses.ts'
-import type { RequestProtocol } from '../../adapters/libp2p/protocols.ts'
+import type { HostContacts } from '../../adapters/libp2p/host/contacts.ts'
+import type { Host } from '../../adapters/libp2p/host/host.ts'
+import type { Protocols, RequestProtocol } from '../../adapters/libp2p/protocols.ts'
 import { GroupRendezvous } from '../../adapters/libp2p/rendezvous/group-rendezvous.ts'
+import type { Libp2pSearchLinks } from '../../adapters/libp2p/search/search-links.ts'
 import { abortable } from '../../base/abort.ts'
 import { preferredAddresses } from '../../base/join-addresses.ts'
 import type { PeerKey } from '../../base/ports.ts'
@@ -16,10 +19,12 @@ import { type Problem, problemOf } from '../../base/reasons.ts'
 import { describeDht } from '../../base/rendezvous-nodes.ts'
 import type { NodeEvent } from '../../node/api/api.ts'
 import { formatPathList, RANDOM_PORTS_MESSAGE } from '../../node/api/errors.ts'
+import type { ConnectionSupervisor } from '../../node/network/discovery/supervisor.ts'
 import { deriveKey, groupTopic } from '../../node/network/group/internet-option.ts'
 import type { Membership, MembershipChange } from '../../node/network/group/membership.ts'
 import { Roster } from '../../node/network/group/roster.ts'
 import { RosterSync } from '../../node/network/group/roster-sync.ts'
+import type { AccessPolicy } from '../../node/network/peers/access.ts'
 import type { InternetStatus } from '../../node/network/reach/reachability-view.ts'
 import { KeyedTaskQueue } from '../../node/timing/keyed-task-queue.ts'
 import { timeLimit } from '../../node/timing/time-limit.ts'
@@ -33,7 +38,6 @@ import {
 } from '../../wire/members-message.ts'
 import { PROTOCOL_IDS } from '../../wire/protocol-ids.ts'
 import type { Feature } from './feature.ts'
-import type { Network } from './network.ts'
 import type { NodeContext } from './node-context.ts'
 import type { ParsedOptions } from './options.ts'
 
@@ -79,6 +83,18 @@ export interface MembersFeature extends Feature {
   syncDht(): Promise<void>
 }
 
+/** The parts of the network layer that member discovery uses. */
+interface MembersNetwork {
+  host: Host
+  protocols: Protocols
+  links: Libp2pSearchLinks
+  access: AccessPolicy
+  contacts: HostContacts
+  supervisor: ConnectionSupervisor
+  /** This feature, once it has been created. */
+  members?: MembersFeature | undefined
+}
+
 /**
  * Returns the group's DHT bootstrap nodes plus those of the `rendezvous` setting, in case the group's
  * bootstrap nodes have changed their addresses.
@@ -89,7 +105,7 @@ export function dhtBootstrapNodes(ofGroup: readonly string[], { rendezvous = [] 
 
 export function createMembersFeature(
   context: NodeContext,
-  network: Network,
+  network: MembersNetwork,
   membership: Membership
 ): MembersFeature {
   const { self, nickname, privateKey, options, events, clock, log } = context

@@ -11,9 +11,12 @@ import { LocalContentRegistry } from '../../node/network/local-content/local-con
 import { knownSources } from '../../node/network/upload/known-sources.ts'
 import { storedUploadsSchema, UploadLog } from '../../node/network/upload/upload-log.ts'
 import { Uploads } from '../../node/network/upload/uploads.ts'
-import type { ContentSource } from './content-sources.ts'
-import type { Core } from './core.ts'
+import type { CatalogFeature } from './catalog.ts'
+import type { ContentSource, ContentSources } from './content-sources.ts'
 import type { Feature } from './feature.ts'
+import type { Network } from './network.ts'
+import type { NodeContext } from './node-context.ts'
+import type { SearchFeature } from './search.ts'
 import { uploadLogger } from './transfer-log.ts'
 
 const NO_LIMITS: TransferRates = { upload: null, peerUpload: null, download: null }
@@ -31,13 +34,22 @@ export interface TransferFeature extends Feature {
   setRates(rates: Partial<TransferRates>): void
 }
 
+/** The core components on which file transfer builds. */
+interface TransferBase {
+  context: NodeContext
+  network: Network
+  catalog: CatalogFeature
+  search: SearchFeature
+  contentSources: ContentSources
+}
+
 export function createTransferFeature({
   context,
   network,
   catalog,
   search,
   contentSources
-}: Omit<Core, 'restricted' | 'transfer' | 'jobs'>): TransferFeature {
+}: TransferBase): TransferFeature {
   const { self, options, events, clock, log } = context
   const { contacts, protocols, access } = network
   const { index, library } = catalog

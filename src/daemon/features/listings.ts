@@ -13,6 +13,7 @@ import {
 } from '../../node/api/errors.ts'
 import { pickApiMethods } from '../../node/api/methods.ts'
 import type { OfflineMember } from '../../node/api/search-shapes.ts'
+import type { Downloads } from '../../node/files/download/downloads.ts'
 import { DownloadedFiles } from '../../node/files/listings/downloaded-files.ts'
 import { FolderContents } from '../../node/files/listings/folder-contents.ts'
 import { GroupFolderFiles } from '../../node/files/listings/group-folder-files.ts'
@@ -21,9 +22,11 @@ import { LocalCopySearch } from '../../node/files/listings/local-copy-search.ts'
 import { NewFolders } from '../../node/files/listings/new-folders.ts'
 import { PeerFolders } from '../../node/files/listings/peer-folders.ts'
 import { SavedFolders } from '../../node/files/listings/saved-folders.ts'
+import type { Targets } from '../../node/files/targets.ts'
 import type { SourceError } from '../../swarm/index.ts'
+import type { Core } from '../core/core.ts'
 import type { Feature } from '../core/feature.ts'
-import type { FeatureBase } from './downloads.ts'
+import type { ShareFeature } from './shares.ts'
 
 const GROUP_FOLDER_EVENTS = new Set<NodeEvent['type']>([
   'follow:updated',
@@ -39,9 +42,14 @@ interface ListingsFeature extends Feature {
   savedFolders: SavedFolders
 }
 
-export function createListings(
-  base: Omit<FeatureBase, 'fetching' | 'updates' | 'rooms'> & { offlineMember(peer: PeerKey): OfflineMember }
-): ListingsFeature {
+/** The core, share and download components on which listings build. */
+interface ListingsBase extends Core, Omit<ShareFeature, keyof Feature> {
+  downloads: Downloads
+  targets: Targets
+  offlineMember(peer: PeerKey): OfflineMember
+}
+
+export function createListings(base: ListingsBase): ListingsFeature {
   const { self, nickname, events, clock, group, log, node } = base.context
   const { contacts, access, dialer } = base.network
   const { client, providers, library } = base.search
