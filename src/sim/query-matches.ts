@@ -4,11 +4,19 @@
  */
 import type { EntryStore, ProviderEntry } from '../catalog/index.ts'
 import type { Entry } from '../wire/entry.ts'
-import { wordFromId } from './simulated-file-names.ts'
-import type { World } from './world.ts'
+import type { KnownProviders } from './known-providers.ts'
+import type { SimLibrary } from './library.ts'
+import { type SimulatedFileNames, wordFromId } from './simulated-file-names.ts'
+
+/** The parts of a `World` that determine a query's matches. */
+interface MatchesWorld {
+  readonly library: SimLibrary
+  readonly names: SimulatedFileNames
+  readonly known: KnownProviders
+}
 
 export class QueryMatches {
-  readonly #world: World
+  readonly #world: MatchesWorld
   /** The numbers of the words that a matching name must all contain. */
   readonly words: readonly number[]
   /** The matching files, newest first. */
@@ -19,7 +27,7 @@ export class QueryMatches {
   readonly #fileByCid = new Map<string, number>()
 
   /** @param isDecoy - the query is a decoy, so no file matches */
-  constructor(world: World, words: readonly number[], isDecoy = false) {
+  constructor(world: MatchesWorld, words: readonly number[], isDecoy = false) {
     this.#world = world
     this.words = words
     const files = isDecoy ? [] : world.library.filesWithAll(words)

@@ -7,8 +7,16 @@
 import { HOLDER_LIMITS, MemoryRecordStore } from '../search/word-index/index.ts'
 import type { Entry } from '../wire/entry.ts'
 import { encodedPartSizes } from '../wire/index-message.ts'
-import { VOCABULARY_SIZE } from './library.ts'
-import type { World } from './world.ts'
+import { type SimLibrary, VOCABULARY_SIZE } from './library.ts'
+import type { WorldOptions } from './options.ts'
+import type { SimulatedFileNames } from './simulated-file-names.ts'
+
+/** The parts of a `World` that determine the servers' loads. */
+export interface LoadWorld {
+  readonly options: WorldOptions
+  readonly library: SimLibrary
+  readonly names: SimulatedFileNames
+}
 
 export interface ServerLoad {
   /** The number of records that the server stores. */
@@ -23,7 +31,7 @@ export const NO_LOAD: Readonly<ServerLoad> = { records: 0, accepted: 1, provider
 
 /** Computes the load of each server. @param holdersOf - returns the servers that store a word */
 export function computeServerLoads(
-  world: World,
+  world: LoadWorld,
   holdersOf: (word: number) => number[]
 ): Map<number, ServerLoad> {
   const { library, names, options } = world

@@ -17,10 +17,10 @@ import {
 import type { Churn } from './churn.ts'
 import { uniform } from './hashed-random.ts'
 import type { KeySpace } from './key-space.ts'
+import type { NatNetwork } from './nat-network.ts'
 import { PublishedRecords } from './published-records.ts'
 import type { QueryMatches } from './query-matches.ts'
-import { computeServerLoads, NO_LOAD, type ServerLoad } from './record-load.ts'
-import type { World } from './world.ts'
+import { computeServerLoads, type LoadWorld, NO_LOAD, type ServerLoad } from './record-load.ts'
 
 /** The number of servers around a key that may have stored its records. */
 const NEAR_SERVERS = 4 * HOLDERS_PER_KEY
@@ -29,6 +29,12 @@ const NEAR_SERVERS = 4 * HOLDERS_PER_KEY
  * `IndexContacts`.
  */
 const REMEMBERED_ADDRESSES = 8_192
+
+/** The parts of a `World` that determine the stored records. */
+interface RecordsWorld extends LoadWorld {
+  readonly nat: NatNetwork | undefined
+  saltedSeed(part: 'index'): number
+}
 
 interface KeyStats {
   words: readonly number[]
@@ -42,7 +48,7 @@ interface KeyStats {
 }
 
 export class SimIndexRecords {
-  readonly #world: World
+  readonly #world: RecordsWorld
   readonly #keySpace: KeySpace
   readonly #churn: Churn
   readonly #published: PublishedRecords
@@ -54,7 +60,7 @@ export class SimIndexRecords {
   #publishedFiles: number | undefined
   #loads: ReadonlyMap<number, ServerLoad> | undefined
 
-  constructor(options: { world: World; places: KeySpace; churn: Churn }) {
+  constructor(options: { world: RecordsWorld; places: KeySpace; churn: Churn }) {
     this.#world = options.world
     this.#keySpace = options.places
     this.#churn = options.churn
