@@ -243,12 +243,16 @@ describe('the source code', () => {
     }
   })
 
-  it('has no import cycle among the download modules, even through type imports', () => {
-    const files = all.filter(({ path }) => path.startsWith(join('node', 'files', 'download', sep)))
-    assert.ok(files.length > 0)
+  it('has no import cycle between files, even through type imports', () => {
     const importsOf = (file: Module): Set<string> =>
       new Set(file.imports.flatMap(name => inside(file, name) ?? []))
-    assert.equal(findCycle(new Map(files.map(file => [file.path, importsOf(file)])))?.join(' -> '), undefined)
+    const graph = new Map(all.map(file => [file.path, importsOf(file)]))
+
+    // The one exception: the console is a command that runs other commands, and is imported lazily.
+    const folder = join('cli', 'console')
+    assert.ok(graph.get(join(folder, 'command.ts'))?.delete(join(folder, 'console.ts')))
+
+    assert.equal(findCycle(graph)?.join(' -> '), undefined)
   })
 
   it('lets the web interface import only from src/base and src/typed, and types from node/api', () => {
