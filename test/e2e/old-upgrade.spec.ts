@@ -57,7 +57,7 @@ for (const [release, fixture, names] of RELEASES)
         }, WITHIN)
       })
 
-    if (fixture === 'data-7' || fixture === 'data-8') {
+    if (['data-7', 'data-8', 'data-9'].includes(fixture)) {
       /** Starts Ana, waits for Ben's queued folders, and returns a function that gets one of her folders. */
       async function finishQueue(
         ben: TestApi

@@ -21,7 +21,8 @@ export const RELEASES = [
   ['0.4.0', 'data-5', ['ben', 'ana']],
   ['0.5.0', 'data-6', ['ben', 'ana']],
   ['0.6.0', 'data-7', ['ben', 'ana']],
-  ['0.7.0', 'data-8', ['ben', 'ana']]
+  ['0.7.0', 'data-8', ['ben', 'ana']],
+  ['0.8.0', 'data-9', ['ben', 'ana']]
 ] as const
 
 /** Unpacks a fixture before each test of the enclosing suite, and stops its nodes afterwards. */
