@@ -3,8 +3,8 @@
  * first sync, and the time until every follower has applied a change. Needs Linux, root, and Debian's
  * iproute2 and syncthing.
  *
- *   npm run bench -- follow [--programs p2pnode,restricted,syncthing] [--files 10000] [--followers 5] [--runs 3]
- *     [--against CHECKOUT]
+ *   npm run bench -- follow [--programs p2pnode,restricted,syncthing] [--files 10000] [--followers 5]
+ *     [--runs 3] [--against CHECKOUT]
  */
 import { randomBytes } from 'node:crypto'
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'

@@ -3,10 +3,9 @@
  * Linux, root, and Debian's iproute2, nftables, curl, rsync and python3-libtorrent. If the kernel lacks
  * netem, it also needs vde-switch and vde-wirefilter.
  *
- *   npm run bench -- lines [--scenario slow,outage,queue,crowd,changes] [--kbit 128,1000,50000] [--rtt 40,300] [--seconds 90]
- *                          [--paths curl,tcp,punched,dht,webrtc,relay] [--content file,photos] [--downloaders 10,20] [--runs
- * 3]
- *                          [--against CHECKOUT] [--only p2pnode,libtorrent,send,send-temporary]
+ *   npm run bench -- lines [--scenario slow,outage,queue,crowd,changes] [--kbit 128,1000,50000]
+ *     [--rtt 40,300] [--seconds 90] [--paths curl,tcp,punched,dht,webrtc,relay] [--content file,photos]
+ *     [--downloaders 10,20] [--runs 3] [--against CHECKOUT] [--only p2pnode,libtorrent,send,send-temporary]
  */
 import { parseArgs } from 'node:util'
 import { whyNoDelay } from '../src/testnet/index.ts'

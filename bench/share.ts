@@ -3,7 +3,8 @@
  * searches it. For comparison, Syncthing scans the smallest library. Needs Linux, root and Debian's
  * syncthing.
  *
- *   npm run bench -- share [--files 100000,1000000] [--trees FOLDER] [--runs 3] [--against CHECKOUT] [--only p2pnode,syncthing]
+ *   npm run bench -- share [--files 100000,1000000] [--trees FOLDER] [--runs 3] [--against CHECKOUT]
+ *     [--only p2pnode,syncthing]
  *
  * `--trees` keeps the generated libraries for later runs. A million files take 4.5 GB. `--photos 500` adds
  * that many files of 4 MB.
