@@ -86,7 +86,7 @@ function details(path: string, { flags, notes }: CommandInfo, described: Describ
   const lines = [...Map.groupBy(own, flag => firstWith(flagLine(flag)))].flatMap(([first, groupFlags]) =>
     first === path
       ? groupFlags.map(flagLine)
-      : `- ${groupFlags.map(flag => code(termOf(flag))).join(', ')}: as for ${linkTo(first)}`
+      : `- ${groupFlags.map(({ names: [name = ''] }) => code(name)).join(', ')}: as for ${linkTo(first)}`
   )
   return [
     ...(takesSettings ? ['Accepts the flag of every [setting](settings.md).'] : []),
