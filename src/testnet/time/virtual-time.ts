@@ -1,6 +1,6 @@
 /**
  * Virtual time for a whole thread: it stands still while work is pending, and then jumps to the next timer.
- * Reasons: docs/decisions/048-virtual-time-replaces-the-processs-timers.md.
+ * Reasons: docs/decisions/048-virtual-time-replaces-the-process-timers.md.
  */
 import { setMaxListeners } from 'node:events'
 import { setImmediate as nextTurn } from 'node:timers/promises'
