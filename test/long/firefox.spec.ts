@@ -68,7 +68,7 @@ describe(`The page in Firefox${FIREFOX ? '' : ' [skipped: no firefox in PATH]'}`
     await page.until(
       `Object.assign(document.querySelector('[type=search]'), { value: 'sheet' }).dispatchEvent(new Event('input'))`
     )
-    await page.click('form button', 'Search')
+    await page.click('search button', '')
     await page.click('.lines button', 'sheet.md')
     await page.shows('.reader h3', 'Tasks')
     await page.click('dialog button', 'Download')
