@@ -73,10 +73,11 @@ describe(`a newcomer on the page${chromium === undefined ? ' [skipped: no chromi
     await node(ANA).cli('scan')
     await ben.goto(`${node(BEN).api}/#/browse?at=${node(ANA).peerId}&path=Course`)
     await button(ben, 'Update').click()
-    await ben.getByText('your edits conflict with the owner’s in 1 file').waitFor()
+    await ben.getByText('your edits conflict with the author’s in 1 file').waitFor()
 
     await rename(pages.path(BEN, 'downloads/Course'), pages.path(BEN, 'downloads/Maths'))
     await link(ben, 'Transfers').click()
+    await button(ben, 'Resolve: Course').click()
     await button(ben, 'Update: Course').click()
     await ben.getByText('Course was moved, changed or deleted').waitFor()
     assert.deepEqual(await readdir(pages.path(BEN, 'downloads')), ['Maths'])

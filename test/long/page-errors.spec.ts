@@ -62,6 +62,7 @@ describe(`the Spanish web UI${chromium === undefined ? ' [skipped: no chromium i
   })
 
   it('explains bad and unreachable addresses', async () => {
+    await page.locator('.sidebar .net').click()
     await page.getByRole('button', { name: /^Conectar/ }).click()
     const connect = async (address: string): Promise<void> => {
       await page.locator('[name=address]').fill(address)

@@ -13,6 +13,18 @@ import { openIfInvitation } from '../ui/invitation.ts'
 import { Dialog } from '../ui/parts.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
 
+export function ConnectPeerButton({ class: className = '' }: { class?: string }) {
+  const [isOpen, setOpen] = useState(false)
+  return (
+    <>
+      <button type="button" class={className} aria-haspopup="dialog" onClick={() => setOpen(true)}>
+        {uiStrings.value.invite}
+      </button>
+      {isOpen && <ConnectPeerDialog onClose={() => setOpen(false)} />}
+    </>
+  )
+}
+
 export function ConnectPeerDialog({ onClose }: { onClose(): void }) {
   const w = uiStrings.value
   const [message, setMessage] = useState<ErrorText>('')

@@ -6,6 +6,7 @@ import { useLayoutEffect, useRef, useState } from 'preact/hooks'
 import type { Group } from '../../node/api/group-shapes.ts'
 import { callApi, isAdmin } from '../api/client.ts'
 import { shares, status } from '../api/live.ts'
+import { ConnectPeerButton } from '../find/connect-peer-dialog.tsx'
 import { pastedInvitation } from '../ui/invitation.ts'
 import { showToast, showWarningToast } from '../ui/toast.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
@@ -36,6 +37,7 @@ export function GroupView() {
         </p>
         {isMember && status.value.neighbours === 0 && !group.isFounder && <p>{w.alone}</p>}
         {!isAdmin.value && <p>{w.adminOnly}</p>}
+        {isAdmin.value && !group?.isRemoved && <ConnectPeerButton class="link" />}
       </header>
       {isMember && <Members key={group.id} group={group} />}
       {isAdmin.value && (!isMember || pastedInvitation.value !== '') && <JoinGroupForm />}

@@ -5,7 +5,7 @@
 import { useState } from 'preact/hooks'
 import { callApi, isAdmin } from '../api/client.ts'
 import { peerDisplayName, peers } from '../api/live.ts'
-import { ConnectPeerDialog } from '../find/connect-peer-dialog.tsx'
+import { ConnectPeerButton } from '../find/connect-peer-dialog.tsx'
 import { BrowseLink } from '../ui/browse-link.tsx'
 import { PaginationButtons, paginate } from '../ui/pagination.tsx'
 import { Avatar } from '../ui/person.tsx'
@@ -14,7 +14,6 @@ import { uiStrings } from '../words/ui-strings.ts'
 
 export function Peers() {
   const w = uiStrings.value
-  const [isInviting, setInviting] = useState(false)
 
   const all = [...peers.value].sort((a, b) => Number(b.neighbour) - Number(a.neighbour) || a.since - b.since)
   const [page, setPage] = useState(0)
@@ -25,11 +24,7 @@ export function Peers() {
     <section class="peers">
       <header>
         <h2>{all.length === 0 ? w.nobodyYet : w.computers(all.length)}</h2>
-        {isAdmin.value && (
-          <button type="button" class={all.length === 0 ? 'main' : ''} onClick={() => setInviting(true)}>
-            {w.invite}
-          </button>
-        )}
+        {isAdmin.value && <ConnectPeerButton class={all.length === 0 ? 'main' : ''} />}
       </header>
       {all.length > 0 && (
         <table>
@@ -85,7 +80,6 @@ export function Peers() {
         </table>
       )}
       <PaginationButtons label={w.table} from={from} count={all.length} onPageChange={setPage} />
-      {isInviting && <ConnectPeerDialog onClose={() => setInviting(false)} />}
     </section>
   )
 }
