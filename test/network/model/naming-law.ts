@@ -284,7 +284,10 @@ class History {
 
   async #assertPublishedNames(): Promise<void> {
     await sleep(systemClock, SCAN_MS)
-    const names = (await this.#dan.browse(this.#ben.peerId)).map(({ path }) => path.split(/[/~]/)[0])
+    const published = await this.#dan.browse(this.#ben.peerId)
+
+    // The label that Ben's node adds to the second copy is not a name that he gave it.
+    const names = published.map(({ path }) => path.split(/[/~]| \(cleo\)/)[0])
     assert.deepEqual([...new Set(names)], this.#audience === 'restricted' ? [] : ['Course'])
   }
 
