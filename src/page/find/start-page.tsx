@@ -23,7 +23,9 @@ import { LookupStatus } from './search-field.tsx'
 const Welcome = lazy(async () => (await import('../home/welcome.tsx')).Welcome)
 const GroupFolders = lazy(async () => (await import('../home/group-folders.tsx')).GroupFolders)
 const FolderAlerts = lazy(async () => (await import('../home/group-folders.tsx')).FolderAlerts)
-const ConnectPeerDialog = lazy(async () => (await import('./connect-peer-dialog.tsx')).ConnectPeerDialog)
+const ConnectPeerDialog = lazy(
+  async () => (await import('../group/connect-peer-dialog.tsx')).ConnectPeerDialog
+)
 
 export function StartPage() {
   return firstRunStep.value === 'unknown' ? null : <Home />

@@ -5,7 +5,7 @@
 import { useState } from 'preact/hooks'
 import { callApi, isAdmin } from '../api/client.ts'
 import { peerDisplayName, peers } from '../api/live.ts'
-import { ConnectPeerButton } from '../find/connect-peer-dialog.tsx'
+import { ConnectPeerButton } from '../group/connect-peer-dialog.tsx'
 import { BrowseLink } from '../ui/browse-link.tsx'
 import { PaginationButtons, paginate } from '../ui/pagination.tsx'
 import { Avatar } from '../ui/person.tsx'
