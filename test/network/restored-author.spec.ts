@@ -147,7 +147,10 @@ describe('Restoring a group member from a backup', function () {
     await ben.node.groupFolders.join('Trip')
     await writeTree(at('new/downloads/Trip/ben'), { diary: 'new' })
     ana = await nodes.start('ana', [ben])
-    await eventually(() => ben.node.downloads().some(({ size }) => size! > 1e6))
+    await eventually(
+      async () => (await readdir(at('new/downloads/Trip/ben'))).some(each => /^film.*\.part$/.test(each)),
+      { within: 30_000 }
+    )
     await rename(at('new/downloads/Trip'), at('moved'))
     await ben.node.groupFolders.join('Trip', { output: at('moved') })
     await ana.node.settings.set('upload-rate', '100MB')
