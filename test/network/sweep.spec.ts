@@ -9,6 +9,7 @@ describe('A sweep (a search flood for large networks) among real nodes', functio
   it('finds a distant file, sends no `report` messages, and delivers the query at most four times to each node beyond two hops @long', async () => {
     await using net = await Testnet.start({
       nodes: NODES,
+      time: 'virtual',
       // Nodes 2 and up are all linked. The first two hops end at node 2.
       topology: (nodes, random) => [
         ...line(3, random),
