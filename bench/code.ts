@@ -20,6 +20,8 @@ import { interleaved, median } from './transfer/peers.ts'
 const TIMEOUT_MS = 300_000
 /** The pause in which the receiver would type the code. croc refuses a receiver that comes sooner. */
 const TYPING_MS = 2_000
+/** croc prints a progress bar for every file. */
+const KEPT_OUTPUT_CHARS = 4_000
 
 const CASES = {
   small: { title: '1 MB', write: (path: string) => noiseFile(path, 1) },
@@ -142,7 +144,7 @@ function run({ namespace }: LanHost, command: string[], home: string, cache: str
   let onOutput = (): void => undefined
   for (const stream of [child.stdout, child.stderr])
     stream.setEncoding('utf8').on('data', text => {
-      output += text
+      output = (output + text).slice(-KEPT_OUTPUT_CHARS)
       onOutput()
     })
   const failure = (): Error => new Error(`${command.join(' ')} failed: ${output}`)
