@@ -57,7 +57,13 @@ export async function main(args: string[]): Promise<void> {
   await using lan = await Lan.create({ hosts: 2 })
 
   console.log(`${describeMachine()}\n`)
-  const row = printTable(['content', 'program', 'until the code appears', "the receiver's command"])
+  const row = printTable([
+    'content',
+    'program',
+    'until the code appears',
+    "the receiver's command",
+    'failed runs'
+  ])
 
   // Fills the compile cache, and the file cache with the programs.
   const warmUp = await noiseFile(join(folder.path, 'warm-up'), 1)
@@ -68,11 +74,22 @@ export async function main(args: string[]): Promise<void> {
     await CASES[name].write(path)
 
     const samples = await interleaved([...all.keys()], Number(values.runs), program =>
-      transfer(all.get(program) as Contender, path, lan, folder.path)
+      transfer(all.get(program) as Contender, path, lan, folder.path).catch(error => {
+        console.error(error.message.slice(-200))
+        return undefined
+      })
     )
     for (const [program, runs] of samples) {
-      const seconds = (key: keyof Sample): string => `${median(runs.map(run => run[key])).toFixed(2)} s`
-      row(CASES[name].title, program, seconds('codeSeconds'), seconds('receiveSeconds'))
+      const finished = runs.filter(run => run !== undefined)
+      const seconds = (key: keyof Sample): string =>
+        finished.length === 0 ? '' : `${median(finished.map(run => run[key])).toFixed(2)} s`
+      row(
+        CASES[name].title,
+        program,
+        seconds('codeSeconds'),
+        seconds('receiveSeconds'),
+        runs.length - finished.length
+      )
     }
   }
 }
