@@ -57,7 +57,7 @@ for (const [release, fixture, names] of RELEASES)
         }, WITHIN)
       })
 
-    if (['data-7', 'data-8', 'data-9'].includes(fixture)) {
+    if (['data-7', 'data-8', 'data-9', 'data-10'].includes(fixture)) {
       /** Starts Ana, waits for Ben's queued folders, and returns a function that gets one of her folders. */
       async function finishQueue(
         ben: TestApi

@@ -22,7 +22,8 @@ export const RELEASES = [
   ['0.5.0', 'data-6', ['ben', 'ana']],
   ['0.6.0', 'data-7', ['ben', 'ana']],
   ['0.7.0', 'data-8', ['ben', 'ana']],
-  ['0.8.0', 'data-9', ['ben', 'ana']]
+  ['0.8.0', 'data-9', ['ben', 'ana']],
+  ['0.9.0', 'data-10', ['ben', 'ana']]
 ] as const
 
 /** Unpacks a fixture before each test of the enclosing suite, and stops its nodes afterwards. */
