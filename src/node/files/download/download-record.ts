@@ -58,7 +58,7 @@ export type SourcePolicy = { only: PeerKey } | { first: PeerKey[]; patienceMs: n
 
 export interface DownloadRequest
   extends Omit<GetRequest, 'target'>,
-    Pick<DownloadRecord, 'recovery' | 'selection' | 'offer' | 'account'> {
+    Pick<DownloadRecord, 'recovery' | 'selection' | 'offer' | 'account' | 'isFolder'> {
   target: DownloadTarget
   /** An exact destination, used instead of `output`, whose meaning depends on what exists on disk. */
   destination?: Destination
@@ -120,7 +120,7 @@ export interface RecordFields extends FileTask {
   finish: 'hold' | 'keep-private' | 'decrypt'
   /** The actual path of the result. Differs from `target` if that name was taken. */
   path: string | null
-  isFolder?: boolean
+  isFolder?: boolean | undefined
   /**
    * The id of the download's local copy in the downloaded-file index. An update reuses the local copy of the
    * download that it replaces. Absent in legacy records.
@@ -245,7 +245,7 @@ export function newRecord(
     path: null,
     // Only followed folders set `copy`. Without `isFolder`, the download would request all of the root's
     // directory nodes just to learn that it is a folder.
-    ...(request.copy !== undefined && { isFolder: true }),
+    ...((request.isFolder || request.copy !== undefined) && { isFolder: true }),
     onExists,
     sequential: sequential ?? (owner === 'reader' || owner === 'preview'),
     only,
@@ -292,6 +292,11 @@ export function exceedsOffer({ offer, isFolder, size }: DownloadRecord, bytesDon
  */
 export function isReceivedPrivately({ finish, recovery }: DownloadRecord): boolean {
   return finish !== 'hold' && recovery?.isPrivate !== false
+}
+
+/** Returns the only peer that may deliver a download, such as the sender of a code. */
+export function senderOf(policy: SourcePolicy | undefined): PeerKey | undefined {
+  return policy !== undefined && 'only' in policy ? policy.only : undefined
 }
 
 export function localCopyIdOf({ copy, id }: DownloadRecord): string {

@@ -28,6 +28,8 @@ export interface WantedFolder extends SourceFolder {
    */
   isLink?: boolean | undefined
   isUpdate?: boolean | undefined
+  /** A sent folder has no path and cannot be listed, so only its cid shows that another folder is equal. */
+  isSent?: boolean | undefined
 }
 
 /** A placement's folder, or one of its subfolders. */
@@ -275,7 +277,9 @@ async function fitsAround(directory: Directory, wanted: WantedFolder, facts: Cho
 }
 
 /** Whether an occupant is some version of the wanted folder. */
-function isSameSource({ origin, isUpdate }: WantedFolder, other: Occupant): boolean {
+function isSameSource({ origin, isUpdate, isSent }: WantedFolder, other: Occupant): boolean {
+  if (isSent) return origin.cid === other.origin.cid
+
   // An update itself decides whether it continues a download by cid, or one from another share of the same
   // name.
   if (other.origin.peer === undefined) return cameFrom(other.placement, origin) && isUpdate === true

@@ -72,7 +72,8 @@ export function dropUnusedCopies(
 
     const placement = placements.get(id)
     const isPublicFolder = copy.isFolder && copy.hasFinished && copy.origin === 'public'
-    const mayBeUpdated = placement && (isPublicFolder || placement.origin.path !== undefined)
+    const isSentFolder = copy.isFolder && placement?.sender !== undefined
+    const mayBeUpdated = placement && (isPublicFolder || isSentFolder || placement.origin.path !== undefined)
     if (!mayBeUpdated && !reshares.usesCopy(copy)) downloadedFiles.drop(id)
   }
 }
