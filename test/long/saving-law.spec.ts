@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { checkNamingLaw } from '../network/model/naming-law.ts'
 import { checkSavingLaw } from '../network/model/saving-law.ts'
+import { checkScopeLaw } from '../network/model/scope-law.ts'
 
 const FIRST_SEED = Number(process.env.P2PNODE_FUZZ_SEED ?? 4)
 const HISTORIES = process.env.P2PNODE_SOAK ? 1_000 : 60
@@ -11,6 +12,7 @@ const LAWS = [
     checkSavingLaw,
     ['move', 'kill', 'wait', 'edit', 'cancel', 'unshare', 'restrict', 'follow', 'by old link']
   ],
+  ['scopes', checkScopeLaw, ['only', 'names', 'all', 'kill', 'cancel', 'move', 'update by name']],
   [
     'naming',
     checkNamingLaw,

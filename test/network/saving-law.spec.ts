@@ -10,12 +10,17 @@ import { perTest } from '../support/per-test.ts'
 import { type LocalNode, LocalNodes } from './local-nodes.ts'
 import { checkNamingLaw } from './model/naming-law.ts'
 import { checkSavingLaw } from './model/saving-law.ts'
+import { checkScopeLaw } from './model/scope-law.ts'
 
 const never = { signal: new AbortController().signal }
 const COURSE = { 'about.txt': 'about', 'Week 1/exam.txt': 'on 12 May', 'Week 1/draft.txt': 'a draft' }
 
 describe('The law of saving', () => {
   for (const seed of [3, 92]) it(`holds for the random history ${seed}`, () => checkSavingLaw(seed))
+})
+
+describe('The law of scopes', () => {
+  for (const seed of [1, 8, 20]) it(`holds for the random history ${seed}`, () => checkScopeLaw(seed))
 })
 
 describe('The law of naming', () => {

@@ -98,18 +98,22 @@ describe('Updating a saved folder', () => {
     })
 
   for (const [selection, expected] of [
-    [{ only: ['*.pdf', 'draft.txt'] }, { 'slides.pdf': NEW['slides.pdf'] }],
+    [{ only: ['*.pdf', 'draft.txt'] }, { 'slides.pdf': NEW['slides.pdf'], 'new.pdf': 'new' }],
     [{ names: ['exam.txt'] }, { 'exam.txt': NEW['exam.txt'] }]
   ])
-    it(`changes only the saved files of a download with ${Object.keys(selection!)}`, async () => {
+    it(`changes only the selected files of a download with ${Object.keys(selection!)}`, async () => {
       await ben.get({ target: `${ana.peerId}/Course`, ...selection })
       await correct()
 
       for (let i = 0; i < 2; i++) {
-        assert.match((await ben.cli('update', net.path(COPY))).err, /updating only the saved files/)
+        assert.match((await ben.cli('update', net.path(COPY))).err, /updating only the selected files/)
         assert.deepEqual(await saved(), expected)
       }
-      await ben.get({ target: 'Course', update: true })
+      const { err } = await ben.cli('get', '--update', 'Course')
+      assert.match(err, /the selected files are already up to date/)
+      assert.deepEqual(await saved(), expected)
+
+      await ben.get({ target: `${ana.peerId}/Course`, update: true })
       assert.deepEqual(await saved(), NEW)
     })
 

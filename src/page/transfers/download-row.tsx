@@ -182,7 +182,7 @@ function savedParts(download: Listed, name: string, isFolder: boolean): RowParts
       <SavedState
         conflicts={conflicts}
         isIncomplete={isIncomplete}
-        isWholeFolder={isFolder && !download.names}
+        isWholeFolder={isFolder && !download.names && !download.filtered}
       />
     ),
     action,
@@ -227,8 +227,8 @@ function SavedState({
   )
 }
 
-function updateButtonOf({ name, path, place, names, filtered }: Download) {
-  if (place === undefined || names !== undefined || filtered || !isAdmin.value) return null
+function updateButtonOf({ name, path, place }: Download) {
+  if (place === undefined || !isAdmin.value) return null
 
   // An update of a missing folder would download it again.
   const start = async (): Promise<void> => {

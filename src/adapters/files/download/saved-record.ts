@@ -43,6 +43,9 @@ const SCHEMA = z.looseObject({
   account: z.string().optional(),
   apart: z.record(z.string(), z.string()).optional(),
   names: PATHS.optional(),
+  scope: z
+    .array(z.object({ path: z.string(), only: PATHS.optional(), above: z.string().optional() }))
+    .optional(),
   trash: z.string().optional(),
   only: z.array(z.string()).optional(),
   recovery: z.object({ share: z.string(), isPrivate: z.boolean() }).optional(),

@@ -6,6 +6,7 @@ import type { PeerKey } from '../../../base/ports.ts'
 import type { Reason } from '../../../base/reasons.ts'
 import type { Entry } from '../../../wire/entry.ts'
 import type { DownloadSource, GetRequest, OnExists, RenamedFile, UpdateReport } from '../../api/api.ts'
+import type { Scope } from '../downloaded-files/downloaded-file-index.ts'
 import type { UnavailableMarks, UpdateOptions } from '../saving/ports.ts'
 
 /** A file or folder identified by its path at a peer, whatever its current content is. */
@@ -58,7 +59,7 @@ export type SourcePolicy = { only: PeerKey } | { first: PeerKey[]; patienceMs: n
 
 export interface DownloadRequest
   extends Omit<GetRequest, 'target'>,
-    Pick<DownloadRecord, 'recovery' | 'selection' | 'offer' | 'account' | 'isFolder'> {
+    Pick<DownloadRecord, 'recovery' | 'selection' | 'scope' | 'offer' | 'account' | 'isFolder'> {
   target: DownloadTarget
   /** An exact destination, used instead of `output`, whose meaning depends on what exists on disk. */
   destination?: Destination
@@ -159,6 +160,8 @@ export interface RecordFields extends FileTask {
   apart?: Record<string, string> | undefined
   /** The source paths of the only files to fetch. Only an update selects files in subfolders. */
   names?: string[] | undefined
+  /** For an update of a partial copy, what to fetch besides `names`. */
+  scope?: Scope | undefined
   /**
    * The folder that holds the files that a newer version of the remote folder replaced during the download.
    */
@@ -250,6 +253,7 @@ export function newRecord(
     sequential: sequential ?? (owner === 'reader' || owner === 'preview'),
     only,
     names: request.names,
+    scope: request.scope,
     account: request.account,
     inPlace: request.inPlace,
     waitingFiles: target.waitingFiles,
@@ -339,10 +343,11 @@ export function isOutdatedBy(earlier: DownloadRecord, latest: DownloadRecord): b
 /** Whether a request for the same cid and path can join this download, or reuse its result. */
 export function satisfiesRequest(
   record: DownloadRecord,
-  { only, names, key, onExists, update }: DownloadRequest
+  { only, names, scope, key, onExists, update }: DownloadRequest
 ): boolean {
   if (String(record.only ?? '') !== String(only ?? '')) return false
   if (JSON.stringify(record.names?.toSorted()) !== JSON.stringify(names?.toSorted())) return false
+  if (JSON.stringify(record.scope) !== JSON.stringify(scope)) return false
   if (key !== undefined || record.finish === 'decrypt')
     return key !== undefined && record.key !== undefined && Buffer.compare(key, record.key) === 0
 

@@ -22,6 +22,7 @@ import { foldersAbove } from '../share/published-paths.ts'
 import { cidOf, hasOtherDate, type InspectedFile, inspectPath } from './on-disk.ts'
 import type { SavingPorts } from './ports.ts'
 import { filesOf, rowsOf, type SavedPart, type SavedPartPorts, type SavedTarget } from './saved-parts.ts'
+import { scopeOf, scopeOfParts, widen } from './scope.ts'
 
 const CONCURRENT_FILES = 32
 
@@ -56,6 +57,9 @@ export async function takeOverFiles(
   const parts = all.filter(part => part.copy.id !== copy.id)
   const leaving = parts.filter(({ from, to }) => isNewOrigin || from !== to)
   for (const part of leaving) await reshares.copyRules(part)
+
+  if (target.isFolder && parts.length > 0)
+    downloadedFiles.write(copy.id, { copy: { scope: widen(scopeOf(copy), scopeOfParts(parts)) } })
 
   const offered = parts.flatMap(part =>
     Array.from(filesOf(part, target, ports), row => withSavedContent(row, part.copy))

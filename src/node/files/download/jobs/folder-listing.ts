@@ -15,6 +15,7 @@ import {
 } from '../../downloaded-files/downloaded-file-index.ts'
 import { pathFilterFor, relativizePatterns } from '../../saving/only-patterns.ts'
 import type { PartFiles } from '../../saving/ports.ts'
+import { scopeFilterFor } from '../../saving/scope.ts'
 import type { DownloadRecord } from '../download-record.ts'
 import { changedLinks, type NodeLookup, nodesBySlotPath } from './changed-links.ts'
 import type { FolderOrFile } from './folder-reader.ts'
@@ -99,7 +100,10 @@ export interface FetchListing {
  * @throws NodeError `bad-content` or `bad-input`
  */
 export async function listFolder(
-  record: Pick<DownloadRecord, 'cid' | 'only' | 'sourceName' | 'selection' | 'names' | 'apart' | 'update'> & {
+  record: Pick<
+    DownloadRecord,
+    'cid' | 'only' | 'sourceName' | 'selection' | 'names' | 'scope' | 'apart' | 'update'
+  > & {
     name?: string
   },
   read: (cid: string, old?: NodeLookup) => Promise<FolderOrFile | undefined>,
@@ -133,14 +137,15 @@ export async function listFolder(
   }
 
   const { found } = tree
+  const isInScope = scopeFilterFor(record.scope ?? [])
   if (record.names && record.update) {
-    const saved = savedFilesAmong(found.allFiles, record.names, base)
+    const saved = new Set(savedFilesAmong(found.allFiles, record.names, base))
     hasOmitted = true
-    found.allFiles = saved
+    found.allFiles = found.allFiles.filter(file => saved.has(file) || isInScope(file))
   }
 
   if (selection !== undefined || record.names !== undefined) {
-    const needed = withAncestors(found.allFiles)
+    const needed = withAncestors([...found.allFiles, ...found.allFolders.filter(isInScope)])
     hasOmitted ||= fileNames !== undefined && found.allFolders.length > needed.size
     found.allFolders = found.allFolders.filter(({ path }) => needed.has(path))
   }
