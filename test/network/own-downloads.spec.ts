@@ -68,13 +68,13 @@ describe("A user's own download", function () {
         assert.deepEqual(await rowsFor(ben, 'chord'), [{ name: 'chord.txt', have: 'all' }])
       })
 
-    it('does not count where it was edited or deleted', async () => {
+    it('counts where it was edited, but not where it was deleted, and finds neither file', async () => {
       await start('restricted')
       assert.deepEqual(await ownedItems(), ['Labs', 'Slides'])
 
       await writeFile(net.path(`${COPY}/Labs/clock.py`), 'two')
       await rm(net.path(`${COPY}/Slides/Old/ring.txt`))
-      assert.deepEqual(await ownedItems(), [])
+      assert.deepEqual(await ownedItems(), ['Labs'])
 
       await ana.kill()
       assert.deepEqual([await rowsFor(ben, 'clock'), await rowsFor(ben, 'ring')], [[], []])

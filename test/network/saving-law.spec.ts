@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import type { GetRequest } from '../../src/node/api/api.ts'
 import { systemClock } from '../../src/node/timing/system-clock.ts'
 import { sleep } from '../../src/node/timing/timers.ts'
+import type { FileResult } from '../../src/search/index.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { perTest } from '../support/per-test.ts'
 import { type LocalNode, LocalNodes } from './local-nodes.ts'
@@ -129,6 +130,51 @@ describe("Ben's copy of Ana's course", () => {
       (await ben.shares()).flatMap(({ errors }) => errors),
       []
     )
+  })
+
+  it('has every file in every view after an edit or a resolved conflict, but not after a deletion', async () => {
+    const exam = 'ben/downloads/Course/Week 1/exam.txt'
+    const views = async () => {
+      await settle()
+      const rowsOf = async (text: string) => (await ben.search({ text, rows: true })).done.rows ?? []
+      const isAnas = ({ holders }: FileResult) => holders.some(({ peerId }) => peerId === ana.peerId)
+      const files = (await rowsOf('exam')).flatMap(row => row.matches ?? row).filter(isAnas)
+      const top = await ben.api.list({ place: ana.peerId, path: 'Course' }, never)
+      const week = await ben.api.list({ place: ana.peerId, path: 'Course/Week 1' }, never)
+      return [
+        (await ben.api.news(never)).rows[0],
+        (await rowsOf('Course')).filter(isAnas).find(({ name }) => name === 'Course'),
+        files.find(({ name }) => name === 'exam.txt'),
+        top,
+        top.items.find(({ isFolder }) => isFolder),
+        week.items.find(({ name }) => name === 'exam.txt')
+      ].map(row => row!.have === true || row!.have === 'all')
+    }
+
+    await get('Course')
+    await net.write(exam, 'my answer')
+    assert.deepEqual(await views(), Array(6).fill(true))
+
+    await correct()
+    assert.deepEqual(await views(), Array(6).fill(false))
+    await rm((await get('Course', { update: true })).updated!.conflicts[0]!.savedAs!)
+    assert.deepEqual(await views(), Array(6).fill(true))
+
+    await rm(net.path(exam))
+    assert.deepEqual(await views(), Array(6).fill(false))
+  })
+
+  it('is outdated after an update with only, unless that has fetched every change', async () => {
+    const stateAfter = async (pattern: string) => {
+      await get('Course', { update: true, only: [pattern] })
+      const { have, update } = await ben.api.list({ place: ana.peerId, path: 'Course' }, never)
+      return [have, update?.path]
+    }
+
+    const { path } = await get('Course')
+    await correct()
+    assert.deepEqual(await stateAfter('exam.txt'), [undefined, path])
+    assert.deepEqual(await stateAfter('Week 1'), [true, undefined])
   })
 
   it('gives a part no wider audience than the copy has', async () => {

@@ -12,6 +12,7 @@ import { play } from '../player/playback.ts'
 import { Icon } from '../ui/icon.tsx'
 import { SaveToDevice } from '../ui/local-actions.tsx'
 import { navigate, routeParameters } from '../ui/routes.ts'
+import { SavedChip } from '../ui/saved-chip.tsx'
 import { showErrorToast } from '../ui/toast.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
 import type { FolderLocation, FolderView } from './folder-view.ts'
@@ -103,6 +104,7 @@ function FolderActions({
 
   const isFullyFollowed = follow !== undefined && follow.only === undefined
   const hasAll = folder.items.length >= folder.total && folder.items.every(({ have }) => have)
+  const isSaved = folder.have === true && row.update === undefined
   const getLabel = offlineOwner ? w.getLater : w.getFolder
 
   return (
@@ -116,7 +118,8 @@ function FolderActions({
         <div class="acts">
           {row.target !== null && (
             <>
-              {!isFullyFollowed && (
+              {!isFullyFollowed && isSaved && <SavedChip />}
+              {!isFullyFollowed && !isSaved && (
                 <button
                   type="button"
                   class={hasAll && !row.update ? '' : 'main'}

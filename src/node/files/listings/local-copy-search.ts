@@ -37,7 +37,7 @@ const CONCURRENT_FILES = 16
  * The number of files that one request checks to find complete folders, so that a listing is not delayed. A
  * guess.
  */
-const MAX_FOLDER_FILES = 5_000
+export const MAX_FOLDER_FILES = 5_000
 
 /** A possible match. The entry's date is not known yet, and the size of a new file is an estimate. */
 interface Candidate {
@@ -237,7 +237,7 @@ function listedPathOf({ isFolder, root }: LocalCopy, row: DownloadedFileRow): st
  * Returns the cid of a folder that has exactly these rows. It differs from the owner's if only some files
  * were selected.
  */
-function* folderCidOf(
+export function* folderCidOf(
   folder: string,
   rows: readonly DownloadedFileRow[]
 ): Generator<void, string | undefined> {

@@ -1,5 +1,5 @@
 /**
- * Reports whether a peer's folder is followed, or whether a folder or file has changed since it was saved.
+ * Derives the saved state of a peer's folder or file for every view: followed, outdated or present.
  */
 import { basename, dirname, join, resolve } from 'node:path'
 import { baseNameOf, remoteFolderPath } from '../../../base/hit-folders.ts'
@@ -7,7 +7,14 @@ import type { PeerKey } from '../../../base/ports.ts'
 import type { FolderUpdate, SavedState } from '../../../search/index.ts'
 import type { AskOptions, Follow } from '../../api/api.ts'
 import { isInside, pathInside } from '../../paths.ts'
-import type { DownloadedFileIndex } from '../downloaded-files/downloaded-file-index.ts'
+import { runInSlices } from '../../timing/run-in-slices.ts'
+import {
+  type DownloadedFileIndex,
+  type DownloadedFileRow,
+  isFolderRow,
+  type LocalCopy,
+  SINGLE_FILE_SOURCE
+} from '../downloaded-files/downloaded-file-index.ts'
 import {
   compareLocations,
   type Origin,
@@ -17,6 +24,11 @@ import {
 } from '../placement/origin.ts'
 import type { Placement, Placements } from '../placement/placements.ts'
 import type { PartFiles } from '../saving/ports.ts'
+import { isWhole, scopeOf } from '../saving/scope.ts'
+import { folderCidOf, MAX_FOLDER_FILES } from './local-copy-search.ts'
+
+/** The most index rows that one response reads: enough to check a large folder and then its subfolders. */
+const MAX_CHECKED_ROWS = 4 * MAX_FOLDER_FILES
 
 /** `share` and `cid` are set only if the peer itself has listed the folder. */
 export interface PeerFolder {
@@ -29,15 +41,35 @@ export interface PeerFolder {
 
 export interface SavedFoldersPorts {
   placements: Pick<Placements, 'of'>
-  downloadedFiles: Pick<DownloadedFileIndex, 'localCopy' | 'row'>
-  files: Pick<PartFiles, 'stat'>
+  downloadedFiles: Pick<DownloadedFileIndex, 'localCopy' | 'row' | 'rows'>
+  files: Pick<PartFiles, 'stat' | 'lstatAll'>
   follows(): Array<Pick<Follow, 'id' | 'name' | 'path' | 'only' | 'place'>>
   downloadsFolder: string
   onError(error: unknown): void
 }
 
-/** Returns the state of a row, given the equal folders that it stands for. Never rejects. */
-export type SavedStateOf = (folders: readonly PeerFolder[]) => Promise<SavedState>
+/** A version of a peer's file or folder, at the source path `source` of a finished local copy. */
+interface SavedVersion {
+  placement: Placement
+  copy: LocalCopy
+  source: string
+}
+
+/** What the lookups of one response have in common. */
+interface Lookup {
+  followedPaths: readonly string[]
+  rowsLeft: number
+}
+
+type DerivedState = SavedState & { have?: 'all' }
+
+/**
+ * Returns the state of a row, given the equal folders that it stands for. Never rejects.
+ *
+ * @param hasContent - whether this node is known to have all of the content. If not, the state has `have` if
+ * a saved copy has every file of this version, edited or not.
+ */
+export type SavedStateOf = (folders: readonly PeerFolder[], hasContent: boolean) => Promise<DerivedState>
 
 export class SavedFolders {
   readonly #ports: SavedFoldersPorts
@@ -51,67 +83,108 @@ export class SavedFolders {
     if (publicOnly) return async () => ({})
 
     const follows = this.#ports.follows()
-    const followedPaths = follows.map(({ path }) => path)
-    return async folders => {
+    const lookup = { followedPaths: follows.map(({ path }) => path), rowsLeft: MAX_CHECKED_ROWS }
+    return async (folders, hasContent) => {
       const origins = folders.map(originOfFolder)
       const matching = follows.filter(each =>
         origins.some(origin => compareLocations(origin, originOfFollow(each)) === 'same')
       )
       const follow = matching.find(({ only }) => only === undefined) ?? matching[0]
-      if (follow !== undefined) return { followed: follow.id }
 
+      const state: DerivedState = follow ? { followed: follow.id } : {}
       for (const folder of folders) {
-        const outdated = await this.#findOutdated(folder, followedPaths).catch(this.#ports.onError)
-        if (outdated) return { update: this.#updateOf(outdated, folder) }
+        const found = await this.#compare(folder, hasContent, lookup).catch(this.#ports.onError)
+        if (found?.isPresent) state.have = 'all'
+        if (found?.outdated && !follow) state.update ??= this.#updateOf(found.outdated, folder)
       }
-      return {}
+      return state
     }
   }
 
   /**
-   * Returns the latest saved version, on its own or inside a saved folder, unless some saved version is
-   * current.
+   * Compares a folder with its saved versions. `outdated` is the latest of them, unless one is current.
+   * Follows update themselves, so they count for neither.
    */
-  async #findOutdated(folder: PeerFolder, followedPaths: readonly string[]): Promise<Placement | undefined> {
-    if (!folder.cid) return undefined
+  async #compare(
+    folder: PeerFolder,
+    hasContent: boolean,
+    lookup: Lookup
+  ): Promise<{ outdated: Placement | undefined; isPresent: boolean }> {
+    let [isCurrent, isPresent] = [false, false]
+    let latest: Placement | undefined
 
-    let outdated: Placement | undefined
-    for (const { placement, cid } of this.#savedVersionsOf(folder)) {
-      const { path, kind } = placement
-      if (followedPaths.some(followed => isInside(followed, path))) continue
-      if ((await this.#ports.files.stat(path))?.isFolder !== (kind === 'folder')) continue
-      if (cid === folder.cid) return undefined
-      outdated = placement
+    for (const saved of folder.cid ? this.#savedVersionsOf(folder) : []) {
+      const { path, kind } = saved.placement
+      if ((await this.#ports.files.stat(path))?.isFolder !== (kind !== 'file')) continue
+
+      const isSame = (await this.#cidOf(saved, lookup)) === folder.cid
+      if (isSame && !hasContent) isPresent ||= await this.#hasAllFiles(saved, lookup)
+      if (lookup.followedPaths.some(followed => isInside(followed, path))) continue
+
+      isCurrent ||= isSame
+      latest = saved.placement
     }
-    return outdated
+    return { outdated: isCurrent ? undefined : latest, isPresent }
   }
 
-  /** Yields a placement for each saved version, ending with the origin's own. */
-  *#savedVersionsOf(folder: PeerFolder): Iterable<{ placement: Placement; cid: string | undefined }> {
+  /** Yields the versions that were requested whole, ending with the origin's own. */
+  *#savedVersionsOf(folder: PeerFolder): Iterable<SavedVersion> {
     const { placements, downloadedFiles } = this.#ports
     const origin = originOfFolder(folder)
     const kind = folder.isFile ? 'file' : 'folder'
+    const isSavedWhole = (placement: Placement, copy: LocalCopy): boolean =>
+      placement.kind === 'folder' || (copy.isFolder && isWhole(scopeOf(copy)))
 
     for (const outer of originsAbove(origin).flatMap(each => placements.of(each))) {
-      const source = remotePathBetween(outer.origin, origin)
+      const inside = remotePathBetween(outer.origin, origin)
+      const source = folder.isFile ? inside : `${inside}/`
       const copy = downloadedFiles.localCopy(outer.copy)
-      const row = copy?.hasFinished
-        ? downloadedFiles.row(copy.id, folder.isFile ? source : `${source}/`)
-        : undefined
-      if (!row?.written || (!folder.isFile && outer.kind !== 'folder')) continue
+      const row = copy?.hasFinished ? downloadedFiles.row(copy.id, source) : undefined
+      if (!copy || !row?.written || (!folder.isFile && !isSavedWhole(outer, copy))) continue
 
-      const [path, name] = [join(outer.path, row.path), baseNameOf(source)]
-      yield {
-        placement: { copy: outer.copy, path, name, origin, kind, chosenBy: 'user' },
-        cid: row.wanted?.cid
-      }
+      const [path, name] = [join(outer.path, row.path), baseNameOf(inside)]
+      yield { placement: { copy: outer.copy, path, name, origin, kind, chosenBy: 'user' }, copy, source }
     }
 
-    for (const placement of placements.of(origin).filter(each => each.kind === kind)) {
-      // A placement has the cid that was last requested, even if that update was declined.
+    for (const placement of placements.of(origin)) {
       const copy = downloadedFiles.localCopy(placement.copy)
-      if (copy?.hasFinished) yield { placement, cid: copy.cid }
+      if (copy?.hasFinished && (folder.isFile ? placement.kind === 'file' : isSavedWhole(placement, copy)))
+        yield { placement, copy, source: folder.isFile ? SINGLE_FILE_SOURCE : '' }
     }
+  }
+
+  /** After a partial or interrupted update, the requested cid does not describe all files of a folder. */
+  async #cidOf(saved: SavedVersion, lookup: Lookup): Promise<string | undefined> {
+    const { copy, source } = saved
+    const row = this.#ports.downloadedFiles.row(copy.id, source)
+    const isMixed = isFolderRow(saved) && (copy.only || copy.isSelection || row?.state === 'pending')
+    if (!isMixed) return source === '' ? copy.cid : row?.wanted?.cid
+
+    const rows = this.#rowsOf(saved, lookup)
+    return rows && (await runInSlices(folderCidOf(source, rows)))
+  }
+
+  /** Whether every file was saved, and still has a file under its name. */
+  async #hasAllFiles(saved: SavedVersion, lookup: Lookup): Promise<boolean> {
+    const rows = this.#rowsOf(saved, lookup)?.filter(row => !isFolderRow(row))
+    if (!rows?.every(({ written, wanted }) => written?.cid === wanted?.cid)) return false
+
+    const stats = await this.#ports.files.lstatAll(rows.map(({ path }) => join(saved.copy.root, path)))
+    return stats.every(each => each?.kind === 'file')
+  }
+
+  /** Returns the index rows of a version. Undefined if the response may not check so many. */
+  #rowsOf(saved: SavedVersion, lookup: Lookup): DownloadedFileRow[] | undefined {
+    const { downloadedFiles } = this.#ports
+    const { copy, source } = saved
+    if (!isFolderRow(saved)) return [downloadedFiles.row(copy.id, source) ?? []].flat()
+
+    const wanted = Iterator.from(downloadedFiles.rows(copy.id, source)).filter(row => row.wanted !== null)
+    const rows = wanted.take(Math.min(MAX_FOLDER_FILES, lookup.rowsLeft) + 1).toArray()
+    const isComplete = rows.length <= Math.min(MAX_FOLDER_FILES, lookup.rowsLeft)
+    lookup.rowsLeft = Math.max(0, lookup.rowsLeft - rows.length)
+
+    return isComplete ? rows : undefined
   }
 
   /** Returns the options with which a download chooses this placement again. */

@@ -5,8 +5,8 @@ describe('the saved state of a folder', () => {
   const folder = { peerId: 'ana', path: 'Work/notes', share: '0000000a' }
   const saved = new SavedFolders({
     placements: { of: () => [] },
-    downloadedFiles: { localCopy: () => undefined, row: () => undefined },
-    files: { stat: async () => undefined },
+    downloadedFiles: { localCopy: () => undefined, row: () => undefined, rows: () => [] },
+    files: { stat: async () => undefined, lstatAll: async () => [] },
     follows: () => [
       {
         id: 'f1',
@@ -20,11 +20,11 @@ describe('the saved state of a folder', () => {
   })
 
   it('is reported only to administrators', async () => {
-    assert.deepEqual(await saved.lookupFor({})([folder]), { followed: 'f1' })
-    assert.deepEqual(await saved.lookupFor({ publicOnly: true })([folder]), {})
+    assert.deepEqual(await saved.lookupFor({})([folder], false), { followed: 'f1' })
+    assert.deepEqual(await saved.lookupFor({ publicOnly: true })([folder], false), {})
   })
 
   it('does not apply to another share of the same name', async () => {
-    assert.deepEqual(await saved.lookupFor({})([{ ...folder, share: '0000000b' }]), {})
+    assert.deepEqual(await saved.lookupFor({})([{ ...folder, share: '0000000b' }], false), {})
   })
 })
