@@ -57,6 +57,7 @@ describe('A downloader in a swarm', () => {
           reshares: {
             add,
             usesCopy: () => false,
+            retireGone: async () => {},
             copyRules: async () => {},
             beforeRenames: async () => {},
             isPublic: () => false,

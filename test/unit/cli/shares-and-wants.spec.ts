@@ -116,6 +116,13 @@ describe('commands for shares and saved searches', () => {
     assert.match((await command('shares')).out, RegExp(`p2pnode share --moved ${share.id} NEW_PATH`))
   })
 
+  it('`shares` suggests `downloads clear` for a download that is gone', async () => {
+    const share = Object.assign(await node.share(resolve('/music')), { reshared: true })
+    assert.doesNotMatch((await command('shares')).out, /downloads clear/)
+    share.state = 'paused'
+    assert.match((await command('shares')).out, /no longer on disk, run: p2pnode downloads clear/)
+  })
+
   it("`shares --confirm` prints a share's name while waiting for the node to scan that share @slow", async () => {
     await node.share(resolve('/music'))
     const { promise: reported, resolve: onReported } = Promise.withResolvers<void>()
