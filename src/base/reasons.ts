@@ -66,6 +66,7 @@ export const REASONS = [
   'permission-denied',
   'file-in-use',
   'path-missing',
+  'part-deleted',
   'not-a-folder',
   'name-too-long',
   'file-too-large',

@@ -2,13 +2,15 @@
  * Deleting downloads, their folders or their part files is no disk fault.
  */
 import assert from 'node:assert/strict'
-import { mkdir, rename, rm } from 'node:fs/promises'
+import { randomBytes } from 'node:crypto'
+import { mkdir, readdir, readFile, rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import type { GetRequest } from '../../src/node/api/api.ts'
+import type { Download, GetRequest } from '../../src/node/api/api.ts'
 import { systemClock } from '../../src/node/timing/system-clock.ts'
 import { sleep } from '../../src/node/timing/timers.ts'
+import { eventually } from '../../src/testnet/index.ts'
 import { perTest } from '../support/per-test.ts'
-import { type LocalNode, LocalNodes } from './local-nodes.ts'
+import { type LocalNode, LocalNodes, WITHIN } from './local-nodes.ts'
 
 const never = { signal: new AbortController().signal }
 const MIB = 1024 * 1024
@@ -140,5 +142,53 @@ describe('Tidying up', function () {
       offered.map(each => each.path),
       ['Course/exam.txt']
     )
+  })
+
+  const transfers = {
+    'a file': { path: 'Uni/Films/a.mp4', folder: 'ben/downloads', sizeMib: 12 },
+    'a folder': { path: 'Uni/Films', folder: 'ben/downloads/Films', sizeMib: 12 },
+    'an update': { path: 'Uni/Films', folder: 'ben/downloads/Films', sizeMib: 12, update: true },
+    'a large file, before its end': { path: 'Uni/Films/a.mp4', folder: 'ben/downloads', sizeMib: 48 }
+  }
+
+  for (const [what, { path, folder, sizeMib, ...more }] of Object.entries(transfers))
+    it(`reports a deleted part file, and fetches it again without a pause: ${what}`, async () => {
+      if ('update' in more) {
+        await net.write('Uni/Films/a.mp4', 'the first version')
+        await settle()
+        await get(path)
+      }
+      const content = randomBytes(sizeMib * MIB)
+      await net.write('Uni/Films/a.mp4', content)
+      await settle()
+
+      const seen: Download[] = []
+      const getting = (async () => {
+        for await (const event of ben.api.get(requestFor(path, more), never)) seen.push(event)
+      })()
+      await eventually(() => seen.some(({ bytesDone }) => bytesDone > 2 * MIB), WITHIN)
+      for (const name of await readdir(net.path(folder)))
+        if (name.endsWith('.part')) await remove(`${folder}/${name}`)
+      await getting
+
+      const report = seen.find(({ reason }) => reason === 'part-deleted')
+      assert.match(report?.error ?? '', /unfinished file .*a\.mp4\.\w+\.part was deleted/)
+      assert.ok(sizeMib < 48 || seen.slice(0, seen.indexOf(report!)).every(each => each.bytesDone < 44 * MIB))
+      assert.ok(seen.every(({ state }) => state !== 'paused'))
+      assert.partialDeepStrictEqual(seen.at(-1), { state: 'done', error: null })
+      assert.ok(content.equals(await readFile(net.path(`${folder}/a.mp4`))))
+    })
+
+  it('pauses a download whose part file is deleted again and again', async () => {
+    await net.write('Uni/a.mp4', randomBytes(8 * MIB))
+    await settle()
+    const getting = Promise.allSettled([get('Uni/a.mp4')])
+
+    await eventually(async () => {
+      await rm(net.path('ben/downloads'), { recursive: true, force: true })
+      assert.partialDeepStrictEqual(ben.api.downloads(), [{ state: 'paused', reason: 'part-deleted' }])
+    }, WITHIN)
+    await ben.kill()
+    await getting
   })
 })

@@ -71,7 +71,8 @@ async function accept(
   )
   let download = await node.request('POST /offers/:id/accept', { params: { id }, body: { always } })
   while (download.state !== 'done') {
-    if (download.error !== null)
+    const isRetrying = download.reason === 'part-deleted' && download.state !== 'paused'
+    if (download.error !== null && !isRetrying)
       throw new CliError(download.state === 'paused' ? 'disk' : 'incomplete', download.error)
     progress.show(download)
     await wait(POLL_MS, undefined, { signal })

@@ -18,6 +18,7 @@ export const CAUSES: Readonly<Partial<Record<Reason, string>>> = {
   'internet-consent': 'The group allows connections over the Internet, and waits for your answer',
   'blocked-content': 'This content is blocked on this computer',
   'path-missing': 'A file or folder is missing. It may have been moved or deleted',
+  'part-deleted': 'The unfinished file was deleted, so it is downloaded again',
   'not-a-folder': 'This path is not a folder',
   'too-many-files': 'This folder has too many files to keep up to date: choose its subfolders',
   'already-shared': 'This is already shared',

@@ -67,6 +67,7 @@ const CAUSES: Readonly<Record<Reason, string>> = {
   'permission-denied': 'El nodo no tiene permiso para usar ese archivo o carpeta',
   'file-in-use': 'Otro programa tiene abierto el archivo, o está protegido contra escritura',
   'path-missing': 'El archivo o la carpeta no existe: puede que se haya movido o eliminado',
+  'part-deleted': 'El archivo sin terminar se eliminó, así que se descarga de nuevo',
   'not-a-folder': 'La ruta no es una carpeta',
   'name-too-long': 'El nombre es demasiado largo para este disco',
   'file-too-large': 'El archivo es demasiado grande para este disco',

@@ -60,6 +60,18 @@ describe('transfer commands', () => {
     }
   })
 
+  it('`get` reports a deleted part file once', async () => {
+    await using cli = await startCliNode()
+    const error = 'the unfinished file /films/clip.mp4.part was deleted'
+    cli.node.get = async function* () {
+      const download = aDownload({ size: 4_096, state: 'downloading', error, reason: 'part-deleted' })
+      for (const event of [download, download]) yield { type: 'progress', ...event }
+      yield { type: 'done', ...aDownload({ state: 'done' }) }
+    }
+    const { err } = await cli.command('get 1')
+    assert.equal(err.split(`${error}; downloading it again`).length, 2, err)
+  })
+
   it('`get` prints the reason for a pause only once', async () => {
     await using cli = await startCliNode()
     const error = 'cannot write /films/clip.mp4: the disk is full'

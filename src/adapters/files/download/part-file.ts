@@ -5,6 +5,7 @@
 
 import { hash } from 'node:crypto'
 import { basename, dirname, join } from 'node:path'
+import { reasonOf } from '../../../base/reasons.ts'
 import { sha256 } from '../../../content/index.ts'
 import { safeName } from '../../../content/safe-name.ts'
 import { NodeError } from '../../../node/api/errors.ts'
@@ -141,6 +142,7 @@ export class DiskPartFile {
       this.#unsyncedBytes = 0
       this.#syncing = this.#syncing.then(() => this.#handle.datasync())
       this.#syncing.catch(() => undefined)
+      await this.#assertNotDeleted()
     }
     return isValid
   }
@@ -218,8 +220,18 @@ export class DiskPartFile {
       if (placed === undefined || placed instanceof NodeError) throw placed
       return placed
     } catch (error) {
+      if (reasonOf(error) === 'path-missing') await this.#assertNotDeleted()
       throw diskError(error, 'write', this.#target)
     }
+  }
+
+  /** An open file accepts writes even after it was deleted. @throws NodeError `disk` */
+  async #assertNotDeleted(): Promise<void> {
+    await stat(this.path).catch(cause => {
+      if (!isMissing(cause)) throw diskError(cause, 'write', this.path)
+      const message = `the unfinished file ${this.path} was deleted`
+      throw new NodeError({ code: 'disk', reason: 'part-deleted', message }, { cause })
+    })
   }
 
   /** Closes the file. Safe to call twice. */
