@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { resolve, sep } from 'node:path'
 import type { Upload } from '../../../src/node/api/api.ts'
 import { NodeError } from '../../../src/node/api/errors.ts'
+import { senderStoppedError } from '../../../src/node/features/send/errors.ts'
 import { aDownload } from '../../support/api-samples.ts'
 import { plainHints } from '../../support/cli-context.ts'
 import { startCliNode } from '../../support/cli-node.ts'
@@ -58,6 +59,20 @@ describe('transfer commands', () => {
       assert.equal(code, 4)
       assert.equal(err.slice(err.indexOf('\n') + 1), `${left}p2pnode: nobody has it\n`)
     }
+  })
+
+  it('`get` does not say that a download continues if its sender has stopped', async () => {
+    await using cli = await startCliNode()
+    // The node reports the end of the send before it has failed the download.
+    const download = aDownload({ size: 4_096, state: 'downloading' })
+    cli.node.running = [download]
+    cli.node.get = async function* () {
+      yield { type: 'progress', ...download }
+      throw senderStoppedError()
+    }
+    const { code, err } = await cli.command('get 1')
+    assert.equal(code, 4)
+    assert.doesNotMatch(err, /continues/)
   })
 
   it('`get` reports a deleted part file once', async () => {
