@@ -18,7 +18,7 @@ import type { createFollows } from './follow.ts'
 
 export function createGroupFolders(
   base: FeatureBase,
-  { follows, links, recoveries }: ReturnType<typeof createFollows>,
+  { follows, streams, recoveries }: ReturnType<typeof createFollows>,
   arrivals: Pick<ArrivalLog, 'list'>
 ): Feature {
   const { context } = base
@@ -61,12 +61,12 @@ export function createGroupFolders(
   const receipts = new InboxReceipts({
     clock: context.clock,
     follows,
-    links,
+    links: base.versions.links,
     downloadedFiles: base.downloadedFiles,
     sharesOfLostInboxes: () => folders.sharesOfLostInboxes(),
     onError
   })
-  links.onReceipt = (from, share, stored) => folders.onReceipt(from, share, stored)
+  streams.onReceipt = (from, share, stored) => folders.onReceipt(from, share, stored)
 
   const onEvent = (event: NodeEvent): void => {
     if (event.type === 'group:changed' || event.type === 'share:removed') folders.scheduleSync()

@@ -81,6 +81,12 @@ export const forbiddenError = errorWith('forbidden')
 export const notFoundError = errorWith('not-found')
 export const unreachableError = errorWith('unreachable')
 
+/** The error of a request for which only the unreachable owner could supply a version. */
+export function noNewerVersionError(path: string): NodeError {
+  const message = `${path} was not changed: its owner cannot be reached, and no connected peer has a version that is known to be newer`
+  return unreachableError(message, 'peer-unreachable')
+}
+
 function errorWith(code: Exclude<NodeFault['code'], 'bad-input'>) {
   return (message: string, why?: Reason | Error): NodeError => explained({ code, message }, why)
 }

@@ -118,7 +118,7 @@ function folded(text: string): string {
   return text.normalize().toLowerCase()
 }
 
-function hasMore(gaps: readonly Gap[]): boolean {
+export function hasMore(gaps: readonly Gap[]): boolean {
   return gaps.some(({ reason }) => reason === 'more')
 }
 

@@ -33,6 +33,7 @@ const SCHEMA = z.looseObject({
   inPlace: z.boolean().optional(),
   ancestor: z.string().optional(),
   waitingFiles: z.number().optional(),
+  forwarding: z.object({ asOf: z.number(), holder: z.string() }).optional(),
   madeFolder: z.boolean().optional(),
   position: z.number().optional(),
   isCleared: z.boolean().optional(),
@@ -73,7 +74,8 @@ const SCHEMA = z.looseObject({
       isConfirmed: z.boolean(),
       marks: z.union([z.array(z.string()), z.literal('all')]).optional(),
       isSameFolder: z.boolean().optional(),
-      replacesNothing: z.boolean().optional()
+      replacesNothing: z.boolean().optional(),
+      mustChange: z.boolean().optional()
     })
     .optional(),
   updated: z

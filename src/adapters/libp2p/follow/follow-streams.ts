@@ -6,7 +6,7 @@ import type { Libp2p } from '@libp2p/interface'
 import { peerIdFromString } from '@libp2p/peer-id'
 import type { PeerKey } from '../../../base/ports.ts'
 import { MAX_FOLLOWS } from '../../../node/features/follow/follows.ts'
-import type { VersionClient } from '../../../node/features/follow/ports.ts'
+import type { VersionClient } from '../../../node/files/versions/ports.ts'
 import { WireError } from '../../../wire/errors.ts'
 import type { RetainedCidsPage } from '../../../wire/follow-message.ts'
 import {
@@ -31,7 +31,6 @@ export const FOLLOW_PROTOCOL: RequestProtocol<FollowMessage> = {
 }
 
 export interface FollowStreamsOptions {
-  dial: Libp2p['dialProtocol']
   protocols: Protocols
   onRequest(
     request: VersionRequest,
@@ -40,7 +39,7 @@ export interface FollowStreamsOptions {
   ): Promise<VersionResponse | RetainedCidsPage>
 }
 
-export class FollowStreams extends HostService<FollowStreamsOptions> implements VersionClient {
+export class FollowStreams extends HostService<FollowStreamsOptions> {
   /** Handles a peer's storage receipt. Set by the group folders feature. */
   onReceipt: ((from: PeerKey, share: string, stored: Uint8Array) => Promise<void>) | undefined
 
@@ -52,17 +51,27 @@ export class FollowStreams extends HostService<FollowStreamsOptions> implements 
       return { type: 'no-newer', reason: 'unknown' } as const
     })
   }
+}
+
+export class FollowClient implements VersionClient {
+  readonly #dial: Libp2p['dialProtocol']
+  readonly #protocols: Protocols
+
+  constructor(dial: Libp2p['dialProtocol'], protocols: Protocols) {
+    this.#dial = dial
+    this.#protocols = protocols
+  }
 
   async request(
     peer: PeerKey,
     request: VersionRequest,
     signal: AbortSignal
   ): ReturnType<VersionClient['request']> {
-    const { dial, protocols } = this.options
+    const dial = this.#dial
     const remotePeer = peerIdFromString(peer)
     const newStream = (): ReturnType<typeof dial> => dial(remotePeer, FOLLOW_PROTOCOL.id, { signal })
     try {
-      const response = await protocols.request(
+      const response = await this.#protocols.request(
         { remotePeer, newStream },
         FOLLOW_PROTOCOL,
         { type: 'ask', ...request },

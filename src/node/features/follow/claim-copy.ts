@@ -25,10 +25,10 @@ import { hasOtherDate, inspectPath, isIntact } from '../../files/saving/on-disk.
 import { findSavedParts, type SavedPartPorts, type SavedTarget } from '../../files/saving/saved-parts.ts'
 import { type TakeOverPorts, takeOverFiles } from '../../files/saving/take-over.ts'
 import { FolderTree } from '../../files/share/entries/folder-tree.ts'
+import type { SignedVersion } from '../../files/versions/version-rules.ts'
 import { forEachLimit } from '../../timing/for-each-limit.ts'
 import type { SavedFollow } from './ports.ts'
 import type { TreeBackup } from './tree-backup.ts'
-import type { SignedVersion } from './version-rules.ts'
 
 const CONCURRENT_FILES = 32
 

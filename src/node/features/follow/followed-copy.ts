@@ -24,12 +24,12 @@ import type { CopyMonitor, CopyMonitors, CopyObserver } from '../../files/reshar
 import { unindexedFiles } from '../../files/saving/local-changes.ts'
 import type { ReplacedFile } from '../../files/saving/ports.ts'
 import { recentRemovals, TRASH_FOLDER } from '../../files/saving/trash-rules.ts'
+import type { SignedVersion } from '../../files/versions/version-rules.ts'
 import { isInside } from '../../paths.ts'
 import { type ClaimPorts, claimCopy, findRenamedPath } from './claim-copy.ts'
 import type { SavedFollow } from './ports.ts'
 import { RetainedVersions, type RetainedVersionsPorts } from './retained-versions.ts'
 import { type BackupPorts, TreeBackup } from './tree-backup.ts'
-import type { SignedVersion } from './version-rules.ts'
 
 /** A full check of all files runs at most this often, and for at most 1 % of the time. */
 const MIN_CHECK_INTERVAL_MS = 20_000

@@ -12,16 +12,16 @@ import type { ProviderFinder } from '../../files/download/sources/provider-finde
 import { isMarkedUnreadable } from '../../files/downloaded-files/marks.ts'
 import { adoptionOf } from '../../files/saving/adopted-files.ts'
 import { NeedsConfirmationError } from '../../files/saving/deletion-guard.ts'
+import { continuesHistory, historyPointOf } from '../../files/versions/history.ts'
+import type { SignedVersion } from '../../files/versions/version-rules.ts'
 import { pathInside } from '../../paths.ts'
 import { ChangeSignal } from '../../timing/change-signal.ts'
 import { timeLimit } from '../../timing/time-limit.ts'
 import { disposableTimer, KEEP_ALIVE } from '../../timing/timers.ts'
 import { type CopyPorts, FollowedCopy } from './followed-copy.ts'
-import { continuesHistory, historyPointOf } from './history.ts'
 import { followLoopError } from './loop-detector.ts'
 import { LOOP_CHECK_MS, LoopGuard, type LoopGuardPorts } from './loop-guard.ts'
 import type { SavedFollow } from './ports.ts'
-import type { SignedVersion } from './version-rules.ts'
 import { VersionWatch, type WatchPorts } from './version-watch.ts'
 
 /**

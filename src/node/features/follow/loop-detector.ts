@@ -10,6 +10,7 @@ import type { FolderId, FolderIdWithAuthor, VersionResponse } from '../../../wir
 import { MAX_FOLLOWED_PATH_BYTES, MAX_UPSTREAM_FOLDERS } from '../../../wire/limits.ts'
 import { NodeError } from '../../api/errors.ts'
 import type { Shares } from '../../files/share/shares.ts'
+import type { VersionClient } from '../../files/versions/ports.ts'
 import { isInside } from '../../paths.ts'
 import { timeLimit } from '../../timing/time-limit.ts'
 import { LONG_POLL_MS } from './folder-version-server.ts'
@@ -35,8 +36,9 @@ export interface FollowSource {
   isRestricted: boolean
 }
 
-export interface LoopDetectorPorts extends Pick<WatchPorts, 'links' | 'clock' | 'onError'> {
+export interface LoopDetectorPorts extends Pick<WatchPorts, 'clock' | 'onError'> {
   self: PeerKey
+  links: VersionClient
   shares: Pick<Shares, 'list' | 'folders'>
   followSources(): FollowSource[]
   realPath(path: string): Promise<string>

@@ -4,10 +4,10 @@
  */
 import type { Clock } from '../../../base/ports.ts'
 import { type DownloadedFileIndex, isFolderRow } from '../../files/downloaded-files/downloaded-file-index.ts'
+import type { SignedVersion } from '../../files/versions/version-rules.ts'
 import { LONG_POLL_MS } from './folder-version-server.ts'
 import { FOLLOWER_POLL_MS, type LoopDetector, type LoopTrace } from './loop-detector.ts'
 import type { SavedFollow } from './ports.ts'
-import type { SignedVersion } from './version-rules.ts'
 
 /**
  * The interval at which a followed folder that is paused in a sync loop checks whether the loop still exists,

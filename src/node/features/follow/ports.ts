@@ -3,13 +3,7 @@
  */
 
 import type { PeerKey } from '../../../base/ports.ts'
-import type {
-  FolderId,
-  RetainedCidsPage,
-  RunCheckpoint,
-  VersionRequest,
-  VersionResponse
-} from '../../../wire/follow-message.ts'
+import type { FolderId, RunCheckpoint } from '../../../wire/follow-message.ts'
 import type { Follow } from '../../api/api.ts'
 import type { Adoption } from '../../files/downloaded-files/downloaded-file-index.ts'
 
@@ -47,7 +41,10 @@ export interface SavedFollow
   restricted: boolean
   /** The group in which the follow was added. */
   network?: string | undefined
-  /** The signed envelope of the newest known folder version, in base64. */
+  /**
+   * The signed envelope of the newest known folder version, in base64. Absent while that version is known
+   * only from an enclosing folder's.
+   */
   version?: string | undefined
   /** The root cid of the folder version that was last applied completely. */
   applied?: string | undefined
@@ -86,13 +83,4 @@ export interface FollowStore {
   load(): Promise<SavedFollow[]>
   /** Saves the follows, and resolves once they are durable. @throws NodeError `disk` */
   save(follows: readonly SavedFollow[]): Promise<void>
-}
-
-export interface VersionClient {
-  /** Sends a folder version request, dialling the peer if necessary. Rejects if the peer is unreachable. */
-  request(
-    peer: PeerKey,
-    request: VersionRequest,
-    signal: AbortSignal
-  ): Promise<VersionResponse | RetainedCidsPage | { type: 'unsupported' }>
 }

@@ -19,12 +19,12 @@ import {
 } from '../../files/downloaded-files/downloaded-file-index.ts'
 import { writtenFileMetadata } from '../../files/saving/local-changes.ts'
 import { type DiskPorts, inspectPath, isIntact } from '../../files/saving/on-disk.ts'
+import type { SignedVersion } from '../../files/versions/version-rules.ts'
 import type { LocalContentRegistry } from '../../network/local-content/local-content-registry.ts'
 import type { FolderStore, LocalFile } from '../../network/local-content/ports.ts'
 import { verifyFolder } from '../../network/local-content/verified-folder.ts'
 import { forEachLimit } from '../../timing/for-each-limit.ts'
 import type { SavedFollow, SavedVersion } from './ports.ts'
-import type { SignedVersion } from './version-rules.ts'
 
 /**
  * The maximum number of retained folder versions. Beyond it, the oldest version is dropped, but its files
@@ -160,7 +160,9 @@ export class RetainedVersions {
     const cid = this.#copy()?.cid
     if (this.#applying === undefined || this.#applying.root !== cid)
       return this.#saved.listed?.root === cid ? this.#saved.listed : undefined
-    const { seq, root, envelope } = this.#applying
+
+    const { seq, root, envelope, signedPath } = this.#applying
+    if (signedPath !== undefined) return undefined
     return { seq, root, envelope: Buffer.from(envelope).toString('base64') }
   }
 

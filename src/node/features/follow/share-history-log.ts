@@ -1,7 +1,7 @@
 /** Records which runs of this node (each from start to stop) have changed each share. */
 import type { Random } from '../../../base/ports.ts'
 import { RUN_ID_BYTES, type RunCheckpoint } from '../../../wire/follow-message.ts'
-import { addHistoryPoint, FIRST_RUN_ID } from './history.ts'
+import { addHistoryPoint, FIRST_RUN_ID } from '../../files/versions/history.ts'
 
 export interface ShareHistory {
   id: string

@@ -94,9 +94,9 @@ export class ShareRecoveries {
     return this.forgottenShares.has(share) || this.#states.get(share)?.running?.recovery.isPaused === false
   }
 
-  onVersionRequested({ author, folder, after, kept = 0 }: VersionRequest, peer: PeerKey): void {
+  onVersionRequested({ author, folder, after, once, kept = 0 }: VersionRequest, peer: PeerKey): void {
     const { self, shares } = this.#ports
-    if (author !== self || !('share' in folder) || !shares.folders.folderFor(peer, folder)) return
+    if (once || author !== self || !('share' in folder) || !shares.folders.folderFor(peer, folder)) return
     const { share, path } = folder
     const state = this.#stateOf(share)
     const key = keyOf({ peer, path })

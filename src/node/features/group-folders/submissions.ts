@@ -11,10 +11,10 @@ import type { Follow } from '../../api/api.ts'
 import type { InboxSubmission } from '../../api/group-folder-shapes.ts'
 import { type DownloadedFileIndex, isFolderRow } from '../../files/downloaded-files/downloaded-file-index.ts'
 import { isWithdrawn } from '../../files/saving/withdrawn-files.ts'
+import type { VersionClient } from '../../files/versions/ports.ts'
 import { DelayedTask } from '../../timing/delayed-task.ts'
 import { timeLimit } from '../../timing/time-limit.ts'
 import type { Follows } from '../follow/follows.ts'
-import type { VersionClient } from '../follow/ports.ts'
 import type { GroupFolderPorts, SavedGroupFolder } from './folder-ports.ts'
 
 const BATCH_MS = 500

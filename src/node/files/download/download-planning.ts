@@ -23,7 +23,7 @@ export async function createLocalJobPorts(
   signal: AbortSignal
 ): Promise<Pick<JobPorts, 'earlier' | 'findLocal' | 'plan' | 'findPublicBlock'>> {
   const { downloadedFiles, localContent } = options
-  if (record.update !== undefined) await prepareCopy(record, options, signal)
+  const merged = record.update === undefined ? [] : await prepareCopy(record, options, signal)
 
   const earlier = new PreviouslyDownloadedFiles(record, options, signal)
   const { key } = record
@@ -45,8 +45,11 @@ export async function createLocalJobPorts(
         entry.path = spell(entry.path)
     }
 
+    options.versions?.learn(record)
     const updater = new LocalCopyUpdater(record, opened, ports, signal)
     await updater.begin(versionChangesOf(record, opened, listing, downloadedFiles), isNew)
+    for (const { id, cid } of merged)
+      if (downloadedFiles.localCopy(id)) downloadedFiles.write(id, { copy: { supersededCid: cid } })
 
     if (isReceivedPrivately(record))
       await options.ledger.beginDownload(
@@ -68,17 +71,19 @@ export async function createLocalJobPorts(
 /**
  * Brings the local copy of an update up to date with what other downloads and the user have done. A follow
  * does so itself.
+ *
+ * @returns the other local copies whose files the update has taken over completely
  */
 async function prepareCopy(
   record: DownloadRecord,
   options: DownloadsOptions & Pick<JobPorts, 'progress'>,
   signal: AbortSignal
-): Promise<void> {
+): Promise<LocalCopy[]> {
   const { downloadedFiles, placements, progress } = options
   const id = localCopyIdOf(record)
   const placement = placements.get(id)
   let copy = downloadedFiles.localCopy(id)
-  if (copy?.follow !== undefined) return
+  if (copy?.follow !== undefined) return []
 
   const target: SavedTarget = {
     origin: placement?.origin ?? {},
@@ -96,4 +101,7 @@ async function prepareCopy(
 
   // A download's files are not watched between updates.
   if (copy?.isFolder) await checkFiles(copy, [''], options, signal)
+  return parts.flatMap(part =>
+    part.relation !== 'contains' && part.copy.cid !== part.copy.supersededCid ? part.copy : []
+  )
 }

@@ -8,6 +8,7 @@ import type { Entry } from '../../../wire/entry.ts'
 import type { DownloadSource, GetRequest, OnExists, RenamedFile, UpdateReport } from '../../api/api.ts'
 import type { Scope } from '../downloaded-files/downloaded-file-index.ts'
 import type { UnavailableMarks, UpdateOptions } from '../saving/ports.ts'
+import type { ForwardedVersion } from '../versions/version-rules.ts'
 
 /** A file or folder identified by its path at a peer, whatever its current content is. */
 export interface RemotePath {
@@ -42,6 +43,8 @@ export interface DownloadTarget {
   places?: Array<{ peer: PeerKey; path: string }> | undefined
   /** The number of files that the listed folder lacks because its owner cannot offer them now. */
   waitingFiles?: number | undefined
+  /** Set if the owner's signed version has come from another peer. */
+  forwarded?: ForwardedVersion | undefined
 }
 
 /**
@@ -76,6 +79,10 @@ export interface DownloadRequest
   marks?: UnavailableMarks | undefined
   /** For an update, the exact path of the saved copy. */
   copyPath?: string | undefined
+  /** For an update, whether it fails if it would change no file. */
+  mustChange?: boolean | undefined
+  /** Runs once the destination is known, before anything is saved or cancelled. @throws NodeError */
+  checkDestination?: ((path: string) => Promise<void> | void) | undefined
   /** The user gave a bare cid, which means that content and no folder of an owner. */
   isByCid?: boolean | undefined
   /** Lists a peer's entries, so that an update can distinguish between downloads of the same name. */
@@ -144,6 +151,8 @@ export interface RecordFields extends FileTask {
    */
   ancestor?: string | undefined
   waitingFiles?: DownloadTarget['waitingFiles']
+  /** When the owner signed the version, and the peer that presented it instead. */
+  forwarding?: { asOf: number; holder: PeerKey } | undefined
   /** The download created its directory. */
   madeFolder?: boolean | undefined
   /** The position in the queue; the lowest starts first. Absent in legacy records. */
@@ -257,6 +266,7 @@ export function newRecord(
     account: request.account,
     inPlace: request.inPlace,
     waitingFiles: target.waitingFiles,
+    forwarding: forwardingOf(target),
     ...(request.recovery && { recovery: request.recovery, selection: request.selection }),
     update: updateOptionsOf(request),
     size: null,
@@ -268,6 +278,10 @@ export function newRecord(
     mtimeMs: null,
     sources: []
   }
+}
+
+export function forwardingOf({ forwarded }: DownloadTarget): DownloadRecord['forwarding'] {
+  return forwarded && { asOf: forwarded.issuedAt, holder: forwarded.holder }
 }
 
 export function remotePathOf({
@@ -319,14 +333,16 @@ export function updateOptionsOf({
   yes,
   marks,
   sameFolder,
-  ifConfirmed
+  ifConfirmed,
+  mustChange
 }: DownloadRequest): DownloadRecord['update'] {
   return update
     ? {
         isConfirmed: yes === true,
         ...(marks && { marks }),
         ...(sameFolder && { isSameFolder: true }),
-        ...(ifConfirmed && { replacesNothing: true })
+        ...(ifConfirmed && { replacesNothing: true }),
+        ...(mustChange && { mustChange })
       }
     : undefined
 }

@@ -28,7 +28,8 @@ export interface StoredOrigin {
 
 export function originFrom({ cid, identity, place }: StoredOrigin): Origin {
   const [peer, shareId, path]: string[] = JSON.parse(identity ?? '[]')
-  const [top, ...inside] = place?.path.split('/') ?? []
+  // A folder may have been listed by a peer that holds a copy of it, under that peer's names.
+  const [top, ...inside] = (place?.peer === (peer ?? place?.peer) && place?.path.split('/')) || []
   const pinnedId = /^[^/]*~([\da-f]{8})(?:\.[^/]*)?(?:\/|$)/.exec(place?.pinned ?? top ?? '')?.[1]
 
   return {

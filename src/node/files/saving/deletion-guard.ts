@@ -43,7 +43,7 @@ export class NeedsConfirmationError extends NodeError {
 }
 
 export function unconfirmedVersionError({ root }: LocalCopy, files: number): NodeError {
-  const message = `the owner has not confirmed this version, which may be older than your copy; the update would replace ${files === 1 ? '1 file' : `${files} files`} in ${root}`
+  const message = `the owner has not confirmed this version, which may be older than your copy; the update would change ${files === 1 ? '1 file' : `${files} files`} in ${root}`
   return new NodeError({ code: 'conflict', reason: 'unconfirmed-version', message })
 }
 

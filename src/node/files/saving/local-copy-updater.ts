@@ -12,7 +12,7 @@ import { problemOf } from '../../../base/reasons.ts'
 import type { Manifest } from '../../../content/index.ts'
 import type { FileAttributes } from '../../../wire/file-message.ts'
 import type { UpdateReport } from '../../api/api.ts'
-import { formatPathList, NodeError } from '../../api/errors.ts'
+import { formatPathList, NodeError, noNewerVersionError } from '../../api/errors.ts'
 import { forEachLimit } from '../../timing/for-each-limit.ts'
 import {
   AWAITING_CONFIRMATION,
@@ -160,6 +160,7 @@ export class LocalCopyUpdater {
     }
 
     for (const step of steps) if (step.row.placing !== null) await this.#recoverOrigin(step)
+    if (!isEmpty && this.copy.isFolder) this.#checkUnconfirmedVersion(steps)
     await this.#deferUnconfirmedSteps(wanted)
 
     const donors = this.#findMovableFiles(wanted)
@@ -198,7 +199,8 @@ export class LocalCopyUpdater {
     for (const row of rows)
       Object.assign(row, { state: 'pending', note: row.note === 'empty' ? row.note : null })
     const follow = this.copy.follow && { ...this.copy.follow, isAdopting: false }
-    const copy = { ...change.copy, cid: this.#record.cid, origin: originOf(this.#record), follow }
+    const { cid } = this.#record
+    const copy = { ...change.copy, cid, supersededCid: undefined, origin: originOf(this.#record), follow }
     await writeInSlices(this.#ports.downloadedFiles, this.copy.id, { ...change, copy, rows }, this.#signal)
 
     if (this.#record.update !== undefined) {
@@ -457,6 +459,16 @@ export class LocalCopyUpdater {
     return donors
   }
 
+  /** @throws NodeError if the update must not proceed without its owner */
+  #checkUnconfirmedVersion(steps: readonly PlanStep[]): void {
+    const { mustChange, replacesNothing } = this.#record.update ?? {}
+    const changes = steps.filter(({ action }) => ['add', 'replace', 'remove'].includes(action)).length
+    const isResumed = steps.some(({ row }) => row.state === 'pending')
+
+    if (mustChange && changes === 0 && !isResumed) throw noNewerVersionError(this.copy.root)
+    if (replacesNothing && changes > 0) throw unconfirmedVersionError(this.copy, changes)
+  }
+
   /**
    * Defers the steps that need the user's confirmation.
    * @throws NeedsConfirmationError, except for a follow, which applies the other steps
@@ -467,9 +479,6 @@ export class LocalCopyUpdater {
     if (copy.shrinking && update?.isConfirmed)
       this.#ports.downloadedFiles.write(copy.id, { copy: { shrinking: undefined } })
     if (update?.isConfirmed !== false) return
-
-    const replaced = wanted.filter(({ action }) => action === 'replace').length
-    if (update.replacesNothing && copy.isFolder && replaced > 0) throw unconfirmedVersionError(copy, replaced)
 
     const donors = new Set([...this.#findMovableFiles(wanted).values()].flat())
     const isPart = only !== undefined && copy.follow === undefined

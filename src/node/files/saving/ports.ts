@@ -43,8 +43,10 @@ export interface UpdateOptions {
   isConfirmed: boolean
   marks?: UnavailableMarks | undefined
   isSameFolder?: boolean | undefined
-  /** The update fails instead of replacing a file, because no owner has confirmed its version. */
+  /** The update fails instead of changing a file, because no owner has confirmed its version. */
   replacesNothing?: boolean | undefined
+  /** The update fails unless it changes a file, because only the owner can say that a copy is up to date. */
+  mustChange?: boolean | undefined
 }
 
 /** The fields of a download's record that decide how its files are saved. `DownloadRecord` documents them. */

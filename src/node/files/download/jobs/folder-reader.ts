@@ -3,12 +3,12 @@
  * cid.
  */
 
-import type { Clock } from '../../../../base/ports.ts'
+import type { Clock, PeerKey } from '../../../../base/ports.ts'
 import { ContentError, cidText, type DirectoryLink, DirectoryVerifier } from '../../../../content/index.ts'
 import { type ServedFile, SourceError } from '../../../../swarm/index.ts'
 import { forEachLimit } from '../../../timing/for-each-limit.ts'
 import { KEEP_ALIVE } from '../../../timing/timers.ts'
-import type { BlockSession } from '../download-ports.ts'
+import type { BlockClient, BlockSession } from '../download-ports.ts'
 import { localSession } from '../sources/local-session.ts'
 import type { SourcePool } from '../sources/source-pool.ts'
 import { SourceRefusedError } from '../sources/source-requests.ts'
@@ -77,6 +77,30 @@ export async function readFolder(
   }
 
   return found
+}
+
+/**
+ * Follows a relative path through a peer's nodes of a folder.
+ *
+ * @returns the subfolder's cid, or undefined if the folder has no such subfolder
+ * @throws as `requestNodes` does
+ */
+export async function readSubfolderCid(
+  { peer, root, path }: { peer: PeerKey; root: string; path: string },
+  { client, clock }: { client: BlockClient; clock: Clock },
+  signal: AbortSignal
+): Promise<string | undefined> {
+  const session = await client.open(peer, { signal })
+  await using _closing = { [Symbol.asyncDispose]: () => session.close() }
+
+  let cid = root
+  for (const name of path.split('/')) {
+    const read = await requestNodes(clock, cid, session, signal)
+    const link = read.kind === 'folder' ? read.entries.find(each => each.name === name) : undefined
+    if (link === undefined || link.codec === 'raw') return undefined
+    cid = cidText(link.codec, link.digest)
+  }
+  return (await requestNodes(clock, cid, session, signal)).kind === 'folder' ? cid : undefined
 }
 
 /**

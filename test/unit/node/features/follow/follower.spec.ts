@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict'
 import { Follower, type FollowerPorts } from '../../../../../src/node/features/follow/follower.ts'
 import type { SavedFollow } from '../../../../../src/node/features/follow/ports.ts'
-import type { SignedVersion } from '../../../../../src/node/features/follow/version-rules.ts'
+import type { SignedVersion } from '../../../../../src/node/files/versions/version-rules.ts'
 import { ChangeSignal } from '../../../../../src/node/timing/change-signal.ts'
 import { ManualClock } from '../../../../support/manual-clock.ts'
+import { versionsWithoutCopies } from '../../../../support/versions.ts'
 
 const HOUR_MS = 3_600_000
 
@@ -16,12 +17,13 @@ describe('A folder subscription whose local disk fails and whose author is offli
       attempts.push(clock.now())
       throw new Error(message)
     }
+    const links = { request: failing(requests, 'offline') }
     const saved: Partial<SavedFollow> = { author: 'ana', path: '/Trip', peers: [] }
     const follower = new Follower(
       saved as SavedFollow,
       {
         clock,
-        links: { request: failing(requests, 'offline') },
+        versions: versionsWithoutCopies({ clock, links, neighbours: () => [], onError() {} }),
         files: { checkMounted: failing(updates, 'disk error') },
         downloadedFiles: { copies: () => [] },
         loops: { trace: async () => 'unreachable' },
@@ -33,7 +35,7 @@ describe('A folder subscription whose local disk fails and whose author is offli
         onError: () => undefined
       } as unknown as FollowerPorts
     )
-    follower.watch.latest = { root: 'root', seq: 1, envelope: new Uint8Array() } as SignedVersion
+    follower.watch.latest = { root: 'root', path: '', seq: 1, envelope: new Uint8Array() } as SignedVersion
     follower.start()
     await clock.advance(200_000)
     assert.equal(follower.view().error, 'disk error')

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
-import { continuesHistory, FIRST_RUN_ID } from '../../../../../src/node/features/follow/history.ts'
 import {
   type SavedHistory,
   ShareHistoryLog
 } from '../../../../../src/node/features/follow/share-history-log.ts'
+import { continuesHistory, FIRST_RUN_ID } from '../../../../../src/node/files/versions/history.ts'
 import type { FolderVersion, RunCheckpoint } from '../../../../../src/wire/follow-message.ts'
 
 describe('ShareHistoryLog', () => {

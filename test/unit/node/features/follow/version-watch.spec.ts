@@ -12,6 +12,7 @@ import { ChangeSignal } from '../../../../../src/node/timing/change-signal.ts'
 import { completeClock } from '../../../../../src/node/timing/system-clock.ts'
 import { encodeVersion, type FolderVersion } from '../../../../../src/wire/follow-message.ts'
 import { CID } from '../../../../support/api-samples.ts'
+import { versionsWithoutCopies } from '../../../../support/versions.ts'
 
 const [ana, mallory] = await Promise.all([generateKeyPair('Ed25519'), generateKeyPair('Ed25519')])
 const VERSION: FolderVersion = {
@@ -30,24 +31,38 @@ const signed = (key: PrivateKey, version: Partial<FolderVersion>, purpose = FOLD
 async function pollWith(envelope: Uint8Array, follow: Partial<SavedFollow> = {}) {
   const author = peerIdFromPrivateKey(ana).toString()
   const version = Buffer.from(await signed(ana, {})).toString('base64')
-  const saved = { author, cid: CID, name: 'Photos', restricted: false, peers: [], version, ...follow }
+  const saved = {
+    author,
+    cid: CID,
+    name: 'Photos',
+    path: '/Photos',
+    restricted: false,
+    peers: [],
+    version,
+    ...follow
+  }
   const seen = { asked: 0, strikes: 0 }
   const stop = new AbortController()
-  const watch = new VersionWatch(saved as SavedFollow, {
-    links: {
-      async request(peer) {
-        if (peer === author) throw new Error('offline')
-        seen.asked++
-        return { type: 'newer', envelope }
-      }
-    },
-    signer: new EnvelopeSigner(mallory, FOLDER_VERSION_ENVELOPE),
-    exclusionReasonOf: () => undefined,
-    neighbours: () => ['neighbour'],
-    peerChanges: new ChangeSignal(),
+  const shared = {
     clock: completeClock({ now: () => 9_000 }),
+    neighbours: () => ['neighbour'],
     onForgedVersion: () => seen.strikes++,
     onError: () => undefined
+  }
+  const request = async (peer: string) => {
+    if (peer === author) throw new Error('offline')
+    seen.asked++
+    return { type: 'newer', envelope } as const
+  }
+  const watch = new VersionWatch(saved as SavedFollow, {
+    ...shared,
+    versions: versionsWithoutCopies({
+      ...shared,
+      links: { request },
+      signer: new EnvelopeSigner(mallory, FOLDER_VERSION_ENVELOPE)
+    }),
+    exclusionReasonOf: () => undefined,
+    peerChanges: new ChangeSignal()
   })
   await watch.load()
   await watch.run(() => stop.abort(), stop.signal)
@@ -84,7 +99,8 @@ describe('a version of a subscribed folder, received from another subscriber', (
   })
 
   it("is refused if a peer other than the folder's author signed it, even if no version is stored yet", async () => {
-    assert.deepEqual(await pollWith(await signed(mallory, {}), { version: undefined }), {
+    const folder = { share: 's', path: '' }
+    assert.deepEqual(await pollWith(await signed(mallory, {}), { version: undefined, folder }), {
       ...refused,
       seq: undefined
     })
