@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { checkNamingLaw } from '../network/model/naming-law.ts'
+import { checkOfflineLaw } from '../network/model/offline-law.ts'
 import { checkSavingLaw } from '../network/model/saving-law.ts'
 import { checkScopeLaw } from '../network/model/scope-law.ts'
 
@@ -11,6 +12,11 @@ const LAWS = [
     'saving',
     checkSavingLaw,
     ['move', 'kill', 'wait', 'edit', 'cancel', 'unshare', 'restrict', 'follow', 'by old link']
+  ],
+  [
+    'the offline owner',
+    checkOfflineLaw,
+    ['group', 'edit', 'unshare', 'restrict', 'withdraw', 'restore', 'update by link as of', 'follow by path as of']
   ],
   ['scopes', checkScopeLaw, ['only', 'names', 'all', 'kill', 'cancel', 'move', 'update by name']],
   [

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { appendFileSync } from 'node:fs'
 import { cp, rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
+import { parsePastedLink } from '../../src/content/index.ts'
 import type { GetRequest } from '../../src/node/api/api.ts'
 import { systemClock } from '../../src/node/timing/system-clock.ts'
 import { sleep } from '../../src/node/timing/timers.ts'
@@ -10,6 +11,7 @@ import { eventually } from '../../src/testnet/index.ts'
 import { perTest } from '../support/per-test.ts'
 import { type LocalNode, LocalNodes } from './local-nodes.ts'
 import { checkNamingLaw } from './model/naming-law.ts'
+import { checkOfflineLaw } from './model/offline-law.ts'
 import { checkSavingLaw } from './model/saving-law.ts'
 import { checkScopeLaw } from './model/scope-law.ts'
 
@@ -22,6 +24,10 @@ describe('The law of saving', () => {
 
 describe('The law of scopes', () => {
   for (const seed of [1, 8, 20]) it(`holds for the random history ${seed}`, () => checkScopeLaw(seed))
+})
+
+describe('The law of the offline owner', () => {
+  for (const seed of [4, 9, 13]) it(`holds for the random history ${seed}`, () => checkOfflineLaw(seed))
 })
 
 describe('The law of naming', () => {
@@ -69,12 +75,12 @@ describe("Ben's copy of Ana's course", () => {
     assert.deepEqual(await saved(), COURSE)
   })
 
-  it('loses no file to an update while she does not respond', async () => {
+  it('loses no file to an update while she does not respond, and nobody presents her version', async () => {
     const cleo = await net.join('cleo')
     await get('Course')
     await correct()
     const { link } = await ana.link(net.path('Course'))
-    await cleo.get({ target: link })
+    await cleo.get({ target: parsePastedLink(link).cid })
     await settle()
     await ana.kill()
 

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { cp, mkdir, rename, rm, symlink } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
+import { parsePastedLink } from '../../src/content/index.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { perTest } from '../support/per-test.ts'
 import { type LocalNode, LocalNodes } from './local-nodes.ts'
@@ -154,7 +155,7 @@ describe('Updating a saved folder', () => {
     await ana.unshare(net.path('ana/Course'))
 
     await assertRefused(['update', path], /is followed.*p2pnode follows/)
-    await assertRefused(['update', net.path('By cid')], /no recorded owner.*get --update CODE-OR-LINK/)
+    await assertRefused(['update', net.path('By cid')], /no recorded owner.*get --update --same-folder PEER/)
     assert.match((await ben.cli('update', net.path('By link'))).err, /no longer shares.*--same-folder/)
     assert.deepEqual(await saved('By link'), OLD)
   })
@@ -170,11 +171,11 @@ describe('Updating a saved folder', () => {
     assert.deepEqual(await saved(), NEW)
   })
 
-  it('warns a script that an offline owner has not confirmed the version', async () => {
+  it('warns a script if an offline owner has not confirmed a version, and no peer presents one', async () => {
     await ben.get({ target: await link() })
     await correct()
     const current = await link()
-    await (await net.join('cleo')).get({ target: current })
+    await (await net.join('cleo')).get({ target: parsePastedLink(current).cid })
     await ana.kill()
 
     await assert.rejects(ben.get({ target: current, update: true, ifConfirmed: true }), {

@@ -175,7 +175,7 @@ class History {
     if (way === 'saved path' || way === 'name') assert.equal(done.savedFrom?.peerId, owner.node.peerId)
   }
 
-  /** Dan's copy can still deliver a link's version, but nobody can confirm that it is the current one. */
+  /** Dan presents Ana's last version, but only she could confirm that it is the current one. */
   async #updateWithoutOwner(ana: Owner): Promise<void> {
     this.steps.push('offline')
     await this.#change(ana)
@@ -185,7 +185,6 @@ class History {
 
     const before = textsIn(ana.copy!)
     const request = { target: ana.links.at(-1)!, output: ana.output }
-    await assert.rejects(this.#request({ target: ana.copy! }), { code: 'unreachable' })
     await assert.rejects(this.#request({ ...request, ifConfirmed: true }), { reason: 'unconfirmed-version' })
     assert.deepEqual(textsIn(ana.copy!), before)
 
@@ -193,11 +192,8 @@ class History {
       const done = await this.#request(request)
       assert.deepEqual([done.path, done.isUnconfirmed, saysUpToDate(done)], [ana.copy, true, false])
     }
-    const after = textsIn(ana.copy!)
-    assert.deepEqual(
-      [...before.keys()].filter(path => !after.has(path)),
-      []
-    )
+    this.#assertCurrent(ana)
+    await assert.rejects(this.#request({ target: ana.copy! }), { code: 'unreachable' })
   }
 
   async #request(request: GetRequest): Promise<GetEvent> {
