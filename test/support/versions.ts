@@ -8,6 +8,7 @@ import { VersionRequests, type VersionRequestsPorts } from '../../src/node/files
 /** The version services of a node that has saved nothing. */
 export function versionsWithoutCopies(given: Partial<VersionRequestsPorts & ForwardedVersionsPorts>) {
   const ports = {
+    connectedPeers: () => [],
     ...given,
     self: 'self',
     store: { save() {} },

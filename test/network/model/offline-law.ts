@@ -112,8 +112,17 @@ class History {
     if (this.#ana === undefined) return [...asStudent, request, () => this.#startAna()]
 
     const changes = this.#audience === 'nobody' ? [] : [() => this.#changeAndHandOver(), () => this.#change()]
-    const rare = () => (this.#hasRestores && this.#pick([true, true, false]) ? this.#backUpOrRestore() : this.#setAudience())
-    return [...asStudent.slice(2), ...changes, ...changes, rare, rare, () => this.#stopAna(), () => this.#stopAna()]
+    const rare = () =>
+      this.#hasRestores && this.#pick([true, true, false]) ? this.#backUpOrRestore() : this.#setAudience()
+    return [
+      ...asStudent.slice(2),
+      ...changes,
+      ...changes,
+      rare,
+      rare,
+      () => this.#stopAna(),
+      () => this.#stopAna()
+    ]
   }
 
   async #change(): Promise<void> {
@@ -128,7 +137,14 @@ class History {
     await sleep(systemClock, SETTLE_MS)
     const { link } = await this.#ana!.link(this.#root)
     const isRestricted = this.#audience !== 'public'
-    this.#current = { number, parent: this.#current, files: textsIn(this.#root), link, isRestricted, createdAt }
+    this.#current = {
+      number,
+      parent: this.#current,
+      files: textsIn(this.#root),
+      link,
+      isRestricted,
+      createdAt
+    }
     this.#versions.push(this.#current)
   }
 
@@ -144,11 +160,17 @@ class History {
 
   async #setAudience(): Promise<void> {
     if (this.#audience === 'nobody') return
-    this.#audience = this.#audience === 'public' ? this.#pick(['restricted', 'restricted', 'restricted', 'nobody']) : 'public'
+    this.#audience =
+      this.#audience === 'public'
+        ? this.#pick(['restricted', 'restricted', 'restricted', 'nobody'])
+        : 'public'
     this.steps.push({ public: 'publish', restricted: 'restrict', nobody: 'withdraw' }[this.#audience])
 
     if (this.#audience === 'nobody') return await this.#ana!.unshare(this.#root)
-    await this.#ana!.api.setAudience(this.#root, this.#audience === 'public' ? 'all' : this.#students.map(({ id }) => id))
+    await this.#ana!.api.setAudience(
+      this.#root,
+      this.#audience === 'public' ? 'all' : this.#students.map(({ id }) => id)
+    )
     await this.#change()
   }
 
@@ -223,8 +245,13 @@ class History {
     // record of it, and a member catalog may show it, so neither outcome is certain then.
     if (expected === undefined || (!this.#ana && this.#audience !== 'public')) return
 
-    const isOneFolder = this.#students.every(each => !each.node || !each.version || holders.includes(each))
-    const way = this.#pick(this.#audience === 'public' && isOneFolder ? ['path', 'nickname', 'name'] : ['path'])
+    // The listing of an offline student does not show whose folder it is.
+    const isOneFolder = this.#students.every(
+      ({ version }) => !version || holders.some(each => each.version === version)
+    )
+    const way = this.#pick(
+      this.#audience === 'public' && isOneFolder ? ['path', 'nickname', 'name'] : ['path']
+    )
     const target = { path: `${this.#anasId}/Course`, nickname: 'ana/Course', name: 'Course' }[way]!
     const verb = this.#hasRestores ? 'get' : this.#pick(['get', 'get', 'follow'])
     this.steps.push(`${verb} by ${way}${this.#ana ? '' : ' as of'}: ${name}`)
@@ -242,20 +269,29 @@ class History {
     if (node === undefined || before === undefined || student.follows) return
 
     const way = this.#pick(['saved path', 'name', 'path', 'link', 'subfolder'])
-    const linked = this.#pick(this.#versions.filter(each => each.isRestricted === (this.#audience !== 'public')).concat(before))
+    const linked = this.#pick(
+      this.#versions.filter(each => each.isRestricted === (this.#audience !== 'public')).concat(before)
+    )
     const copy = this.#copyOf(student)
     if (way === 'subfolder') return await this.#getSubfolder(student)
 
-    const target = { 'saved path': copy, name: 'Course', path: `${this.#anasId}/Course`, link: linked.link }[way]!
+    const target = { 'saved path': copy, name: 'Course', path: `${this.#anasId}/Course`, link: linked.link }[
+      way
+    ]!
     const acceptable = this.#holdersFor(student).filter(({ version }) => continues(version!, before))
     const mayAsk = !student.hasHeardWithdrawal && !student.isPrivate
     const deliverable = acceptable.filter(({ lacksExam }) => !lacksExam).map(({ version }) => version!)
-    const expected = this.#ana ? this.#audience !== 'nobody' && this.#current : mayAsk && newestOf(deliverable)
+    const expected = this.#ana
+      ? this.#audience !== 'nobody' && this.#current
+      : mayAsk && newestOf(deliverable)
     // A link for which nobody presents a version is left to the user's judgement.
-    const isUnsigned = way === 'link' && (!this.#ana || this.#audience === 'nobody') && !(expected && expected !== before)
+    const isUnsigned =
+      way === 'link' && (!this.#ana || this.#audience === 'nobody') && !(expected && expected !== before)
     if (isUnsigned && !(mayAsk && this.#holdersFor(student).some(({ version }) => version === linked))) return
 
-    this.steps.push(`update by ${way}${this.#ana ? '' : ' as of'}: ${name}${way === 'link' ? ` ${linked.number}` : ''}`)
+    this.steps.push(
+      `update by ${way}${this.#ana ? '' : ' as of'}: ${name}${way === 'link' ? ` ${linked.number}` : ''}`
+    )
     const files = textsIn(copy)
     if (!this.#ana) {
       await this.#get(student, { target, update: true, ifConfirmed: true }).catch(() => {})
@@ -274,7 +310,9 @@ class History {
   }
 
   async #getSubfolder(student: Student): Promise<void> {
-    const newest = newestOf(this.#holdersFor(student).flatMap(({ version, edited }) => (edited.size > 0 ? [] : version!)))
+    const newest = newestOf(
+      this.#holdersFor(student).flatMap(({ version, edited }) => (edited.size > 0 ? [] : version!))
+    )
     const isOpen = this.#audience === 'public' && !student.isPrivate && !student.hasHeardWithdrawal
     if (this.#ana || !isOpen || newest === undefined || !continues(newest, student.version!)) return
 
@@ -282,7 +320,8 @@ class History {
     const output = this.#net.path(`part${++this.#serial}`)
     const { path, asOf } = await this.#get(student, { target: `${this.#anasId}/Course/Week 1`, output })
     const saved = [...textsIn(path)].map(([name, text]) => [`Week 1/${name}`, text])
-    const isOf = ({ files }: Version) => String(saved) === String([...files].filter(([name]) => name.includes('/')))
+    const isOf = ({ files }: Version) =>
+      String(saved) === String([...files].filter(([name]) => name.includes('/')))
     assert.ok(asOf !== undefined && this.#versions.some(each => each.number >= newest.number && isOf(each)))
 
     rmSync(path, { recursive: true })
@@ -302,9 +341,9 @@ class History {
     this.#observe(student)
     student.isPrivate = done.restricted === true
 
-    if (this.#ana) return assert.deepEqual([done.asOf, done.isUnconfirmed], [undefined, undefined])
-    assert.doesNotMatch(notes, /up to date/)
-    assert.equal(done.isUnconfirmed, true)
+    if (this.#ana) assert.equal(done.asOf, undefined)
+    else assert.doesNotMatch(notes, /up to date/)
+    assert.equal(done.isUnconfirmed, this.#ana ? undefined : true)
     if (done.asOf === undefined) return
 
     const holder = holders.find(({ id }) => id === done.forwardedBy?.peerId)
@@ -316,7 +355,7 @@ class History {
   /** Reads a student's version from the disk, and checks that it is whole and has not gone back. */
   #observe(student: Student): void {
     const [copy, before] = [this.#copyOf(student), student.version]
-    if (!existsSync(copy)) return assert.equal(before, undefined)
+    if (!existsSync(copy) && before === undefined) return
     assert.deepEqual(readdirSync(join(copy, '..')), ['Course'], 'there is a second folder')
 
     const files = textsIn(copy)
@@ -324,16 +363,22 @@ class History {
     const wanted = new Map(version?.files)
     for (const path of student.edited) wanted.set(path, `edited by ${student.name}`)
     if (version !== before) student.lacksExam = false
-    if (student.edited.has('exam.txt') && !student.lacksExam) wanted.set('exam (2).txt', version!.files.get('exam.txt')!)
+    if (student.edited.has('exam.txt') && !student.lacksExam)
+      wanted.set('exam (2).txt', version!.files.get('exam.txt')!)
 
     // A follow does not wait for a whole version.
-    const mayLack = student.follows && this.#students.some(({ lacksExam, edited }) => lacksExam || edited.size > 0)
-    for (const map of mayLack ? [files, wanted] : []) for (const path of ['exam.txt', 'worksheet.txt']) map.delete(path)
+    const mayLack =
+      student.follows && this.#students.some(({ lacksExam, edited }) => lacksExam || edited.size > 0)
+    for (const map of mayLack ? [files, wanted] : [])
+      for (const path of ['exam.txt', 'worksheet.txt']) map.delete(path)
     assert.deepEqual(files, wanted, `${student.name}'s copy is no version of the course`)
 
     const isFromAna = this.#ana !== undefined && version === this.#current
     assert.ok(isFromAna || !before || continues(version!, before), `${student.name}'s copy has gone back`)
-    assert.ok(isFromAna || version === before || !student.hasHeardWithdrawal, 'a withdrawn folder was accepted')
+    assert.ok(
+      isFromAna || version === before || !student.hasHeardWithdrawal,
+      'a withdrawn folder was accepted'
+    )
     assert.ok(isFromAna || version === before || !version?.isRestricted, 'a restricted version was passed on')
     student.version = version
   }
@@ -345,23 +390,34 @@ class History {
     for (const student of online) {
       const before = student.version
       this.#observe(student)
-      if (student.follows && this.#ana && this.#audience !== 'nobody') student.isPrivate = this.#audience === 'restricted'
+      if (student.follows && this.#ana && this.#audience !== 'nobody')
+        student.isPrivate = this.#audience === 'restricted'
       if (!student.follows) assert.equal(student.version, before, 'a download has changed by itself')
-      if (this.#ana && (student.version || student.follows)) student.hasHeardWithdrawal = this.#audience !== 'public'
+      if (this.#ana && (student.version || student.follows))
+        student.hasHeardWithdrawal = this.#audience !== 'public'
     }
 
     for (const student of online.filter(({ follows }) => follows)) {
-      const offered = this.#holdersFor(student).flatMap(({ version, edited }) => (edited.size > 0 ? [] : version!))
+      const offered = this.#holdersFor(student).flatMap(({ version, edited }) =>
+        edited.size > 0 ? [] : version!
+      )
       const isOpen = this.#audience === 'public' && !student.hasHeardWithdrawal && !student.isPrivate
       const expected = this.#ana ? this.#audience !== 'nobody' && this.#current : isOpen && newestOf(offered)
-      if (expected) assert.ok(student.version!.number >= expected.number, `${student.name}'s follow is behind`)
+      if (expected)
+        assert.ok(student.version!.number >= expected.number, `${student.name}'s follow is behind`)
     }
   }
 
   /** Returns the other students that may present their versions now. */
   #holdersFor(asker: Student): Student[] {
     return this.#students.filter(
-      each => each !== asker && each.node && each.version && !each.isUnshared && !each.isPrivate && !each.hasHeardWithdrawal
+      each =>
+        each !== asker &&
+        each.node &&
+        each.version &&
+        !each.isUnshared &&
+        !each.isPrivate &&
+        !each.hasHeardWithdrawal
     )
   }
 

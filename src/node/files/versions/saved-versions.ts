@@ -58,8 +58,8 @@ export interface VersionDestination {
 }
 
 export class SavedVersions {
-  /** Increases with every change of a record. */
-  revision = 0
+  /** The nicknames that the owners of this network's saved folders have signed. */
+  readonly nicknames = new Map<PeerKey, string>()
   readonly #ports: SavedVersionsPorts
   readonly #records = new Map<string, FolderRecord>()
   readonly #listeners: Array<() => void> = []
@@ -70,7 +70,7 @@ export class SavedVersions {
 
   load(): void {
     this.#withStore(store => {
-      for (const record of store.load()) this.#records.set(folderKeyOf(record), record)
+      for (const record of store.load()) this.#put(record)
     })
   }
 
@@ -123,19 +123,13 @@ export class SavedVersions {
     return (await this.#partsAt(folder, destination)).flatMap(({ copy, origin }) => {
       if (copy?.cid === undefined || isSuperseded(copy)) return []
 
+      const saved = copy.isFolder ? ownedFolderAt(origin) : undefined
+      if (saved?.share !== folder.share) return { copy, root: undefined, version: undefined }
+
       const relation = compareLocations(origin, wanted)
-      const outer =
-        relation === 'contains' && downloadedFiles.row(copy.id, `${remotePathBetween(origin, wanted)}/`)
-      const root = outer
-        ? outer.wanted?.cid
-        : relation === 'contains' || relation === 'inside'
-          ? undefined
-          : copy.cid
-      const isOfShare = copy.isFolder && origin.shareId === folder.share && origin.path !== undefined
-      const version = isOfShare
-        ? this.withRoot({ ...folder, path: origin.path as string }, copy.cid)
-        : undefined
-      return { copy, root, version }
+      const inner = relation === 'contains' ? `${remotePathBetween(origin, wanted)}/` : undefined
+      const root = relation === 'same' ? copy.cid : inner && downloadedFiles.row(copy.id, inner)?.wanted?.cid
+      return { copy, root, version: this.withRoot(saved, copy.cid) }
     })
   }
 
@@ -169,14 +163,6 @@ export class SavedVersions {
     return this.#record(shareOf(folder)) ?? {}
   }
 
-  /** Returns the nicknames that the owners of saved folders have signed. */
-  nicknames(): Map<PeerKey, string> {
-    const shares = this.#records.values().filter(record => !this.#isForeign(record))
-    return new Map(
-      shares.flatMap(({ signer, latest }) => (latest?.nickname ? [[signer, latest.nickname]] : []))
-    )
-  }
-
   /** Stores a version that comes from its owner, or that has passed `isAcceptable`. */
   remember({ holder: _, ...version }: SignedVersion & { holder?: PeerKey }): void {
     const { seq, name, nickname, text, root } = version
@@ -198,9 +184,10 @@ export class SavedVersions {
 
   /** Records that the owner has presented a version, or has confirmed it as current. */
   onPresented(version: SignedVersion): void {
-    const { seq, name, nickname, text, restricted } = version
+    const { name, nickname, text, restricted } = version
     this.remember(version)
 
+    const seq = Math.max(version.seq, this.shareFacts(version).latest?.seq ?? 0)
     const share = { isWithdrawn: restricted || undefined, latest: { seq, name, nickname, text } }
     this.#updateIfChanged(shareOf(version), { ...share, seenAt: this.#today() })
     if (version.path !== '') this.#updateIfChanged(version, { isWithdrawn: undefined })
@@ -309,11 +296,16 @@ export class SavedVersions {
 
   /** If the store fails, the records last until the node stops. */
   #store(records: readonly FolderRecord[], isDurable = false): void {
-    for (const record of records) this.#records.set(folderKeyOf(record), record)
+    for (const record of records) this.#put(record)
     this.#withStore(store => store.save(records, isDurable))
 
-    this.revision++
     for (const listener of this.#listeners) listener()
+  }
+
+  #put(record: FolderRecord): void {
+    const { signer, network, latest } = record
+    this.#records.set(folderKeyOf(record), record)
+    if (latest?.nickname && network === this.#ports.network) this.nicknames.set(signer, latest.nickname)
   }
 
   #withStore(work: (store: FolderRecordStore) => void): void {

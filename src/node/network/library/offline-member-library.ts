@@ -87,6 +87,12 @@ export class OfflineMemberLibrary {
     return this.count(peer) && this.count(peer) - this.#ports.store.foldersBetween(peer, '', END).length
   }
 
+  hasFolder(peer: PeerKey, path: string): boolean {
+    const { store } = this.#ports
+    const [file] = store.filesBetween(peer, ...rangeBelow(path), 1)
+    return file !== undefined || store.foldersBetween(peer, path, pathAfter(path)).length > 0
+  }
+
   countSharesNamed(peer: PeerKey, name: string): number {
     const { store } = this.#ports
     const folders = store.foldersBetween(peer, name, pathAfter(name))

@@ -23,7 +23,7 @@ describe('A folder subscription whose local disk fails and whose author is offli
       saved as SavedFollow,
       {
         clock,
-        versions: versionsWithoutCopies({ clock, links, neighbours: () => [], onError() {} }),
+        versions: versionsWithoutCopies({ clock, links, onError() {} }),
         files: { checkMounted: failing(updates, 'disk error') },
         downloadedFiles: { copies: () => [] },
         loops: { trace: async () => 'unreachable' },

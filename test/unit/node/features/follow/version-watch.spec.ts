@@ -59,6 +59,7 @@ async function pollWith(envelope: Uint8Array, follow: Partial<SavedFollow> = {})
     versions: versionsWithoutCopies({
       ...shared,
       links: { request },
+      connectedPeers: shared.neighbours,
       signer: new EnvelopeSigner(mallory, FOLDER_VERSION_ENVELOPE)
     }),
     exclusionReasonOf: () => undefined,
