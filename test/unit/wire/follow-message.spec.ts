@@ -4,7 +4,9 @@ import {
   decodeVersion,
   encodeFollowMessage,
   encodeVersion,
-  type FollowMessage
+  type FollowMessage,
+  MAX_LISTED_VERSIONS,
+  MAX_MISSING_CIDS
 } from '../../../src/wire/follow-message.ts'
 import * as pb from '../../../src/wire/generated/follow.js'
 import {
@@ -57,6 +59,25 @@ describe('the codec for folder subscription messages', () => {
         }
       },
       { type: 'newer', envelope: Uint8Array.of(1, 2) },
+      {
+        type: 'newer',
+        envelope: new Uint8Array(MAX_VERSION_ENVELOPE_BYTES),
+        missing: Array(MAX_MISSING_CIDS).fill(CID)
+      },
+      {
+        type: 'ask',
+        author: PEER,
+        folder: { share: '-', path: '' },
+        after: 1,
+        wait: false,
+        list: { offset: 0 },
+        once: true
+      },
+      {
+        type: 'no-newer',
+        reason: 'unknown',
+        listed: { envelopes: [Uint8Array.of(1), Uint8Array.of(2)], next: 130 }
+      },
       { type: 'no-newer', reason: 'unavailable' }
     ]
     for (const message of messages)
@@ -68,6 +89,20 @@ describe('the codec for folder subscription messages', () => {
     const forLegacy = { ...LARGEST, unreadable: LARGEST.unreadable.slice(0, DEFAULT_MAX_UNREADABLE_PATHS) }
     assert.ok(encodeVersion(forLegacy).length + ENVELOPE_OVERHEAD <= MAX_ENVELOPE_BYTES)
     assert.ok(encodeVersion(LARGEST).length + ENVELOPE_OVERHEAD <= MAX_VERSION_ENVELOPE_BYTES)
+  })
+
+  it('rejects too many listed versions or missing files', () => {
+    const newer = pb.FollowMessage.decode(
+      encodeFollowMessage({ type: 'newer', envelope: Uint8Array.of(1), missing: [CID] })
+    ).newer!
+    const oversized = [
+      { newer: { ...newer, missing: Array(MAX_MISSING_CIDS + 1).fill(newer.missing[0]) } },
+      {
+        noNewer: { reason: 2, versions: Array(MAX_LISTED_VERSIONS + 1).fill(Uint8Array.of(1)) } as pb.NoNewer
+      }
+    ]
+    for (const message of oversized)
+      assert.throws(() => decodeFollowMessage(pb.FollowMessage.encode(message)), { name: 'WireError' })
   })
 
   it('rejects a folder version that exceeds a limit', () => {
