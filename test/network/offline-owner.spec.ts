@@ -3,7 +3,7 @@ import { existsSync, readdirSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { generateKeyPair } from '@libp2p/crypto/keys'
 import { EnvelopeSigner, FOLDER_VERSION_ENVELOPE } from '../../src/adapters/libp2p/announce/envelope.ts'
-import { parsePastedLink } from '../../src/content/index.ts'
+import { formatLink, parsePastedLink } from '../../src/content/index.ts'
 import type { GetEvent, GetRequest } from '../../src/node/api/api.ts'
 import { eventually, Testnet } from '../../src/testnet/index.ts'
 import { decodeVersion, encodeVersion, type FollowMessage } from '../../src/wire/follow-message.ts'
@@ -119,12 +119,27 @@ describe("Ana's course while she is offline", () => {
   it('refuses an old link for which nobody presents a version, if the copy once had its content', async () => {
     await start()
     await get(BEN)
-    await get(CLEO, { target: parsePastedLink(links[0]!).cid })
+    for (const i of [CLEO, DAN]) await get(i, { target: parsePastedLink(links[0]!).cid })
     for (let i = 0; i < 5; i++) await publish().then(() => update(BEN))
     await leave()
 
-    await assert.rejects(update(BEN, { target: links[0]! }), UNREACHABLE)
+    const { cid, name } = parsePastedLink(links[0]!)
+    for (const target of [links[0]!, formatLink({ cid, name, addresses: [] })])
+      await assert.rejects(update(BEN, { target, yes: true }), UNREACHABLE)
     assert.equal(examOf(BEN), '6')
+  })
+
+  it("is not replaced by a peer's older copy, even with its path as the output", async () => {
+    await start()
+    await get(CLEO)
+    await settle()
+    await get(BEN)
+    await publish()
+    await update(BEN)
+    await leave()
+
+    await update(BEN, { target: `${ids[CLEO]}/Course`, output: copyOf(BEN), yes: true }).catch(() => {})
+    assert.equal(examOf(BEN), '2')
   })
 
   it('keeps the higher number of a root that has returned', async () => {
