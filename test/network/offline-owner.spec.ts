@@ -211,18 +211,21 @@ describe("Ana's course while she is offline", () => {
     assert.ok((await update(BEN, { target: join(moved, 'Week') })).asOf)
     assert.match(textsIn(moved).get('Week/exam.txt')!, /^2/)
 
-    const { path } = await node(DAN).follow({ target: `${ids[ANA]}/Course/Week` })
+    const { path, isUnconfirmed } = await node(DAN).follow({ target: `${ids[ANA]}/Course/Week` })
+    const holder = async () => (await node(DAN).follows())[0]?.forwardedBy?.peerId
     const isAt = (exam: string) =>
       eventually(async () => {
         assert.equal((await node(DAN).follows())[0]?.state, 'up-to-date')
         assert.equal(textsIn(path).get('exam.txt')?.[0], exam)
       })
     await isAt('2')
+    assert.deepEqual([isUnconfirmed, await holder()], [true, ids[CLEO]])
     await restart(DAN)
     await isAt('2')
     await restart(ANA)
     await publish()
     await isAt('3')
+    assert.equal(await holder(), undefined)
   })
 
   for (const part of ['Week', 'Week/exam.txt'])

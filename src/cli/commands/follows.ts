@@ -100,6 +100,10 @@ async function follow(
     () =>
       `following ${escapeForTerminal(added.name)} from ${escapeForTerminal(peerName(added.author))} in ${escapeForTerminal(added.path)}\n`
   )
+  if (added.forwardedBy)
+    out.note(
+      t`starting with the author's version that ${escapeForTerminal(peerName(added.forwardedBy))} holds`
+    )
   if (added.adopted)
     out.note(
       t`using the existing folder ${escapeForTerminal(added.path)}: files that match the author's are updated from now on, but your own files stay if the author deletes them`
@@ -268,12 +272,13 @@ function removalLines({ removed }: Follow): string[] {
   ]
 }
 
-function stateText({ id, state, asOf, pending, error }: Follow): string {
+function stateText({ id, state, asOf, pending, error, forwardedBy }: Follow): string {
   // The Swedish locale writes ISO 8601 in local time.
   const when = asOf === null ? undefined : new Date(asOf).toLocaleString('sv')
   const last = when === undefined ? '' : `; last up to date ${when}`
+  const from = forwardedBy === undefined ? '' : `, from ${peerName(forwardedBy)}`
   const texts: Record<Follow['state'], string> = {
-    'up-to-date': when === undefined ? 'up to date' : `up to date as of ${when}`,
+    'up-to-date': when === undefined ? 'up to date' : `up to date as of ${when}${from}`,
     waiting: `waiting for the author${last}`,
     updating: `updating${pending?.bytes ? `, ${formatBytes(pending.bytes)} pending` : ''}${last}`,
     'needs-confirmation': `waiting, because ${error} (other changes still arrive); to allow the update: p2pnode follows --confirm ${id}; to keep the files: p2pnode follows --decline ${id}`,

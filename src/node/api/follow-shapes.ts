@@ -27,6 +27,10 @@ export const followSchema = z
      * The last time that the local folder version was known to be the author's newest, in ms since the epoch.
      */
     asOf: z.number().nullable(),
+    /** The peer that has presented the newest version since this node started, until the author confirms it. */
+    forwardedBy: z.object({ peerId: z.string(), nickname: z.string().nullable() }).optional(),
+    /** Set with `forwardedBy`. */
+    isUnconfirmed: z.boolean().optional(),
     /** The reason why a newer folder version cannot currently be fetched. */
     obstacle: z
       .enum([

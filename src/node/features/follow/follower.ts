@@ -154,6 +154,7 @@ export class Follower {
       ...(groupFolder && { groupFolder }),
       state: this.#computeState(),
       asOf,
+      ...this.forwardingNotes(this.watch.source),
       obstacle:
         this.watch.authorExclusionReason ?? this.watch.obstacle ?? (this.#lacksFiles() ? 'unreadable' : null),
       error: download?.error ?? this.#getErrorMessage(),
@@ -168,6 +169,14 @@ export class Follower {
       ...(removed && { removed }),
       ...(this.copy.moreKept > 0 && { moreKept: this.copy.moreKept }),
       ...Object.fromEntries(Object.entries(this.copy.differences).filter(([, paths]) => paths.length > 0))
+    }
+  }
+
+  forwardingNotes(source: PeerKey | undefined): Pick<Follow, 'forwardedBy' | 'isUnconfirmed'> {
+    if (source === undefined || source === this.saved.author) return {}
+    return {
+      forwardedBy: { peerId: source, nickname: this.#ports.nicknameOf(source) ?? null },
+      isUnconfirmed: true
     }
   }
 
