@@ -188,4 +188,27 @@ describe(`Search inside documents on the page${chromium === undefined ? ' [skipp
     await pressInMenu(row, 'Allow search inside documents')
     await row.getByText('1 document can be found by its text.').waitFor()
   })
+
+  it("finds and opens the user's copies while their owner is offline", async () => {
+    const secret = { 'Heaps.txt': 'A memory leak grows.', 'Stacks.pdf': pdf(['No memory leak here']) }
+    await shareText(ana, 'Seminar', secret, [ben.peerId])
+    await eventually(async () => (await ben.search('text:memory leak')).hits.length === 2)
+    await ben.get({ target: `${ana.peerId}/Seminar` })
+    await ana.stop()
+    await eventually(
+      async () => (await ben.search('text:memory leak')).hits.filter(hit => hit.copyOf).length === 2
+    )
+
+    await searchFor(page, 'memory leak')
+    await status()
+      .getByText('Offline: node0. Your copies of their documents were searched instead.')
+      .waitFor()
+    assert.doesNotMatch(await status().innerText(), /can allow/)
+    assert.equal(await inside().getByText('Your copy from node0').count(), 2)
+    await inspect(page, 'copies')
+
+    assert.equal(await fragmentOpenedBy('Stacks.pdf'), '#page=1')
+    await page.getByRole('button', { name: 'Heaps.txt', exact: true }).click()
+    await page.getByRole('dialog').getByText('A memory leak grows.').waitFor()
+  })
 })

@@ -26,9 +26,15 @@ const MEMBER_ORDER = { partial: 0, 'no-room': 0, whole: 1, none: 2 } as const
  * member catalog explains what is missing, and otherwise in the gap that it caused.
  */
 export function searchCoverageLine(done: SearchDone, request: SearchQuery): string {
-  const { providersWithoutText = 0, unread = 0 } = done.documents ?? {}
+  const { providersWithoutText = 0, unread = 0, offlineOwners = [], copies } = done.documents ?? {}
+  const offline = namesOf({ count: offlineOwners.length, peers: offlineOwners })
+  const offlineText = copies
+    ? t`offline: ${offline}, so your copies were searched instead`
+    : t`offline: ${offline}, whose documents were not searched`
+
   return [
     coveredText(done, request),
+    ...(offlineOwners.length > 0 ? [offlineText] : []),
     ...(providersWithoutText > 0
       ? [t`no text is shared by ${formatCount(providersWithoutText, 'node')}`]
       : []),
@@ -39,13 +45,14 @@ export function searchCoverageLine(done: SearchDone, request: SearchQuery): stri
 function coveredText(done: SearchDone, request: SearchQuery): string {
   const absences = done.gaps.filter(({ reason }) => ABSENCE_REASONS.has(reason))
   const unreached = new Set(absences.flatMap(({ peers }) => peers.map(({ peerId }) => peerId)))
+  const owners = new Set(done.documents?.offlineOwners?.map(({ peerId }) => peerId))
   const members = (done.offlineMembers ?? [])
-    .filter(({ peerId, list }) => list || !unreached.has(peerId))
+    .filter(({ peerId, list }) => !owners.has(peerId) && (list || !unreached.has(peerId)))
     .sort((a, b) => MEMBER_ORDER[a.list ?? 'none'] - MEMBER_ORDER[b.list ?? 'none'])
-  if (members.length === 0) return searchedText(done, done.gaps, request)
 
-  const offline = new Set(members.map(({ peerId }) => peerId))
+  const offline = owners.union(new Set(members.map(({ peerId }) => peerId)))
   const gaps = done.gaps.flatMap(gap => (absences.includes(gap) ? withoutPeers(gap, offline) : gap))
+  if (members.length === 0) return searchedText(done, gaps, request)
 
   return `${searchedText(done, gaps, request)}; ${t`offline: ${namesOf({ count: members.length, peers: members })}`}`
 }
@@ -75,6 +82,7 @@ function searchedText(done: SearchDone, namedGaps: readonly Gap[], request: Sear
   if (gaps.length === 0) {
     if (files === 1) return t`searched ${count} on ${formatCount(providers, 'node')}`
     if (files > 1) return t`searched all ${count} on ${formatCount(providers, 'node')}`
+    if (done.documents?.offlineOwners && providers === 0) return t`no documents were searched`
     if (done.documents)
       return providers > 0
         ? t`searched all documents that are shared with you`

@@ -61,11 +61,7 @@ export function holderNotes(
     ({ peerId, isPartial, isOwn }) => isPartial && !isOwn && !main.some(each => each.peerId === peerId)
   )
 
-  const notes = [
-    result.isCopy ? t`copy` : '',
-    result.restricted ? t`restricted` : '',
-    first?.isPartial ? t`partial` : ''
-  ]
+  const notes = [copyText(result), result.restricted ? t`restricted` : '', first?.isPartial ? t`partial` : '']
   if (!main.some(({ isReachable }) => isReachable))
     notes.push(main.every(isOffline) ? t`offline` : t`unconfirmed`)
   else if (first !== undefined && isOffline(first)) notes.push(t`${nameOf(first)} is offline`)
@@ -74,8 +70,13 @@ export function holderNotes(
   return notes.filter(Boolean)
 }
 
-export function haveText({ have, holders }: FileResult): string {
-  if (have === undefined || holders.every(({ isOwn }) => isOwn)) return ''
+export function copyText({ copyOf, isCopy }: Pick<FileResult, 'copyOf' | 'isCopy'>): string {
+  if (copyOf !== undefined) return t`your copy from ${copyOf.nickname || peerName(copyOf)}`
+  return isCopy ? t`copy` : ''
+}
+
+export function haveText({ have, holders, copyOf }: FileResult): string {
+  if (have === undefined || copyOf || holders.every(({ isOwn }) => isOwn)) return ''
   return have === 'all' ? t`you have it` : t`you have some`
 }
 

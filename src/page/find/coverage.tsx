@@ -30,7 +30,9 @@ export function SearchCoverage() {
   // Without an exact hit, the search for similar words reaches as far as the first one.
   const done = search.rows.value.some(({ isSimilar }) => !isSimilar) ? exact : last
   const leftOut = done === last ? undefined : peersLeftOut(last.gaps, exact.gaps)
-  const { coverage, gaps, next, offlineMembers: offline = [] } = done
+  const { coverage, gaps, next, offlineMembers = [] } = done
+  const owners = done.documents?.offlineOwners ?? []
+  const offline = offlineMembers.filter(member => !owners.some(({ peerId }) => peerId === member.peerId))
   const textOf = (gap: Gap): string => {
     if (gap.reason === 'unreachable' && gap.count === 0) return w.coverage.cutOff
     if (gap.reason === 'unlisted' && done.documents) return w.inside.stillReading(namesOf(gap))
@@ -52,7 +54,7 @@ export function SearchCoverage() {
   return (
     <p>
       {done.documents ? `${documentCounts(done)} ` : gaps.length === 0 && w.coverage.all(coverage.providers)}
-      {withoutOfflineMembers(gaps, offline).map(gap => (
+      {withoutOfflineMembers(gaps, [...offline, ...owners]).map(gap => (
         <bdi key={gap.reason}>{textOf(gap)} </bdi>
       ))}
       {leftOut && <bdi> {w.coverage.similarLeftOut(namesOf(leftOut))}</bdi>}
@@ -88,7 +90,10 @@ export function InsideCoverage() {
   const reading = done.gaps.find(({ reason }) => reason === 'unlisted')
   const withoutUnlisted = (gaps: readonly Gap[]): Gap[] => gaps.filter(({ reason }) => reason !== 'unlisted')
   const reported = exact.gaps.filter(({ reason }) => reason !== 'more')
-  const leftOut = peersLeftOut(withoutUnlisted(done.gaps), withoutUnlisted(reported))
+  const leftOut = peersLeftOut(
+    withoutUnlisted(withoutOfflineMembers(done.gaps, done.documents.offlineOwners ?? [])),
+    withoutUnlisted(reported)
+  )
 
   return (
     <p>
@@ -106,10 +111,12 @@ export function InsideCoverage() {
 
 function documentCounts({ coverage, documents }: search.SearchDone): string {
   const { inside } = uiStrings.value
-  const { providersWithoutText = 0, unread = 0 } = documents ?? {}
+  const { providersWithoutText = 0, unread = 0, offlineOwners = [], copies = 0 } = documents ?? {}
 
   return [
     inside.searched(coverage.filesCovered, coverage.covered),
+    offlineOwners.length > 0 &&
+      inside.offlineOwners(namesOf({ peers: offlineOwners, count: offlineOwners.length }), copies > 0),
     providersWithoutText > 0 && inside.withoutText(providersWithoutText),
     unread > 0 && inside.unread(unread)
   ]

@@ -171,12 +171,13 @@ export function FileRowView({
   )
 }
 
-function RowMarks({ row: { isCopy, isSimilar, offlineFiles, have } }: { row: FileListRow }) {
-  const { list } = uiStrings.value
+function RowMarks({ row: { isCopy, copyOf, isSimilar, offlineFiles, have } }: { row: FileListRow }) {
+  const { list, inside } = uiStrings.value
   return (
     <span class="row-marks">
       {isSimilar && <span class="row-mark">{list.similarWord}</span>}
-      {isCopy && (
+      {copyOf && <bdi class="row-mark">{inside.yourCopy(copyOf.nickname || peerNameOf(copyOf.peerId))}</bdi>}
+      {isCopy && !copyOf && (
         <span class="row-mark" title={list.copyHelp}>
           {list.roles.copy}
         </span>

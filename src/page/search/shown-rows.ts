@@ -87,7 +87,7 @@ function fileRow(file: FileResult, listedAt: number): FileListRow {
     files: 1
   }
   const row = rowOf(item, placeOf(holders[0]), listedAt)
-  return { ...row, ...common(file), passage, key: `${row.key} ${target}` }
+  return { ...row, ...common(file), passage, copyOf: file.copyOf, key: `${row.key} ${target}` }
 }
 
 /**

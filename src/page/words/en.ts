@@ -654,6 +654,9 @@ export const en = {
       n === 0 ? 'No documents were searched.' : `Searched ${documents(n)} on ${computers(providers)}.`,
     notAllowed:
       'No documents were searched. A folder’s owner can allow searching inside its documents in My shares.',
+    offlineOwners: (who: string, hasCopies: boolean) =>
+      `Offline: ${who}. ${hasCopies ? 'Your copies of their documents were searched instead.' : 'Their documents can be searched when they return.'}`,
+    yourCopy: (owner: string) => `Your copy from ${owner}`,
     withoutText: (n: number) => `${computers(n)} ${n === 1 ? 'shares' : 'share'} no searchable text.`,
     unread: (n: number) => `${documents(n)} could not be read.`,
     stillReading: (who: string) => `Documents on ${who} are still being read.`,

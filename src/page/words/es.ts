@@ -654,6 +654,9 @@ export const es: UiStrings = {
         : `Se buscó en ${documents(n)} de ${providers === 1 ? '1 equipo' : `${f.number(providers)} equipos`}.`,
     notAllowed:
       'No se buscó dentro de los documentos. Quien comparte una carpeta puede permitirlo en Compartido.',
+    offlineOwners: (who, hasCopies) =>
+      `Sin conexión: ${who}. ${hasCopies ? 'Se buscó en tus copias de sus documentos.' : 'Sus documentos estarán disponibles cuando vuelva la conexión.'}`,
+    yourCopy: owner => `Tu copia de ${owner}`,
     withoutText: n =>
       `${n === 1 ? '1 equipo no permite' : `${f.number(n)} equipos no permiten`} buscar en sus documentos.`,
     unread: n => `No se ${n === 1 ? 'pudo' : 'pudieron'} leer ${documents(n)}.`,

@@ -229,7 +229,7 @@ export class LocalCopySearch {
   }
 }
 
-function listedPathOf({ isFolder, root }: LocalCopy, row: DownloadedFileRow): string {
+export function listedPathOf({ isFolder, root }: LocalCopy, row: DownloadedFileRow): string {
   return `${isFolder ? `${basename(root)}/` : ''}${savedPathOf(row)}`.replace(/\/$/, '').normalize()
 }
 

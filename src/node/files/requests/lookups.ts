@@ -1,6 +1,7 @@
 import type { SearchDoneEvent } from '../../../search/index.ts'
 import type { ListedEntry } from '../../../wire/entry.ts'
 import type { BrowseOptions, Hit, SearchEvent, SearchOptions, SearchQuery } from '../../api/api.ts'
+import type { SearchableCopies } from '../../network/library/text-ports.ts'
 import { HIDDEN_LIST_TERMINAL_ID, type ListedRows } from '../../network/search/listed-rows.ts'
 import { withExclusions } from '../../network/search/search-request.ts'
 import type { Searches } from '../../network/search/searches.ts'
@@ -16,6 +17,7 @@ import type { Targets } from '../targets.ts'
 
 export interface LookupsPorts extends RowEventsPorts {
   findCopies: LocalCopySearch['matchingEntries']
+  copyText: SearchableCopies
   searches: Searches
   finder: ProviderFinder
   targets: Targets
@@ -63,6 +65,7 @@ export class Lookups {
       accepts: withExclusions(request, options.accepts, cid => sharedPathOf(cid, options) !== undefined),
       // A script that searches for files to fetch does not expect hits for those that it has fetched.
       findCopies: query => findCopies(query, request.rows === true),
+      copyText: this.#ports.copyText,
       suggests: options.terminal !== HIDDEN_LIST_TERMINAL_ID,
       onLocations: request.rows || request.group || request.folders ? page.addLocations : undefined
     })

@@ -54,6 +54,10 @@ export class OfflineMemberLibrary {
     return this.#ports.catalog.head(peer)?.head.hasTags === true
   }
 
+  hasText(peer: PeerKey): boolean {
+    return this.#ports.catalog.head(peer)?.head.hasText === true
+  }
+
   /** Returns the offline members that have entries stored on this node. */
   providers(): PeerKey[] {
     return this.#ports.catalog.providers().filter(peer => this.#ports.isOffline(peer))

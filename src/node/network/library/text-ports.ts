@@ -1,8 +1,9 @@
 /**
  * The text of one share's documents, as the library searches it.
  */
+import type { PeerKey } from '../../../base/ports.ts'
 import type { ParsedQuery } from '../../../catalog/index.ts'
-import type { Entry } from '../../../wire/entry.ts'
+import type { Entry, ListedEntry } from '../../../wire/entry.ts'
 import type { Passage } from '../../../wire/passage.ts'
 
 export interface TextRange {
@@ -47,4 +48,26 @@ export interface CollectionText {
    */
   search(query: ParsedQuery, range: TextRange): { matches: TextMatch[]; isLast: boolean }
   summary(): TextSummary
+}
+
+export interface CopyEntry extends ListedEntry {
+  /** The owner of the folder from which the file was saved. */
+  owner: PeerKey
+  /** Identifies the file among all copies. */
+  key: string
+}
+
+/** The text of the user's downloads and follows. Never for a peer, or an account other than an administrator. */
+export interface SearchableCopies {
+  /** Returns the owners who share the text of a folder that this node has saved. */
+  owners(): Set<PeerKey>
+  nicknameOf(owner: PeerKey): string
+  summary(owners: ReadonlySet<PeerKey>): TextSummary
+  /**
+   * Yields the matches that are unchanged on disk, in small groups.
+   * @throws if the index or a disk cannot be read
+   */
+  matchingEntries(query: ParsedQuery, owners: ReadonlySet<PeerKey>): AsyncIterable<CopyEntry[]>
+  /** Whether an earlier match may still be shown. */
+  isCurrent(entry: CopyEntry): Promise<boolean>
 }

@@ -59,10 +59,9 @@ export function searchText<Share extends TextShare>(
   return { share, entries, ...(next && { cursor: next.key }) }
 }
 
-export function totalOf(shares: readonly TextShare[]): TextSummary {
+export function totalOf(summaries: readonly TextSummary[]): TextSummary {
   const total = { documents: 0, unread: 0, isScanning: false }
-  for (const { text } of shares) {
-    const { documents, unread, isScanning } = text.summary()
+  for (const { documents, unread, isScanning } of summaries) {
     total.documents += documents
     total.unread += unread
     total.isScanning ||= isScanning

@@ -4,9 +4,11 @@
  */
 
 import type { Share } from '../../../api/api.ts'
+import type { FileIndex, FileRow } from '../../../network/library/ports.ts'
+import type { ShareState } from '../share-files.ts'
 import { namingPath } from '../share-name.ts'
 import { documentFormatOf, isOfficeFormat } from './formats.ts'
-import { TextIndexer, type TextIndexerPorts, type TextOwner } from './text-indexer.ts'
+import { TextIndexer, type TextIndexerPorts, type TextSource } from './text-indexer.ts'
 
 /**
  * The number of paths of each kind that are remembered, so that deleting one document does not hide the
@@ -14,15 +16,25 @@ import { TextIndexer, type TextIndexerPorts, type TextOwner } from './text-index
  */
 const MAX_EXAMPLES = 8
 
+interface ShareTextPorts extends TextIndexerPorts {
+  index: FileIndex
+  isStarted(): boolean
+}
+
+interface TextOwner extends Pick<ShareState, 'saved' | 'files' | 'onProgress'> {
+  /** Whether the share serves its index rows, and its folder is still there. */
+  isShown(): boolean
+}
+
 export class ShareText {
   readonly #share: TextOwner
-  readonly #ports: TextIndexerPorts
+  readonly #ports: ShareTextPorts
   readonly #examples = { office: new Set<string>(), other: new Set<string>() }
   #indexer: TextIndexer | undefined
   #deleting: Promise<void> = Promise.resolve()
   #isClosed = false
 
-  constructor(share: TextOwner, ports: TextIndexerPorts) {
+  constructor(share: TextOwner, ports: ShareTextPorts) {
     this.#share = share
     this.#ports = ports
   }
@@ -38,7 +50,7 @@ export class ShareText {
   async applyOption(): Promise<void> {
     if (!this.#share.saved.text) this.#deleteIndex()
     else if (!this.#isClosed && this.#ports.isStarted())
-      this.#indexer ??= new TextIndexer(this.#share, this.#ports, this.#deleting, () => this.rebuild())
+      this.#indexer ??= new TextIndexer(this.#source(), this.#ports, this.#deleting, () => this.rebuild())
     await this.#deleting
   }
 
@@ -83,6 +95,15 @@ export class ShareText {
     this.#indexer?.onRowChanged(path)
   }
 
+  /** Called with the paths that the watcher has reported. */
+  onChangeReported(reported: readonly string[]): void {
+    if (this.#indexer === undefined) return
+
+    const paths = reported.map(path => path.normalize('NFC'))
+    const folders = paths.filter(path => path !== '' && this.#ports.index.folder(this.#share.saved.id, path))
+    this.#indexer.doubt(paths, new Set(folders))
+  }
+
   async close(): Promise<void> {
     this.#isClosed = true
     await this.#indexer?.close()
@@ -92,6 +113,25 @@ export class ShareText {
   /** Deletes the index of a closed share. */
   onRemoved(): void {
     this.#deleteFile()
+  }
+
+  #source(): TextSource {
+    const { index } = this.#ports
+    const { saved, files, isShown, onProgress } = this.#share
+    const isServed = (row: FileRow): boolean => row.withheld === undefined && !files.isRowStale(row.path)
+
+    return {
+      id: saved.id,
+      rows: () => Iterator.from(index.rowsBelow(saved.id, '')).map(rows => rows.filter(isServed)),
+      rowAt(path) {
+        const row = index.row(saved.id, path)
+        return row && isServed(row) ? row : undefined
+      },
+      formatAt: path => documentFormatOf(path || namingPath(saved)),
+      isBusy: () => !files.areAllPendingFilesBusy,
+      isShown,
+      onProgress
+    }
   }
 
   #deleteIndex(): void {
