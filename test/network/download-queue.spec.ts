@@ -451,7 +451,9 @@ describe('The download queue', function () {
     await using net = await LocalNodes.onLoopback()
     const [ana, ben] = [await net.join('ana'), await net.join('ben')]
     await share(net, ana, 'Music', ['Barn/1.txt', 'Barn/2.txt'])
-    await eventually(async () => (await ben.search('ext:txt')).hits.length === 2, WITHIN)
+    // Hits alone may come from the flood that a search without any match ends with. Later searches match
+    // Ben's download, so they find Ana's folder only in her catalog.
+    await eventually(async () => (await ben.search('ext:txt')).done.coverage.filesCovered === 2, WITHIN)
     await get(ben, 'ana/Music/Barn')
     await ben.cli('unshare', net.path('ben/downloads'))
     const have = async () => {
