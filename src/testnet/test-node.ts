@@ -19,6 +19,7 @@ import type {
   Hit,
   LinkView,
   NamedValue,
+  News,
   NodeApi,
   NumberedEvent,
   Peer,
@@ -65,6 +66,8 @@ export interface TestApi {
   link(target: string): Promise<LinkView>
   search(request: SearchQuery | string): Promise<SearchOutcome>
   browse(peer: string): Promise<Entry[]>
+  /** Returns the folders that Home shows. */
+  news(): Promise<News>
   /**
    * Resolves with the finished download. `onProgress` is called for every event; `signal` aborts the call.
    */
@@ -173,6 +176,7 @@ export function testApi(node: NodeApi): TestApi {
         node.search(typeof request === 'string' ? { text: request } : request, { signal: never })
       ),
     browse: async peer => await Array.fromAsync(node.browse(peer, { signal: never })),
+    news: () => node.news({ signal: never }),
     get: (request, options = {}) =>
       awaitDownload(node.get(request, { signal: options.signal ?? never }), options.onProgress),
     downloads: async () => node.downloads(),

@@ -77,30 +77,38 @@ for (const mode of ['cached', 'too large to cache', 'offline'])
     it('show every game, although they have a sound in common', () =>
       expectRows(cleo, 'game', ['game ana some', 'game cleo all', 'game teacher some'], false))
 
-    it('do not say that a student has a folder in which one file has changed', async () => {
+    const holders = mode === 'offline' ? 'ana,teacher copy' : 'teacher,ana'
+
+    it('say that a student has a changed folder only if no newer version is reachable', async () => {
       for (const name of ['Spanish', 'Biology'])
-        await expectRows(ana, name, [`${name} teacher some`, `${name} ana copy all`])
+        await expectRows(ana, name, [`${name} ${holders} ${mode === 'offline' ? 'all' : 'some'}`])
     })
 
-    it("show a corrected folder before a student's copy, and deliver it as row 1", async () => {
-      for (const name of ['Reading', 'Midterm'])
-        await expectRows(cleo, name, [`${name} teacher`, `${name} ana copy`])
+    it("show a corrected folder and a student's copy as one row, which delivers the newest reachable version", async () => {
+      for (const name of ['Reading', 'Midterm']) await expectRows(cleo, name, [`${name} ${holders}`])
 
       const proc = aProcessContext()
       Object.assign(proc.stdout, { isTTY: true, columns: 80 })
       await run(['--data', cleo.data, 'search', 'midterm'], proc)
-      assert.match(proc.printed.out, /1 +Midterm\/.*Course +teacher.* 2 +Midterm\/.*copy.*ana/s)
+      assert.match(
+        proc.printed.out,
+        mode === 'offline'
+          ? /1 +Midterm\/.*teacher \+1.*as of .*, from ana/s
+          : /1 +Midterm\/.*Course +teacher/
+      )
       await run(['--data', cleo.data, 'search', 'midterms'], proc)
-      assert.match(proc.printed.out, /similar words \(midterm\*\):\n.*\n 1 +Midterm\/.*Course +teacher/)
+      assert.match(proc.printed.out, /similar words \(midterm\*\):\n.*\n 1 +Midterm\/.* teacher/)
 
+      assert.equal((await cleo.cli('get', '1')).code, 0)
       if (mode === 'offline') {
-        await cleo.api.getBatch([{ target: '1' }], { signal: AbortSignal.timeout(30_000) })
+        assert.equal((await net.read('cleo/downloads/Midterm'))['exam.txt'], 'exam.txt')
         teacher = await net.join('teacher', {}, [])
         await teacher.connect(cleo.api.status().addresses[0] as string)
-      } else assert.equal((await cleo.cli('get', '1')).code, 0)
-      await eventually(
-        async () => assert.equal((await net.read('cleo/downloads/Midterm'))['exam.txt'], 'EXAM.TXT'),
-        WITHIN
-      )
+        await eventually(
+          async () => assert.equal((await cleo.cli('update', net.path('cleo/downloads/Midterm'))).code, 0),
+          WITHIN
+        )
+      }
+      assert.equal((await net.read('cleo/downloads/Midterm'))['exam.txt'], 'EXAM.TXT')
     })
   })

@@ -120,7 +120,7 @@ describe(`the web interface in a class${chromium === undefined ? ' [skipped: no 
     await expectSaved('starter.py', ['starter', 'starter', 'starter'])
   })
 
-  it("lists a corrected handout before a student's copy, and downloads the correction", async () => {
+  it("lists a corrected handout and a student's copy as one row, and downloads the correction", async () => {
     await node(ANA).get({ target: `${node(RIVERA).peerId}/Work/CS101/Midterm` })
     const later = new Date(Date.now() + 120_000)
     await writeFiles(pages.path(RIVERA, 'Work'), { 'CS101/Midterm/exam.md': 'Friday' })
@@ -129,22 +129,17 @@ describe(`the web interface in a class${chromium === undefined ? ' [skipped: no 
     await eventually(async () => (await node(CLEO).search({ text: 'exam' })).hits.length === 2, SOON)
 
     await search('midterm')
-    const [first, second] = [rows('Midterm').nth(0), rows('Midterm').nth(1)]
+    const first = rows('Midterm').first()
     for (const { viewport } of [PHONE, LAPTOP]) {
       await page.setViewportSize(viewport)
       for (const text of ['rivera', 'CS101', '3 files']) await first.getByText(text).waitFor()
-      for (const text of ['ana', 'copy']) await second.getByText(text).waitFor()
-      assert.equal(new Set(await rows('Midterm').locator('.col-modified:visible').allTextContents()).size, 2)
+      await rows('Midterm').nth(1).waitFor({ state: 'detached' })
     }
     await inspect(page, 'class-midterm')
 
     await button(first, 'Download folder Midterm').click()
     await expectSaved('exam.md', ['Friday'])
     await first.getByText('You have it').waitFor()
-    await button(second, 'Download folder Midterm').waitFor()
-
-    await page.getByLabel('Sort').selectOption('modified asc')
-    await first.getByText('copy').waitFor()
   })
 
   it('tells files of one name apart', async () => {

@@ -5,7 +5,7 @@ import { baseNameOf } from '../../base/hit-folders.ts'
 import type { FileResult, ResultRow } from '../../node/api/api.ts'
 import { peerName } from '../../typed/peer-name.ts'
 import { t } from '../language/language.ts'
-import { formatCount } from './units.ts'
+import { formatCount, formatDate } from './units.ts'
 
 export type Holder = FileResult['holders'][number]
 
@@ -56,15 +56,23 @@ export function holderNotes(
 ): string[] {
   const main = mainHolders(result)
   const [first] = main
-  const isOffline = ({ peerId }: Holder): boolean => offline.has(peerId)
+  const isOffline = ({ peerId, isReachable }: Holder): boolean =>
+    offline.has(peerId) || (peerId === result.owner?.peerId && !isReachable)
   const partial = holdersOf(result).find(
-    ({ peerId, isPartial, isOwn }) => isPartial && !isOwn && !main.some(each => each.peerId === peerId)
+    ({ peerId, isPartial, isOtherVersion, isOwn }) =>
+      isPartial && !isOtherVersion && !isOwn && !main.some(each => each.peerId === peerId)
   )
 
-  const notes = [copyText(result), result.restricted ? t`restricted` : '', first?.isPartial ? t`partial` : '']
-  if (!main.some(({ isReachable }) => isReachable))
+  const notes = [
+    result.owner ? '' : copyText(result),
+    result.restricted ? t`restricted` : '',
+    first?.isPartial ? t`partial` : ''
+  ]
+  if (!result.owner && !main.some(({ isReachable }) => isReachable))
     notes.push(main.every(isOffline) ? t`offline` : t`unconfirmed`)
   else if (first !== undefined && isOffline(first)) notes.push(t`${nameOf(first)} is offline`)
+  if (result.owner && result.holders[0])
+    notes.push(t`as of ${formatDate(result.owner.asOf)}, from ${nameOf(result.holders[0])}`)
   if (partial !== undefined) notes.push(t`${nameOf(partial)} has part of it`)
 
   return notes.filter(Boolean)
@@ -75,8 +83,8 @@ export function copyText({ copyOf, isCopy }: Pick<FileResult, 'copyOf' | 'isCopy
   return isCopy ? t`copy` : ''
 }
 
-export function haveText({ have, holders, copyOf }: FileResult): string {
-  if (have === undefined || copyOf || holders.every(({ isOwn }) => isOwn)) return ''
+export function haveText({ have, holders, copyOf, owner }: ShownResult): string {
+  if (have === undefined || copyOf || (!owner && holders.every(({ isOwn }) => isOwn))) return ''
   return have === 'all' ? t`you have it` : t`you have some`
 }
 
@@ -95,14 +103,17 @@ function holdersOf({ kind, holders }: ShownResult): Holder[] {
   return kind === 'heading' ? holders.slice(0, 1) : holders.filter(({ denied }) => !denied)
 }
 
-function ownerOf(result: ShownResult): Holder | undefined {
+export function ownerOf(result: ShownResult): Holder | undefined {
+  if (result.owner) return { ...result.owner, path: result.path, isOwn: false }
   return holdersOf(result).find(({ isCopy, isPartial }) => isCopy === false && !isPartial)
 }
 
 /** Returns the owner and the other peers that have the whole content, or else the download target. */
 function mainHolders(result: ShownResult): Holder[] {
   const owner = ownerOf(result)
-  const others = holdersOf(result).filter(holder => holder !== owner && !holder.isOwn && !holder.isPartial)
+  const others = holdersOf(result).filter(
+    holder => holder.peerId !== owner?.peerId && !holder.isOwn && !holder.isPartial
+  )
   if (owner !== undefined) return [owner, ...others]
 
   return others.length > 0 ? others : result.holders.slice(0, 1)

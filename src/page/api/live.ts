@@ -117,14 +117,18 @@ let networkAt = 0
 
 /** The last known nickname of each peer, by PeerId, least recently seen first. */
 const lastNames = new Map<string, string>()
-effect(() => {
-  for (const { peerId, nickname } of [...members.value.flatMap(member => member.devices), ...peers.value]) {
+effect(() => rememberNames([...members.value.flatMap(member => member.devices), ...peers.value]))
+
+export function rememberNames(
+  named: ReadonlyArray<{ peerId: string; nickname?: string | null | undefined }>
+): void {
+  for (const { peerId, nickname } of named) {
     if (!nickname) continue
     lastNames.delete(peerId)
     lastNames.set(peerId, nickname)
   }
   for (const peerId of lastNames.keys()) if (lastNames.size > MAX_NAMES) lastNames.delete(peerId)
-})
+}
 
 // Reloads the members whenever the status is replaced, which happens when the group or the peers have
 // changed.

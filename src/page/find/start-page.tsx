@@ -36,7 +36,9 @@ function Home() {
   const newFolders = useNewFolders()
   const [isConnecting, setConnecting] = useState(false)
   const isWelcoming = firstRunStep.value !== 'over'
-  const isEmpty = newFolders.length === 0 && groupFolders.value.length === 0 && !isViewer.value
+  // A node that is alone may list its own copies, and still needs a way to connect.
+  const hasNews = newFolders.length > 0 && (peers.value.length > 0 || people.value.length > 0)
+  const isEmpty = !hasNews && groupFolders.value.length === 0 && !isViewer.value
 
   return (
     <div class="home">

@@ -1,7 +1,7 @@
 /**
  * The folders that the connected peers have shared most recently.
  */
-import { computed, signal } from '@preact/signals'
+import { computed } from '@preact/signals'
 import { Contrast } from 'lucide'
 import type { ComponentChildren } from 'preact'
 import { useEffect, useMemo, useState } from 'preact/hooks'
@@ -9,17 +9,20 @@ import { baseNameOf, folderOf } from '../../base/hit-folders.ts'
 import type { News } from '../../node/api/api.ts'
 import { callApi, isViewer } from '../api/client.ts'
 import { groupFolders } from '../api/folders.ts'
-import { peerNameOf, peers } from '../api/live.ts'
+import { peerNameOf, peers, rememberNames, status } from '../api/live.ts'
+import { NO_NEWS, news } from '../api/news.ts'
 import { FolderCover } from '../files/cover.tsx'
 import { type FileListRow, folderRow, visibleRowsOf } from '../files/rows.ts'
 import { DownloadButton, downloadChipOf } from '../list/download-button.tsx'
 import { Holders, PlayButton, RowCheckbox } from '../list/file-row-view.tsx'
 import { RowActions } from '../list/row-actions.tsx'
+import { downloadOf } from '../list/row-downloads.ts'
 import { useSelection } from '../list/selection.ts'
 import { SelectionBar } from '../list/selection-bar.tsx'
 import { groupFolderAt } from '../search/albums.ts'
 import { Chip } from '../ui/chip.tsx'
 import { Kind } from '../ui/kind-icon.tsx'
+import { Person } from '../ui/person.tsx'
 import { pathToFolder } from '../ui/routes.ts'
 import { Row } from '../ui/row.tsx'
 import { Title } from '../ui/view.tsx'
@@ -34,11 +37,8 @@ const DAY_MS = 86_400_000
 
 type NewFolderRow = FileListRow & { isTile: boolean }
 
-const NO_NEWS: News & { askedAt: number } = { folders: [], rows: [], cut: [], unanswered: [], askedAt: 0 }
-const news = signal(NO_NEWS)
-
 /** Whether the connected peers have been asked, so that an empty list means that nothing is new. */
-export const hasAskedForNews = computed(() => news.value !== NO_NEWS)
+export const hasAskedForNews = computed(() => news.value.hadPeers)
 
 /**
  * Returns the recently shared folders, and polls for them while Home is shown. Group folders are omitted,
@@ -47,18 +47,22 @@ export const hasAskedForNews = computed(() => news.value !== NO_NEWS)
 export function useNewFolders(): NewFolderRow[] {
   useEffect(() => {
     const ended = new AbortController()
+    const hadPeers = peers.value.length > 0
     let timer: ReturnType<typeof setTimeout> | undefined
     const read = async (): Promise<void> => {
       const askedAt = Date.now()
       try {
-        if (!document.hidden)
-          news.value = { ...(await callApi('GET /news', { signal: ended.signal })), askedAt }
+        if (!document.hidden) {
+          const latest = await callApi('GET /news', { signal: ended.signal })
+          rememberNames(latest.folders.flatMap(({ peerId, owner }) => (owner ? { ...owner, peerId } : [])))
+          news.value = { ...latest, askedAt, hadPeers }
+        }
       } catch (error) {
         console.debug('the new folders could not be read', error)
       }
-      if (!ended.signal.aborted) timer = setTimeout(read, REFRESH_MS)
+      if (!ended.signal.aborted && (hadPeers || document.hidden)) timer = setTimeout(read, REFRESH_MS)
     }
-    if (isViewer.value || peers.value.length === 0) news.value = NO_NEWS
+    if (isViewer.value) news.value = NO_NEWS
     else void read()
     return () => {
       ended.abort()
@@ -72,18 +76,28 @@ export function useNewFolders(): NewFolderRow[] {
         const copies = indexes.flatMap(index => folders[index] ?? [])
         const [first] = copies
         if (first === undefined || groupFolderAt(first.peerId, first.path, 'any') !== undefined) return []
-        const holders = [...new Set(copies.map(copy => copy.peerId))].map(peerId => ({
-          peerId,
-          state: 'here' as const
-        }))
+        const online = new Set(copies.flatMap(({ peerId, owner }) => (owner ? [] : peerId)))
+        const holders = [...online].map(peerId => ({ peerId, state: 'here' as const }))
         const mine = { have: have === 'all' || undefined, hasPart: have === 'some' }
         const row = folderRow(first.peerId, first.path, askedAt, { ...first, update, followed })
-        return [
-          { ...row, ...mine, cid: first.cid, holders, hasAudio, modified: since, isTile: kind !== 'other' }
-        ]
+        const facts = { cid: first.cid, holders, hasAudio, modified: since, isTile: kind !== 'other' }
+        return [atHolder({ ...row, ...mine, ...facts }, first)]
       }
     )
   }, [news.value, groupFolders.value])
+}
+
+/** Lets the row of an absent owner open a copy. Its download target stays the owner's folder. */
+function atHolder(row: NewFolderRow, { peerId, owner, holder }: News['folders'][number]): NewFolderRow {
+  if (owner === undefined || holder === undefined) return row
+
+  const signed = { ...row, owner: { ...owner, peerId, isReachable: false }, path: holder.path }
+  if (holder.peerId !== status.value?.peerId)
+    return { ...signed, place: holder.peerId, holders: [{ peerId: holder.peerId, state: 'here' }] }
+
+  const download = downloadOf(row)
+  const own = download ? { place: `download:${download.id}`, path: '' } : { place: 'shares' }
+  return { ...signed, ...own, holders: [] }
 }
 
 export function NewFolders({ rows }: { rows: readonly NewFolderRow[] }) {
@@ -185,6 +199,8 @@ function FolderLine({ row, checkbox }: FolderProps) {
   const chip = downloadChipOf(row)
   const isPartlySaved = row.hasPart && row.update === undefined
   const parent = baseNameOf(folderOf(row.path))
+  const { owner } = row
+  const date = owner ? w.list.asOf(w.f.shortDate(owner.asOf)) : dayOf(row.modified)
 
   return (
     <Row
@@ -200,9 +216,10 @@ function FolderLine({ row, checkbox }: FolderProps) {
         <span title={tooltipOf(row)}>
           {parent && <bdi>{parent} · </bdi>}
           {w.files(row.files)}, {w.f.bytes(row.size)}
+          {owner && <bdi> · {signedCopyText(row, owner.peerId, chip !== undefined)}</bdi>}
         </span>
       }
-      person={<Holders row={row} />}
+      person={owner ? <Person peerId={owner.peerId} presence="offline" /> : <Holders row={row} />}
       state={
         chip ??
         (isPartlySaved ? (
@@ -210,13 +227,26 @@ function FolderLine({ row, checkbox }: FolderProps) {
             {w.list.partlySaved}
           </Chip>
         ) : (
-          dayOf(row.modified)
+          date
         ))
       }
       action={!chip && <DownloadButton row={row} />}
       menu={<RowActions row={row} />}
     />
   )
+}
+
+/** Says who has an absent owner's version, unless the owner or the date has no column of its own. */
+function signedCopyText(
+  { holders: [holder], modified }: FileListRow,
+  owner: string,
+  hasChip: boolean
+): string {
+  const { list, group, f } = uiStrings.value
+  const asOf = list.asOf(f.shortDate(modified))
+  if (!isWideViewport.value) return `${peerNameOf(owner)} (${group.offline}) · ${asOf}`
+
+  return holder && !hasChip ? list.availableFrom(peerNameOf(holder.peerId)) : asOf
 }
 
 function dayOf(time: number): string {
@@ -227,7 +257,7 @@ function dayOf(time: number): string {
   return isOn(Date.now() - DAY_MS) ? start.yesterday : f.shortDate(time)
 }
 
-function tooltipOf({ path, modified }: FileListRow): string {
+function tooltipOf({ path, modified, owner }: FileListRow): string {
   const w = uiStrings.value
-  return `${path}\n${w.news.since(w.f.date(modified))}`
+  return `${path}\n${(owner ? w.list.asOf : w.news.since)(w.f.date(modified))}`
 }

@@ -8,7 +8,7 @@ import { formatDurationAndBitrate, formatTags } from '../../base/format-tags.ts'
 import { folderOf } from '../../base/hit-folders.ts'
 import { peerNameOf } from '../api/live.ts'
 import { FolderCover } from '../files/cover.tsx'
-import { type FileListRow, isOffline, isPlayable, type VisibleRow } from '../files/rows.ts'
+import { type FileListRow, isOffline, isPlayable, type RowHolder, type VisibleRow } from '../files/rows.ts'
 import { currentTrack, play } from '../player/playback.ts'
 import { Icon } from '../ui/icon.tsx'
 import { iconKindOf, Kind } from '../ui/kind-icon.tsx'
@@ -82,8 +82,13 @@ export function FileRowView({
     </span>
   )
 
+  const date = kind === 'results' ? w.f.shortDate(row.modified, row.datePrecision) : w.f.date(row.modified)
+  const source = row.owner && row.holders.find(({ peerId }) => peerId === row.place)
   const notes = (
     <>
+      {source && (
+        <bdi class="matches">{w.list.availableFrom(source.nickname || peerNameOf(source.peerId))}</bdi>
+      )}
       {row.showsMatches && !row.isHeading && (
         <span class="matches">{w.list.matchingFiles(matches.length)}</span>
       )}
@@ -98,9 +103,7 @@ export function FileRowView({
   const facts = (
     <span class="facts">
       {isCompact && <Holders row={row} />}
-      <span class="col-modified">
-        {kind === 'results' ? w.f.shortDate(row.modified, row.datePrecision) : w.f.date(row.modified)}
-      </span>
+      <span class="col-modified">{row.owner ? w.list.asOf(date) : date}</span>
       <span class="col-format">{(isCompact || isPlayable(row)) && formatOf(row)}</span>
       <span class="col-duration">{formatDurationAndBitrate({ duration: row.duration })}</span>
       <span class="col-size">
@@ -243,32 +246,38 @@ export function RowCheckbox({
   )
 }
 
-/** Names a row's `origin`, and then the other holders. */
-export function Holders({ row: { holders, have, origin } }: { row: FileListRow }) {
+/** Names a row's owner or `origin`, and then the other holders. */
+export function Holders({ row: { holders, have, origin, owner } }: { row: FileListRow }) {
   const w = uiStrings.value
-  const named = holders
+  const signer: RowHolder[] = owner
+    ? [{ ...owner, state: owner.isReachable ? 'here' : 'away', role: 'owner' }]
+    : []
+  const named = [...signer, ...holders.filter(({ peerId }) => peerId !== owner?.peerId)]
     .filter(({ state }) => state !== 'denied')
     .map(({ peerId, nickname, state, role }) => ({
       place: peerId,
       nickname: nickname || peerNameOf(peerId),
       role,
+      isAway: state === 'away',
       name: `${nickname || peerNameOf(peerId)}${state === 'away' ? ` (${w.group.offline})` : ''}`
     }))
   if (named.length === 0)
     return <span class="col-holders">{have || holders.length === 0 ? w.onThisComputer : w.goneHit}</span>
-  if (origin?.place === 'shares')
-    named.unshift({ place: origin.place, role: origin.role, name: w.list.you, nickname: '' })
+  if (origin?.place === 'shares' && !owner)
+    named.unshift({ place: origin.place, role: origin.role, name: w.list.you, nickname: '', isAway: false })
 
   const described = named.map(({ name, role }) => (role ? `${name}: ${w.list.roles[role]}` : name))
   return (
     <span class="col-holders" title={described.join(', ')}>
-      {named.slice(0, 1).map(({ place, name, nickname, role }) => (
+      {named.slice(0, 1).map(({ place, name, nickname, role, isAway }) => (
         <a key={place} href={minorLink(place)} data-role={role} class="person">
-          {place !== 'shares' && <Avatar peerId={place} name={nickname} />}
+          {place !== 'shares' && (
+            <Avatar peerId={place} name={nickname} presence={isAway ? 'offline' : undefined} />
+          )}
           <bdi class="cut">{name}</bdi>
         </a>
       ))}
-      {named.length > 1 && `+${named.length - 1}`}
+      {named.length > 1 && !owner && `+${named.length - 1}`}
     </span>
   )
 }

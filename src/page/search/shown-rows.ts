@@ -50,6 +50,7 @@ export function shownRows(
     return {
       ...folderRow(placeOf(holders[0]), path, listedAt, result),
       ...common(kind === 'heading' ? { ...result, holders: holders.slice(0, 1) } : result),
+      ...(result.owner && { owner: result.owner, modified: result.owner.asOf, isCopy: undefined }),
       // Folders sort by the format of their content.
       mime: matches.find(({ mime }) => mime.startsWith('audio/'))?.mime ?? matches[0]?.mime ?? '',
       hasAudio: hasAudio || matches.some(isPlayable),
@@ -118,7 +119,7 @@ function common({
   const owner = whole.find(holder => holder.isCopy === false)
   const origin = owner ?? whole.find(holder => holder.isCopy === undefined) ?? whole[0]
   const peers = holders
-    .filter(({ isOwn }) => !isOwn)
+    .filter(({ isOwn, isOtherVersion }) => !isOwn && !isOtherVersion)
     .sort((a, b) => Number(b === origin) - Number(a === origin))
     .map(
       (holder): RowHolder => ({

@@ -14,6 +14,7 @@ import {
   peerNameOf,
   prioritizeDownload
 } from '../api/live.ts'
+import { hasKnownUpdate } from '../api/news.ts'
 import { FollowButton } from '../follow/follow-button.tsx'
 import { pastedLinks } from '../search/search.ts'
 import { ActionButton } from '../ui/action-button.tsx'
@@ -27,6 +28,7 @@ import { Person } from '../ui/person.tsx'
 import { pathToFolder } from '../ui/routes.ts'
 import { Row, type RowProps } from '../ui/row.tsx'
 import { SavedChip } from '../ui/saved-chip.tsx'
+import { showWarningToast } from '../ui/toast.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
 import { parentOf, type SavedRow, type TransferGroup } from './groups.ts'
 import { awaitedOfflineSources, downloadSummary, fractionDone } from './progress.ts'
@@ -152,10 +154,12 @@ function pendingParts(download: Download, name: string, isWaiting: boolean): Row
 function savedParts(download: Listed, name: string, isFolder: boolean): RowParts {
   const w = uiStrings.value
   const { id, size, readOnly, decrypted, ids = [id], latest = download } = download
-  const { updated, skipped = [], waitingFiles } = latest
+  const { updated, skipped = [], waitingFiles, asOf, forwardedBy } = latest
 
   const conflicts = updated?.conflicts.length ?? 0
-  const change = updated && (conflicts > 0 ? keptEditsText(updated.conflicts) : updateSummary(updated))
+  const change = updated && (conflicts > 0 ? keptEditsText(updated.conflicts) : updateSummary(updated, asOf))
+  const holder = forwardedBy && (forwardedBy.nickname || peerNameOf(forwardedBy.peerId))
+  const version = asOf !== undefined && holder && w.queue.forwarded(w.f.shortDate(asOf), holder)
   const isIncomplete = skipped.length > 0 || Boolean(waitingFiles || updated?.isOwnerUnavailable)
   const link = isFolder ? pastedLinks.get(id) : undefined
 
@@ -177,11 +181,12 @@ function savedParts(download: Listed, name: string, isFolder: boolean): RowParts
 
   return {
     href: isViewer.value ? undefined : pathToFolder(`download:${id}`),
-    detail: change ?? w.f.bytes(size ?? 0),
+    detail: [version, change ?? w.f.bytes(size ?? 0)].filter(Boolean).join(' · '),
     state: (
       <SavedState
         conflicts={conflicts}
         isIncomplete={isIncomplete}
+        hasUpdate={hasKnownUpdate(download.path)}
         isWholeFolder={isFolder && !download.names && !download.filtered}
       />
     ),
@@ -212,22 +217,24 @@ function savedParts(download: Listed, name: string, isFolder: boolean): RowParts
 function SavedState({
   conflicts,
   isIncomplete,
+  hasUpdate,
   isWholeFolder
 }: {
   conflicts: number
   isIncomplete: boolean
+  hasUpdate: boolean
   isWholeFolder: boolean
 }) {
   const w = uiStrings.value
   if (isIncomplete && conflicts === 0) return <Chip tone="wait">{w.saved.partial}</Chip>
   return isWholeFolder || conflicts > 0 ? (
-    <SavedChip conflicts={conflicts} />
+    <SavedChip conflicts={conflicts} hasUpdate={hasUpdate} />
   ) : (
     <Chip tone="good">{w.queue.done}</Chip>
   )
 }
 
-function updateButtonOf({ name, path, place }: Download) {
+function updateButtonOf({ name, path, place, latest, cid }: Listed) {
   if (place === undefined || !isAdmin.value) return null
 
   // An update of a missing folder would download it again.
@@ -235,7 +242,11 @@ function updateButtonOf({ name, path, place }: Download) {
     await callApi('GET /folders', { query: { path } }).catch(error => {
       throw asMissing(error, 'bad-input', name)
     })
-    await startUpdate({ path, target: path })
+
+    // The node drops an update that changes nothing and that the owner has not confirmed, so no row reports it.
+    const started = await startUpdate({ path, target: path })
+    if (started.asOf !== undefined && started.cid === (latest?.cid ?? cid))
+      showWarningToast(uiStrings.value.update.noNewer(name))
   }
   return <ActionButton icon={RefreshCw} label={uiStrings.value.update.action} name={name} run={start} />
 }
@@ -283,18 +294,14 @@ function Saved({
   return <MessageList lines={lines} />
 }
 
-function updateSummary({
-  added,
-  replaced,
-  removed,
-  moved = [],
-  conflicts,
-  isOwnerUnavailable
-}: UpdateReport): string {
+function updateSummary(
+  { added, replaced, removed, moved = [], conflicts, isOwnerUnavailable }: UpdateReport,
+  asOf: number | undefined
+): string {
   const w = uiStrings.value.update
   const changed = replaced.length + moved.length
   if (added + changed + removed.length + conflicts.length > 0) return w.done(added, changed, removed.length)
-  return isOwnerUnavailable ? w.unconfirmed : w.current
+  return isOwnerUnavailable || asOf !== undefined ? w.unconfirmed : w.current
 }
 
 /** Names the files that an update has changed, relative to the updated folder. */

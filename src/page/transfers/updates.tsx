@@ -2,7 +2,7 @@
  * Updates saved folders, and asks before an update that the node holds for confirmation.
  */
 import { effect, signal } from '@preact/signals'
-import type { GetRequest } from '../../node/api/api.ts'
+import type { Download, GetRequest } from '../../node/api/api.ts'
 import { allDownloads, cancelDownload, download } from '../api/live.ts'
 import { Confirm } from '../ui/confirm.tsx'
 import { pathTo } from '../ui/routes.ts'
@@ -36,10 +36,11 @@ function forget(id: string): void {
   requests.value = new Map([...requests.value].filter(([each]) => each !== id))
 }
 
-export async function startUpdate({ path: _, ...options }: GetRequest & { path: string }): Promise<void> {
+export async function startUpdate({ path: _, ...options }: GetRequest & { path: string }): Promise<Download> {
   const request: GetRequest = { ...options, update: true }
-  const { id } = await download(request.target, request)
-  requests.value = new Map(requests.value).set(id, request)
+  const started = await download(request.target, request)
+  requests.value = new Map(requests.value).set(started.id, request)
+  return started
 }
 
 export function UpdateConfirmation() {

@@ -613,6 +613,7 @@ export const en = {
     done: (added: number, changed: number, removed: number) =>
       `Updated: ${f.number(added)} added, ${f.number(changed)} changed, ${f.number(removed)} removed.`,
     unconfirmed: 'Nothing has changed, but the owner could not confirm that this is the current version.',
+    noNewer: (name: string) => `The owner of ${name} is offline, and nobody online has a newer version.`,
     current: 'The last update found no changes',
     conflicts: (name: string, n: number) =>
       `${name} was updated, but your edits conflict with the author’s in ${files(n)}. Your version was kept.`,
@@ -706,6 +707,8 @@ export const en = {
     expand: (name: string) => `Contents of ${name}`,
     similarWord: 'similar word',
     partlyOffline: 'partly offline',
+    asOf: (date: string) => `As of ${date}`,
+    availableFrom: (name: string) => `available from ${name}`,
     offlineFiles: (n: number) => `No online source has all ${files(n)}. The rest will wait.`,
     roles: { owner: 'owner', copy: 'copy', partial: 'some files' },
     copyHelp: 'A downloaded copy. No original with the same content was found.',
@@ -753,6 +756,7 @@ export const en = {
     rates: 'Transfer rates',
     emptyHelp: 'Search for a file, open a person’s folders, or enter a code that someone gave you.',
     amount: (done: string, size: string) => `${done} of ${size}`,
+    forwarded: (date: string, name: string) => `As of ${date}, from ${name}`,
     editsKept: (names: string) => `Your version of ${names} was kept`,
     resolve: 'Resolve',
     resolveHelp: 'Compare the two versions in the folder and keep the one you want. Then choose Update.',

@@ -610,6 +610,8 @@ export const es: UiStrings = {
     done: (added, changed, removed) =>
       `Actualizada. Añadidos: ${f.number(added)}; cambiados: ${f.number(changed)}; eliminados: ${f.number(removed)}.`,
     unconfirmed: 'No ha cambiado nada, pero el propietario no pudo confirmar que sea la versión actual.',
+    noNewer: name =>
+      `El propietario de ${name} está sin conexión, y nadie conectado tiene una versión más reciente.`,
     current: 'La última actualización no encontró cambios',
     conflicts: (name, n) =>
       `${name} se actualizó, pero tus cambios chocan con los del propietario en ${files(n)}. Se conservó tu versión.`,
@@ -707,6 +709,8 @@ export const es: UiStrings = {
     expand: name => `Contenido de ${name}`,
     similarWord: 'palabra parecida',
     partlyOffline: 'parcial',
+    asOf: date => `Versión del ${date}`,
+    availableFrom: name => `disponible a través de ${name}`,
     offlineFiles: n => `Ninguna fuente conectada tiene los ${files(n)}. El resto quedará en espera.`,
     roles: { owner: 'propietario', copy: 'copia', partial: 'algunos archivos' },
     copyHelp: 'Una copia descargada. No se encontró ningún original con el mismo contenido.',
@@ -754,6 +758,7 @@ export const es: UiStrings = {
     rates: 'Velocidad de transferencia',
     emptyHelp: 'Busca un archivo, abre las carpetas de una persona o escribe un código que te hayan dado.',
     amount: (done, size) => `${done} de ${size}`,
+    forwarded: (date, name) => `Versión del ${date}, a través de ${name}`,
     editsKept: names => `Se conservó tu versión de ${names}`,
     resolve: 'Resolver',
     resolveHelp:

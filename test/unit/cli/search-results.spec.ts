@@ -38,6 +38,27 @@ const linesOf = (rows: ResultRow[], view = {}) =>
 const squeezed = (lines: string[]) => lines.map(line => line.trim().replace(/ +/g, ' '))
 
 describe('Search results on a terminal', () => {
+  it("show a signed copy under its offline owner, with the version's date and its holder", () => {
+    const owner = {
+      peerId: 'peer-eeee',
+      nickname: 'eva',
+      asOf: new Date(2027, 0, 2).getTime(),
+      isReachable: false
+    }
+    const row = { ...folderAt(1, 'Course', []), isCopy: true as const, owner }
+    row.holders.push({
+      ...row.holders[0]!,
+      peerId: 'ben',
+      nickname: 'ben',
+      isPartial: true,
+      isOtherVersion: true
+    })
+
+    assert.deepEqual(squeezed(linesOf([row], { columns: 120 })), [
+      '1 Course/ (12 files, eva is offline, as of 2027-01-02, from ana) eva +1 50 MiB'
+    ])
+  })
+
   it('form one table, and show reachability only for unconfirmed or offline providers', () => {
     const tags = { title: 'Dawn', artist: 'Larks; J. Wren', album: 'meadow' }
     const matches = [

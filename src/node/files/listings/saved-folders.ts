@@ -25,18 +25,22 @@ import {
 import type { Placement, Placements } from '../placement/placements.ts'
 import type { PartFiles } from '../saving/ports.ts'
 import { isWhole, scopeOf } from '../saving/scope.ts'
+import type { ForwardedVersions } from '../versions/forwarded-versions.ts'
+import type { SignedVersion } from '../versions/version-rules.ts'
 import { folderCidOf, MAX_FOLDER_FILES } from './local-copy-search.ts'
 
 /** The most index rows that one response reads: enough to check a large folder and then its subfolders. */
 const MAX_CHECKED_ROWS = 4 * MAX_FOLDER_FILES
 
-/** `share` and `cid` are set only if the peer itself has listed the folder. */
+/** `share` and `cid` are set only if the peer itself has listed or signed the folder. */
 export interface PeerFolder {
   peerId: PeerKey
   path: string
   share?: string | undefined
   cid?: string | undefined
   isFile?: boolean | undefined
+  /** The folder's version, if another peer has presented it. */
+  forwarded?: SignedVersion | undefined
 }
 
 export interface SavedFoldersPorts {
@@ -44,6 +48,7 @@ export interface SavedFoldersPorts {
   downloadedFiles: Pick<DownloadedFileIndex, 'localCopy' | 'row' | 'rows'>
   files: Pick<PartFiles, 'stat' | 'lstatAll'>
   follows(): Array<Pick<Follow, 'id' | 'name' | 'path' | 'only' | 'place'>>
+  isAdmissible: ForwardedVersions['isAdmissible']
   downloadsFolder: string
   onError(error: unknown): void
 }
@@ -103,7 +108,8 @@ export class SavedFolders {
 
   /**
    * Compares a folder with its saved versions. `outdated` is the latest of them, unless one is current.
-   * Follows update themselves, so they count for neither.
+   * Follows update themselves, so they count for neither. A forwarded version that might take the saved
+   * one back counts as present.
    */
   async #compare(
     folder: PeerFolder,
@@ -124,7 +130,11 @@ export class SavedFolders {
       isCurrent ||= isSame
       latest = saved.placement
     }
-    return { outdated: isCurrent ? undefined : latest, isPresent }
+    if (isCurrent || latest === undefined) return { outdated: undefined, isPresent }
+
+    const destination = { path: latest.path, isUpdate: true }
+    const mayBeOlder = folder.forwarded && !(await this.#ports.isAdmissible(folder.forwarded, destination))
+    return mayBeOlder ? { outdated: undefined, isPresent: true } : { outdated: latest, isPresent }
   }
 
   /** Yields the versions that were requested whole, ending with the origin's own. */

@@ -39,8 +39,6 @@ export interface HitFolder {
  * A folder whose `path` identifies exactly one share. Its totals are unknown if the provider did not respond.
  */
 export interface RemoteFolder extends HitFolder, KnownFolder {
-  /** The id of its share, if the provider has responded. */
-  share?: string | undefined
   restricted?: true | undefined
 }
 
@@ -154,7 +152,7 @@ export function holdersOf({ whole, partial }: FolderGroup<RemoteFolder>): Folder
 }
 
 function holderOf(folder: RemoteFolder): FolderHolder {
-  const { peerId, provider, path, files, size, isOwn, isReachable, modified, isCopy } = folder
+  const { peerId, provider, path, files, size, isOwn, isReachable, modified, isCopy, isOtherVersion } = folder
   return {
     peerId,
     nickname: provider.nickname,
@@ -163,7 +161,8 @@ function holderOf(folder: RemoteFolder): FolderHolder {
     isOwn,
     isReachable,
     ...(modified !== undefined && { modified }),
-    ...(isCopy !== undefined && { isCopy })
+    ...(isCopy !== undefined && { isCopy }),
+    ...(isOtherVersion && { isOtherVersion })
   }
 }
 

@@ -15,6 +15,7 @@ describe('the saved state of a folder', () => {
         place: { peerId: 'ana', shareId: folder.share, path: 'notes' }
       }
     ],
+    isAdmissible: async () => true,
     downloadsFolder: '/downloads',
     onError: assert.ifError
   })
