@@ -79,7 +79,7 @@ describe(`An offline owner's folder on the page${chromium === undefined ? ' [ski
     await listRow(page, 'Course').getByText('You have it').waitFor()
     await listRow(page, 'Course').getByText('Eva Lind').waitFor()
     await button(page, 'Update: Course').click()
-    await page.getByText('nobody online has a newer version').waitFor()
+    await page.getByText('no newer version was found').waitFor()
     await inspect(page, 'transfers-absent-owner')
 
     await ben.stop()

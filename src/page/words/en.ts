@@ -613,7 +613,7 @@ export const en = {
     done: (added: number, changed: number, removed: number) =>
       `Updated: ${f.number(added)} added, ${f.number(changed)} changed, ${f.number(removed)} removed.`,
     unconfirmed: 'Nothing has changed, but the owner could not confirm that this is the current version.',
-    noNewer: (name: string) => `The owner of ${name} is offline, and nobody online has a newer version.`,
+    noNewer: (name: string) => `The owner of ${name} is offline, and no newer version was found.`,
     current: 'The last update found no changes',
     conflicts: (name: string, n: number) =>
       `${name} was updated, but your edits conflict with the author’s in ${files(n)}. Your version was kept.`,

@@ -611,7 +611,7 @@ export const es: UiStrings = {
       `Actualizada. Añadidos: ${f.number(added)}; cambiados: ${f.number(changed)}; eliminados: ${f.number(removed)}.`,
     unconfirmed: 'No ha cambiado nada, pero el propietario no pudo confirmar que sea la versión actual.',
     noNewer: name =>
-      `El propietario de ${name} está sin conexión, y nadie conectado tiene una versión más reciente.`,
+      `El propietario de ${name} está sin conexión, y no se encontró una versión más reciente.`,
     current: 'La última actualización no encontró cambios',
     conflicts: (name, n) =>
       `${name} se actualizó, pero tus cambios chocan con los del propietario en ${files(n)}. Se conservó tu versión.`,
