@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { existsSync, readdirSync, renameSync, rmSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { generateKeyPair } from '@libp2p/crypto/keys'
 import { EnvelopeSigner, FOLDER_VERSION_ENVELOPE } from '../../src/adapters/libp2p/announce/envelope.ts'
@@ -138,8 +138,48 @@ describe("Ana's course while she is offline", () => {
     await update(BEN)
     await leave()
 
-    await update(BEN, { target: `${ids[CLEO]}/Course`, output: copyOf(BEN), yes: true }).catch(() => {})
-    assert.equal(examOf(BEN), '2')
+    const older = { target: `${ids[CLEO]}/Course`, output: copyOf(BEN), yes: true }
+    await assert.rejects(update(BEN, older), /is older than/)
+    assert.deepEqual([examOf(BEN), textsIn(copyOf(BEN)).size], ['2', 2])
+  })
+
+  it("is hers if a peer's older copy is saved beside a newer one, so that it can be updated", async () => {
+    await leaveBenBehind()
+    const output = join(net.folder, 'second')
+
+    const { asOf, path } = await get(CLEO, { target: `${ids[BEN]}/Course`, output })
+    await update(CLEO, { target: path })
+    assert.deepEqual([typeof asOf, textsIn(path)], ['number', textsIn(root())])
+  })
+
+  for (const [kind, part] of Object.entries({
+    pattern: { only: ['about.txt'] },
+    choice: { names: ['about.txt'] }
+  }))
+    it(`is found by name although a peer has saved only a ${kind} of its files`, async () => {
+      await start()
+      await get(BEN, part)
+      await get(CLEO)
+      await leave()
+
+      for (const i of [DAN, BEN]) {
+        const { asOf } = await get(i, { target: 'Course' })
+        assert.deepEqual([typeof asOf, textsIn(copyOf(i))], ['number', textsIn(root())])
+      }
+    })
+
+  it('delivers a single file of the newest version by her path, and waits for her if it has none', async () => {
+    await leaveBenBehind()
+
+    const { path, asOf, forwardedBy } = await get(DAN, { target: `${ids[ANA]}/Course/Week/exam.txt` })
+    assert.deepEqual(
+      [readFileSync(path, 'utf8'), typeof asOf, forwardedBy?.peerId],
+      ['2 ..', 'number', ids[CLEO]]
+    )
+    await assert.rejects(get(DAN, { target: `${ids[ANA]}/Course/none.txt`, timeoutMs: 20_000 }), UNREACHABLE)
+
+    await get(DAN)
+    assert.deepEqual(textsIn(copyOf(DAN)), textsIn(root()))
   })
 
   it('keeps the higher number of a root that has returned', async () => {

@@ -45,6 +45,10 @@ export interface DownloadTarget {
   waitingFiles?: number | undefined
   /** Set if the owner's signed version has come from another peer. */
   forwarded?: ForwardedVersion | undefined
+  /** Like `forwarded`, for a file: the version of its folder. */
+  fileOf?: ForwardedVersion | undefined
+  /** The owner's version of a peer's copy, if it was refused because it might roll saved files back. */
+  refused?: ForwardedVersion | undefined
 }
 
 /**
@@ -280,7 +284,7 @@ export function newRecord(
   }
 }
 
-export function forwardingOf({ forwarded }: DownloadTarget): DownloadRecord['forwarding'] {
+export function forwardingOf({ fileOf, forwarded = fileOf }: DownloadTarget): DownloadRecord['forwarding'] {
   return forwarded && { asOf: forwarded.issuedAt, holder: forwarded.holder }
 }
 

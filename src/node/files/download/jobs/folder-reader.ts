@@ -4,7 +4,13 @@
  */
 
 import type { Clock, PeerKey } from '../../../../base/ports.ts'
-import { ContentError, cidText, type DirectoryLink, DirectoryVerifier } from '../../../../content/index.ts'
+import {
+  ContentError,
+  cidText,
+  type DirectoryLink,
+  DirectoryVerifier,
+  parseCid
+} from '../../../../content/index.ts'
 import { type ServedFile, SourceError } from '../../../../swarm/index.ts'
 import { forEachLimit } from '../../../timing/for-each-limit.ts'
 import { KEEP_ALIVE } from '../../../timing/timers.ts'
@@ -82,25 +88,29 @@ export async function readFolder(
 /**
  * Follows a relative path through a peer's nodes of a folder.
  *
- * @returns the subfolder's cid, or undefined if the folder has no such subfolder
+ * @returns undefined if the folder has no such path
  * @throws as `requestNodes` does
  */
-export async function readSubfolderCid(
+export async function readItem(
   { peer, root, path }: { peer: PeerKey; root: string; path: string },
   { client, clock }: { client: BlockClient; clock: Clock },
   signal: AbortSignal
-): Promise<string | undefined> {
+): Promise<{ cid: string; isFolder: boolean } | undefined> {
   const session = await client.open(peer, { signal })
   await using _closing = { [Symbol.asyncDispose]: () => session.close() }
 
+  const entriesOf = async (cid: string) => {
+    const read = parseCid(cid).codec === 'raw' ? undefined : await requestNodes(clock, cid, session, signal)
+    return read?.kind === 'folder' ? read.entries : undefined
+  }
+
   let cid = root
   for (const name of path.split('/')) {
-    const read = await requestNodes(clock, cid, session, signal)
-    const link = read.kind === 'folder' ? read.entries.find(each => each.name === name) : undefined
-    if (link === undefined || link.codec === 'raw') return undefined
+    const link = (await entriesOf(cid))?.find(each => each.name === name)
+    if (link === undefined) return undefined
     cid = cidText(link.codec, link.digest)
   }
-  return (await requestNodes(clock, cid, session, signal)).kind === 'folder' ? cid : undefined
+  return { cid, isFolder: (await entriesOf(cid)) !== undefined }
 }
 
 /**
