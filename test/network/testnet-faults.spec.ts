@@ -79,6 +79,16 @@ describe('The faults of a Testnet', () => {
     net.pause(1)
   })
 
+  for (const end of ['kill', 'stop'] as const)
+    it(`let a node ${end} while a paused node holds a lock of the peer store`, async () => {
+      await using net = await Testnet.start({ nodes: 3, time: 'virtual', link: { delayMs: 20 } })
+      await net.partition([0])
+      using _paused = net.pause(1)
+
+      const ended = net.node(2)[end]()
+      assert.equal(await Promise.race([ended, net.sleep(90_000).then(() => 'hangs')]), undefined)
+    })
+
   it('refuse a pause of an in-memory node in real time', async () => {
     await using net = await Testnet.start({ nodes: 1 })
     assert.throws(() => net.pause(0), /pause needs time: 'virtual'/)
