@@ -15,6 +15,7 @@ export { Lan, type LanHost, type LanOptions, whyNoNamespaces } from './namespace
 export { type PrivateDht, startPrivateDht, whyNoDht } from './private-dht.ts'
 export { type CliOutcome, type ProcessNode, runCli, startProcessNode } from './process-node.ts'
 export { BIN, type Ending, type Printed, ProgramRun, type RunOptions } from './program-run.ts'
+export type { FolderFiles, SharedFile, SharedFolder } from './shared-files.ts'
 export type { SearchOutcome, TestApi, TestNode } from './test-node.ts'
-export { type Isolation, type SharedFile, Testnet, type TestnetOptions } from './testnet.ts'
+export { type Isolation, type Strike, Testnet, type TestnetOptions } from './testnet.ts'
 export { complete, type Edge, line, random, ring, star, type Topology } from './topology.ts'
