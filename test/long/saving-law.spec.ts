@@ -16,7 +16,16 @@ const LAWS = [
   [
     'the offline owner',
     checkOfflineLaw,
-    ['group', 'edit', 'unshare', 'restrict', 'withdraw', 'restore', 'update by link as of', 'follow by path as of']
+    [
+      'group',
+      'edit',
+      'unshare',
+      'restrict',
+      'withdraw',
+      'restore',
+      'update by link as of',
+      'follow by path as of'
+    ]
   ],
   ['scopes', checkScopeLaw, ['only', 'names', 'all', 'kill', 'cancel', 'move', 'update by name']],
   [
