@@ -7,6 +7,7 @@ import { seededRandom } from '../base/random.ts'
 import { TARGET_NEIGHBOURS } from '../node/network/discovery/overlay-plan.ts'
 import { MAX_NEIGHBOURS } from '../node/network/peers/link-rules.ts'
 import type { StartOptions } from './memory-node.ts'
+import type { Seed } from './seeds.ts'
 import type { Edge } from './topology.ts'
 
 export type TestNodeOptions = StartOptions['node']
@@ -42,7 +43,7 @@ export function neighbourLimitFor(index: number, edges: readonly Edge[]): TestNo
  * unpredictable.
  */
 export function seededRun(
-  seed: number,
+  seed: Seed,
   index: number,
   run: number
 ): { identitySeed: Uint8Array; random: Random } {

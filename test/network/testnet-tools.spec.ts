@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { eventually, line, Testnet } from '../../src/testnet/index.ts'
+import { eventually, line, random, Testnet } from '../../src/testnet/index.ts'
 
 const time = 'virtual'
 
@@ -59,6 +59,17 @@ describe('The tools of a test network', () => {
       other.randomBytes(100)
     ]
     assert.equal(new Set(all.map(bytes => bytes.toString('hex'))).size, all.length)
+  })
+
+  it('take a seed as digits, and build the same network as for the number', async () => {
+    const describeNetwork = async (seed: number | string) => {
+      await using net = await Testnet.start({ nodes: 4, topology: random(1), time, seed })
+      return [net.edges, net.nodes.map(({ peerId }) => peerId), net.randomBytes(8), Math.random()]
+    }
+
+    assert.deepEqual(await describeNetwork('5'), await describeNetwork(5))
+    for (const seed of ['five', '', Number.NaN])
+      await assert.rejects(describeNetwork(seed), /"seed" must be a number/)
   })
 
   it('share a folder, whose link can be used at once', async () => {
