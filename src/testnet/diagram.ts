@@ -7,12 +7,17 @@ import type { TracedMessage } from './links/trace.ts'
 /** As in the log. */
 const QUERY_ID_DIGITS = 4
 
-/** @param types - by default, mDNS packets and all decoded messages except the periodic `ping` and `pong` */
-export function sequenceDiagram(trace: readonly TracedMessage[], types?: readonly string[]): string {
+/**
+ * @param types - by default, mDNS packets and all decoded messages except the periodic `ping` and `pong`
+ * @param protocols - the ids of protocols whose messages are shown in addition
+ */
+export function sequenceDiagram(
+  trace: readonly TracedMessage[],
+  types?: readonly string[],
+  protocols: readonly string[] = []
+): string {
   const shown = trace.filter(
-    ({ protocol, type, message }) =>
-      types?.includes(type) ??
-      (protocol === MDNS_PROTOCOL || (message !== undefined && type !== 'ping' && type !== 'pong'))
+    each => protocols.includes(each.protocol) || (types?.includes(each.type) ?? isShownByDefault(each))
   )
   const nodes = [...new Set(shown.flatMap(({ from, to }) => [from, to]))].sort((a, b) => a - b)
 
@@ -21,6 +26,10 @@ export function sequenceDiagram(trace: readonly TracedMessage[], types?: readonl
     ...nodes.map(index => `  participant node${index}`),
     ...shown.map(each => `  node${each.from}->>node${each.to}: ${labelOf(each)}`)
   ].join('\n')
+}
+
+function isShownByDefault({ protocol, type, message }: TracedMessage): boolean {
+  return protocol === MDNS_PROTOCOL || (message !== undefined && type !== 'ping' && type !== 'pong')
 }
 
 function labelOf({ protocol, type, message }: TracedMessage): string {

@@ -72,6 +72,27 @@ describe('The tools of a test network', () => {
       await assert.rejects(describeNetwork(seed), /"seed" must be a number/)
   })
 
+  it('draw the messages of an added protocol on request', async () => {
+    const protocol = '/example/echo/1.0.0'
+    await using net = await Testnet.start({ nodes: 2, time })
+    await net.node(1).libp2p.handle(protocol, stream => stream.close())
+    const stream = await net.node(0).libp2p.dialProtocol(net.node(1).libp2p.peerId, protocol)
+    stream.send(Uint8Array.of(42))
+    await net.sleep(100)
+
+    const arrow = `  node0->>node1: ${protocol}`
+    const lines = net.diagram({ protocols: [protocol] }).split('\n')
+    assert.ok(lines.includes(arrow))
+    assert.equal(lines.filter(each => each !== arrow).join('\n'), net.diagram())
+    assert.deepEqual(
+      net
+        .diagram({ protocols: [protocol], types: [] })
+        .split('\n')
+        .slice(3),
+      [arrow]
+    )
+  })
+
   it('share a folder, whose link can be used at once', async () => {
     await using net = await Testnet.start({ nodes: 2, time })
 
