@@ -4,8 +4,10 @@
 import { inspect } from 'node:util'
 import { varint } from 'multiformats'
 import { Uint8ArrayList } from 'uint8arraylist'
+import { warnIfUnknown } from '../daemon/core/unknown-options.ts'
 import { takeFrame } from './links/message-reader.ts'
 import { rawBytesAfter, type StreamCodec, type StreamMessage, streamCodecOf } from './links/message-types.ts'
+import { STREAM_TYPES } from './links/stream-types.ts'
 
 /** `data` holds the bytes that follow the frame of a block or hash tree node, and determines its `length`. */
 type WithData<Message> = Message extends { type: 'block' | 'node' } ? Message & { data: Uint8Array } : Message
@@ -32,6 +34,13 @@ export class Interceptors {
   readonly #rules = new Set<Rule>()
 
   add(rule: Rule): Disposable {
+    if (rule.type !== undefined)
+      warnIfUnknown(
+        'intercept matches no message of the unknown type',
+        String(rule.type),
+        Object.keys(STREAM_TYPES)
+      )
+
     this.#rules.add(rule)
     return { [Symbol.dispose]: () => void this.#rules.delete(rule) }
   }

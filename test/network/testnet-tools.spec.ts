@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { once } from 'node:events'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { eventually, line, random, Testnet } from '../../src/testnet/index.ts'
@@ -91,6 +92,16 @@ describe('The tools of a test network', () => {
         .slice(3),
       [arrow]
     )
+  })
+
+  it('warn of an unknown type of intercepted message', async () => {
+    await using net = await Testnet.start({ nodes: 0 })
+    const warning = once(process, 'warning', { signal: AbortSignal.timeout(5_000) })
+
+    net.intercept({ type: 'query' }, () => 'drop')
+    net.intercept({ type: 'qeury' as 'query' }, () => 'drop')
+
+    assert.match((await warning)[0].message, /unknown type "qeury"; did you mean "query"/)
   })
 
   it('share a folder, whose link can be used at once', async () => {
