@@ -2,7 +2,7 @@
  * Describes a search's coverage, its gaps, and how the user can close them.
  */
 import { peersLeftOut } from '../../base/peers-left-out.ts'
-import type { Gap, GapReason, SearchEvent, SearchQuery } from '../../node/api/api.ts'
+import type { Gap, GapReason, SearchEvent, SearchQuery, StageReport } from '../../node/api/api.ts'
 import { formatInteger, t } from '../language/language.ts'
 import { offlineMemberText } from '../member-catalogs.ts'
 import { escapeForTerminal } from './safe-text.ts'
@@ -34,12 +34,23 @@ export function searchCoverageLine(done: SearchDone, request: SearchQuery): stri
 
   return [
     coveredText(done, request),
+    ...done.stages.flatMap(({ limit }) => (limit === undefined ? [] : floodLimitText(limit))),
     ...(offlineOwners.length > 0 ? [offlineText] : []),
     ...(providersWithoutText > 0
       ? [t`no text is shared by ${formatCount(providersWithoutText, 'node')}`]
       : []),
     ...(unread > 0 ? [t`${formatCount(unread, 'document')} could not be read`] : [])
   ].join('; ')
+}
+
+function floodLimitText(limit: NonNullable<StageReport['limit']>): string {
+  const causes: Record<typeof limit, string> = {
+    busy: t`a rate limit stopped it: retry in a few seconds`,
+    'old-version': t`some nodes run an older version of p2pnode`,
+    'not-forwarded': t`a node did not forward it, or did not report`,
+    timeout: t`it did not end in time: increase --timeout`
+  }
+  return t`the flood may have missed nodes because ${causes[limit]}`
 }
 
 function coveredText(done: SearchDone, request: SearchQuery): string {

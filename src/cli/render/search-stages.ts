@@ -49,6 +49,8 @@ export function searchStageNotes(stages: readonly StageReport[]): string {
 function notesOf(report: StageReport): string[] {
   const { stage, peersByHop, peersUntold, truncated, droppedHits, droppedCopies } = report
   const notes: string[] = []
+  if (report.firstRound) notes.push(`first round, truncated: ${roundText(report.firstRound)}`)
+  if (report.fullSweep) notes.push(`full sweep: ${roundText(report.fullSweep)}`)
   if (peersByHop !== undefined || peersUntold !== undefined) notes.push(peersNote(report))
   if (droppedHits !== undefined) notes.push(`hits dropped: ${dropsText(droppedHits)}`)
   // Peers farther along a query's path report only that they dropped forwarded queries, not how many or why.
@@ -62,6 +64,11 @@ function notesOf(report: StageReport): string[] {
     notes.push('some copies of the query were dropped at later hops')
   }
   return notes
+}
+
+function roundText({ nodes, duplicates, messages, bytes }: NonNullable<StageReport['fullSweep']>): string {
+  const [reached, twice, sent] = [nodes, duplicates, messages].map(count => count.toLocaleString('en'))
+  return `nodes ${reached}, twice ${twice}, messages ${sent} (${formatBytes(bytes)})`
 }
 
 function peersNote({ peersByHop = [], peersUntold = 0, visits }: StageReport): string {

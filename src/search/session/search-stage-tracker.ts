@@ -6,6 +6,20 @@ import { MAX_PROBE_MS, MIN_PROBE_MS, PROBE_SLACK_MS, PROBE_TIMEOUT_RTTS } from '
 import { addDropCount, type DropCounts, type HitDropReason, type QueryDropReason } from '../flood/drops.ts'
 import type { SearchStage } from './results.ts'
 
+/**
+ * Why an explicit flood may have missed nodes within its ttl. `not-forwarded`: a `forward` option has pruned
+ * it, or a node has left or sent no report.
+ */
+export type FloodLimit = 'busy' | 'old-version' | 'not-forwarded' | 'timeout'
+
+/** The extent and cost of one round of a repeated flood. */
+export interface FloodRoundReport {
+  nodes: number
+  duplicates: number
+  messages: number
+  bytes: number
+}
+
 export interface StageReport {
   stage: SearchStage
   /** The number of queries and responses across the network, as far as they were reported. */
@@ -30,6 +44,10 @@ export interface StageReport {
    * specify which.
    */
   truncated?: true
+  limit?: FloodLimit
+  /** Set if a flood was repeated as a full sweep. The stage's messages and bytes include both rounds. */
+  firstRound?: FloodRoundReport
+  fullSweep?: FloodRoundReport
   /**
    * The number of peers at each hop count, starting at 1. With `trace` it is derived from `visits`. Otherwise
    * it counts only the neighbours that were sent the query, minus those whose report is missing.

@@ -9,6 +9,7 @@ import * as Digest from 'multiformats/hashes/digest'
 import type { Random } from '../../../../src/base/ports.ts'
 import { seededRandom } from '../../../../src/base/random.ts'
 import { type FloodRequest, type SearchAction, SearchEngine } from '../../../../src/search/index.ts'
+import type { SearchReceipt } from '../../../../src/wire/receipt.ts'
 import {
   encodeSearchMessage,
   type FloodReport,
@@ -26,6 +27,8 @@ export interface NetworkOptions {
   latency?: (a: number, b: number) => number
   /** The number of hits that each sharing node returns. */
   sharers?: ReadonlyMap<number, number>
+  /** Whether every node adds a receipt to its response. */
+  hasReceipts?: boolean
 }
 
 export interface Sent {
@@ -57,6 +60,35 @@ export function randomGraph(nodes: number, extra: number, random: Random): Edge[
   return edges
 }
 
+/** Builds a deep tree in which most nodes are leaves, which waste a flood's budget, and adds a few links. */
+export function lopsidedGraph(nodes: number, random: Random): Edge[] {
+  const below = (n: number) => Math.floor(random.next() * n)
+  const edges: Edge[] = []
+  for (let i = 1, spine = 0; i < nodes; i++) {
+    edges.push([spine, i])
+    if (edges.filter(([a]) => a === spine).length > 2 + below(4)) spine = i
+  }
+
+  for (let extra = below(nodes / 2); extra > 0; extra--) {
+    const b = 1 + below(nodes - 1)
+    const a = Math.max(0, b - 1 - below(8))
+    if (!edges.some(([x, y]) => x === a && y === b)) edges.push([a, b])
+  }
+  return edges
+}
+
+/** Returns the other nodes within `ttl` hops of `origin`, by a breadth-first search. */
+export function nodesWithin(edges: readonly Edge[], origin: number, ttl: number): Set<number> {
+  const hops = new Map([[origin, 0]])
+  for (const [at, distance] of hops)
+    for (const [a, b] of edges)
+      if (distance < ttl && (a === at || b === at) && !hops.has(a + b - at))
+        hops.set(a + b - at, distance + 1)
+
+  hops.delete(origin)
+  return new Set(hops.keys())
+}
+
 export const sizeOf = (message: SearchMessage): number => encodeSearchMessage(message).length + 1
 
 /** Returns the `i`th hit of `node`. */
@@ -73,6 +105,12 @@ export function hitOf(node: number, i = 0): WireHit {
     },
     providers: [{ peer: peerId(node), nickname: `n${node}`, how: 'own' }]
   }
+}
+
+/** Returns an unsigned receipt of `node` for no hits. */
+function receiptOf(node: number): SearchReceipt {
+  const summary = { count: 0, digest: '00'.repeat(16), busy: false, listing: 'whole', files: 1 } as const
+  return { ...summary, provider: peerId(node), signature: new Uint8Array(64) }
 }
 
 /** Returns an id that the codec accepts as a PeerId: the base58 encoding of a sha2-256 multihash. */
@@ -107,6 +145,9 @@ export class VirtualNetwork {
               const count = Math.min(limit, options.sharers?.get(node) ?? 0)
               return Array.from({ length: count }, (_, i) => hitOf(node, i))
             },
+            ...(options.hasReceipts && {
+              respondWithReceipt: () => ({ hits: [], receipt: receiptOf(node) })
+            }),
             sizeOf,
             random: seededRandom((options.seed ?? 1) * 1_000 + node)
           },
