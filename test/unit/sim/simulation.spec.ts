@@ -131,14 +131,16 @@ describe('a virtual flood', () => {
     assert.equal(far.targetMs, null)
   })
 
-  it('reaches all 700 nodes with the simulator’s unbudgeted flood strategy, but is truncated under the real budget of 4,096 messages @slow', () => {
+  it('reaches all 700 nodes with the simulator’s unbudgeted flood strategy, and under the real budget of 4,096 messages only in a second round @slow', () => {
     const wide = new World({ nodes: 700, seed: 1, filesPerNode: 3 })
     const [query] = sampleQueries(wide, 'none', 1) as [SimQuery]
     const free = new QueryRun(wide, query, floodStrategy(7)).run()
     assert.equal(free.nodesReached, 700)
     const { session } = floodStrategy(7)
     const real = new QueryRun(wide, query, { name: 'real', session }).run()
-    assert.ok(real.costs.messages.query <= 4_096 && real.truncated)
+    const { firstRound } = real.stages.find(({ stage }) => stage === 'flood')!
+    assert.ok(firstRound!.nodes < 699 && firstRound!.nodes + firstRound!.duplicates <= 4_096)
+    assert.deepEqual([real.nodesReached, real.truncated], [700, false])
     assert.ok(free.costs.messages.query > 4_096)
   })
 
