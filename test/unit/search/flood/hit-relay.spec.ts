@@ -105,7 +105,8 @@ describe('HitRouter', () => {
         nonce: new Uint8Array(),
         text: '',
         ownOnly: false,
-        report: true, ours: false
+        report: true,
+        ours: false
       })
       query.parents = [1]
       for (const child of [2, 3, 4]) query.linkTo(child).sentTtl = 1
