@@ -26,7 +26,7 @@ const WAITING = [
 ].map(pathOf)
 /** The longest of the other files, which start first. */
 const LONGEST = [
-  'fault-schedule',
+  'explore',
   'healing',
   'model',
   'install',
