@@ -1,11 +1,33 @@
 import assert from 'node:assert/strict'
 import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
-import { eventually } from '../../src/testnet/index.ts'
+import { eventually, line, Testnet } from '../../src/testnet/index.ts'
 import { writeTree } from '../support/file-tree.ts'
 import { LocalNodes } from './local-nodes.ts'
 
 const { signal } = new AbortController()
+
+describe('A download without the DHT', () => {
+  it('gets the address of its provider from a neighbour', async () => {
+    await using net = await Testnet.start({
+      nodes: 3,
+      topology: line,
+      time: 'virtual',
+      link: { delayMs: 20 },
+      node: { dial: true }
+    })
+    // Node 0 has finished its search for peers when node 2 returns.
+    await net.partition([2])
+    await net.node(0).libp2p.peerStore.delete(net.node(2).libp2p.peerId)
+    await net.sleep(10_000)
+    // The word index would supply the address, but this name has no word for it.
+    const { cid } = await net.shareFile(2, 'a.txt')
+    await net.heal()
+    await net.known(cid)
+
+    assert.equal((await net.node(0).get({ target: cid })).state, 'done')
+  })
+})
 
 describe('Downloads from an offline peer', function () {
   this.timeout(90_000)
