@@ -1,6 +1,10 @@
 import '../daemon/core/node-version.ts'
 
 export { type EventuallyOptions, eventually, type WaitOptions } from './eventually.ts'
+export { explore } from './explore/explore.ts'
+export type { Choices, Step } from './explore/history.ts'
+export type { ExploreOptions, Scenario, StepKind } from './explore/options.ts'
+export type { ExploredFile, StartedDownload, World } from './explore/world.ts'
 export {
   Internet,
   type InternetOptions,

@@ -9,9 +9,13 @@ import { existsSync } from 'node:fs'
 import { readdir, readFile, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { sample, seededRandom } from '../../src/base/random.ts'
-import type { Scenario } from '../../src/testnet/explore/options.ts'
-import type { ExploredFile, World } from '../../src/testnet/explore/world.ts'
-import { eventually, type Testnet } from '../../src/testnet/index.ts'
+import {
+  type ExploredFile,
+  eventually,
+  type Scenario,
+  type Testnet,
+  type World
+} from '../../src/testnet/index.ts'
 import { neighboursOf } from './self-organising.ts'
 
 export interface Crowd {

@@ -5,9 +5,7 @@ import assert from 'node:assert/strict'
 import { hash } from 'node:crypto'
 import { existsSync, readdirSync, readFileSync, renameSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Scenario } from '../../src/testnet/explore/options.ts'
-import type { World } from '../../src/testnet/explore/world.ts'
-import { eventually, random } from '../../src/testnet/index.ts'
+import { eventually, random, type Scenario, type World } from '../../src/testnet/index.ts'
 
 interface Course {
   path: string

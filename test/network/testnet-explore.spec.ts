@@ -4,10 +4,7 @@ import { mkdtempDisposable, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { explore } from '../../src/testnet/explore/explore.ts'
-import type { Step } from '../../src/testnet/explore/history.ts'
-import type { Scenario } from '../../src/testnet/explore/options.ts'
-import { Testnet } from '../../src/testnet/index.ts'
+import { explore, type Scenario, type Step, Testnet } from '../../src/testnet/index.ts'
 import { everyday, verified } from './everyday-scenario.ts'
 
 type ExploreError = Error & { seed: number; history: Step[] }
@@ -43,7 +40,7 @@ describe('explore', () => {
       ['mark'],
       ['partition', [0]],
       ['cut', [1], 'both'],
-      ['kill', 0],
+      ['crash', 0],
       ['pause', 2],
       ...[0, 2].flatMap((index): Step[] => [
         ['share', index, 'b', 100],
@@ -59,7 +56,10 @@ describe('explore', () => {
     const fault = new AbortController()
     const scenario: Scenario = {
       network: { nodes: 3 },
-      steps: { mark: { run: ({ faults }) => faults.defer(() => fault.abort()) } },
+      steps: {
+        crash: { run: ({ net }, index: number) => net.node(index).kill() },
+        mark: { run: ({ faults }) => faults.defer(() => fault.abort()) }
+      },
       async check({ net, files, downloads }) {
         assert.ok(fault.signal.aborted)
         assert.deepEqual([files.map(({ size }) => size), downloads.map(({ node }) => node)], [[200], [1]])
@@ -137,7 +137,7 @@ describe('explore', () => {
 })
 
 const PREAMBLE = `
-  import { explore } from '${import.meta.resolve('../../src/testnet/explore/explore.ts')}'
+  import { explore } from '${import.meta.resolve('../../src/testnet/index.ts')}'
 
   const it = (title, test) => test().then(() => console.log('passed'), error => console.log(error.message))
   const catalogs = {

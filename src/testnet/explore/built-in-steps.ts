@@ -4,6 +4,7 @@
  */
 import { stat, utimes, writeFile } from 'node:fs/promises'
 import { eventually } from '../eventually.ts'
+import type { Testnet } from '../testnet.ts'
 import type { Choices, DrawnKind, Json } from './history.ts'
 import type { OwnWorld, StartedDownload } from './world.ts'
 
@@ -112,22 +113,19 @@ async function download(world: OwnWorld, node: number, name: string): Promise<vo
   })
 }
 
-async function end({ net, stopped, isUp }: OwnWorld, index: number, how: 'stop' | 'kill'): Promise<void> {
-  if (!isUp(index)) return
-
-  stopped.add(index)
-  await net.node(index)[how]()
+async function end({ net, isUp }: OwnWorld, index: number, how: 'stop' | 'kill'): Promise<void> {
+  if (isUp(index)) await net.node(index)[how]()
 }
 
 function pause({ net, pauses, isUp }: OwnWorld, index: number): void {
   if (isUp(index)) pauses.set(index, net.pause(index))
 }
 
-async function revive({ net, pauses, stopped }: OwnWorld, index: number): Promise<void> {
+async function revive({ net, pauses }: OwnWorld, index: number): Promise<void> {
   pauses.get(index)?.[Symbol.dispose]()
   pauses.delete(index)
 
-  if (stopped.delete(index)) await net.restart(index)
+  if (net.stateOf(index) === 'stopped') await net.restart(index)
 }
 
 function cut({ net, nodes }: OwnWorld, side: number[], direction: string): void {
@@ -137,12 +135,16 @@ function cut({ net, nodes }: OwnWorld, side: number[], direction: string): void 
 }
 
 /** A partition changes the block list of every node, which a paused node cannot do. */
-async function partition({ net, pauses }: OwnWorld, side: number[]): Promise<void> {
-  if (pauses.size === 0) await net.partition(side)
+async function partition({ net }: OwnWorld, side: number[]): Promise<void> {
+  if (!hasPausedNode(net)) await net.partition(side)
 }
 
 /** Does not wait for the links, so that the next steps overlap with the reconnection. */
-async function heal({ net, nodes, pauses }: OwnWorld): Promise<void> {
+async function heal({ net, nodes }: OwnWorld): Promise<void> {
   for (const index of nodes) net.restore(index, nodes.slice(0, index))
-  if (pauses.size === 0) await net.partition()
+  if (!hasPausedNode(net)) await net.partition()
+}
+
+function hasPausedNode(net: Testnet): boolean {
+  return net.nodes.some(({ index }) => net.stateOf(index) === 'paused')
 }

@@ -65,11 +65,14 @@ async function runStages(
   signal: AbortSignal
 ): Promise<Failure | undefined> {
   const ended = new AbortController()
-  const stopped = new Set<number>()
-  const pauses = new Map<number, Disposable>()
-  const isUp = (index: number): boolean => !stopped.has(index) && !pauses.has(index)
   const world = {
-    ...{ net, seed, nodes, stopped, pauses, isUp, files: [], downloads: [] },
+    net,
+    seed,
+    nodes,
+    files: [],
+    downloads: [],
+    pauses: new Map(),
+    isUp: index => net.stateOf(index) === 'running',
     state: undefined as unknown,
     faults: new DisposableStack(),
     signal: ended.signal

@@ -40,6 +40,5 @@ export interface World<State = undefined> {
 /** The world as the built-in steps see it. */
 export interface OwnWorld extends World<unknown> {
   readonly nodes: readonly number[]
-  readonly stopped: Set<number>
   readonly pauses: Map<number, Disposable>
 }
