@@ -153,7 +153,7 @@ describe('A share whose published files become unavailable', () => {
     await net.shares.move(root, copy)
     await restart()
     assert.partialDeepStrictEqual(onlyShare(net), { id, path: copy, to: ['peer'], files: 1 })
-    assert.deepEqual(version(), before)
+    assert.deepEqual(version(), { ...before, details: { ...before.details, name: 'copy' } })
   })
 
   it('delays publishing a new folder version until every small file is hashed, but does not wait for a large file', async () => {
