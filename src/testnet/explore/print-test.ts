@@ -3,17 +3,18 @@
  * scenario as its caller did.
  */
 import { readFileSync } from 'node:fs'
-import { debuglog, getCallSites } from 'node:util'
+// A named import of `getCallSites` would fail on an old Node.js, before the version check can explain why.
+import util from 'node:util'
 import type { Step } from './history.ts'
 
-const debug = debuglog('p2pnode')
+const debug = util.debuglog('p2pnode')
 
 /** A call whose first argument is a name or a simple call, such as `scenario` or `classroom(6)`. */
 const NAMED_ARGUMENT = /^explore(?:<[^(]*>)?\(\s*([\w$.]+(?:\([^()]*\))?)\s*,/
 
 /** Returns the source text of the first argument of the running `explore` call, unless it is written inline. */
 export function scenarioNameOfCaller(): string | undefined {
-  const [, , caller] = getCallSites(3, { sourceMap: true })
+  const [, , caller] = util.getCallSites(3, { sourceMap: true })
   if (caller === undefined) return undefined
 
   const { scriptName, lineNumber, columnNumber } = caller
