@@ -32,6 +32,29 @@ describe('Six nodes in random histories', () => {
 describe('explore', () => {
   const network = { nodes: 1 }
 
+  it('shrinks a failure that is thrown at once, whatever the depth of the stack', async () => {
+    const fail = (): never => {
+      throw new Error('oops')
+    }
+    const scenarios = [{ setUp: fail, check() {} }, { check: fail }, { check: () => [1].forEach(fail) }]
+
+    for (const scenario of scenarios) {
+      const weights = { ...ONLY_OWN_STEPS, sleep: 1 }
+      // Awaiting the call directly puts this function into the stack of the first run.
+      const run = async () => await explore({ network, weights, ...scenario }, { seeds: [1], length: 2 })
+      await assert.rejects(run, { history: [] })
+    }
+  })
+
+  it('allows a sleep that is longer than `within`', async () => {
+    let checks = 0
+    await explore(
+      { network, within: 30_000, check: () => ++checks },
+      { seeds: [1], history: [['sleep', 45_000]] }
+    )
+    assert.equal(checks, 1)
+  })
+
   it('skips steps that do not apply, and ends all faults before the check', async () => {
     const history: Step[] = [
       ['share', 0, 'a', 100],

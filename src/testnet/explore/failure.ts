@@ -11,6 +11,7 @@ export interface Failure {
 }
 
 const TESTNET_URL = new URL('..', import.meta.url)
+const EXPLORE_URL = new URL('.', import.meta.url)
 /** Enough to tell apart the callers of an assertion helper, and few enough to survive a truncated stack. */
 const COMPARED_FRAMES = 3
 const COMPARED_CAUSES = 4
@@ -32,12 +33,19 @@ function signatureOf(error: unknown, depth = 0): string {
   return [error.name, code, ...positionsOf(error), cause].join(' ')
 }
 
-/** Skips the frames of Node.js and the test network, which depend on when a wait happened to end. */
+/**
+ * Skips the frames of Node.js and the test network, which depend on when a wait happened to end, and those
+ * from `explore` outwards, which differ while it shrinks.
+ */
 function positionsOf({ stack = '', message }: Error): string[] {
   const frames = stack.replace(message, '').matchAll(/^\s+at (?:.*? \(|async )?(.+:\d+:\d+)\)?$/gm)
-  const skipped = ['node:', TESTNET_URL.href, fileURLToPath(TESTNET_URL)]
+  const positions = Array.from(frames, ([, position = '']) => position)
+  const isIn = (folder: URL, position: string): boolean =>
+    [folder.href, fileURLToPath(folder)].some(prefix => position.startsWith(prefix))
 
-  return Array.from(frames, ([, position = '']) => position)
-    .filter(position => !skipped.some(prefix => position.startsWith(prefix)))
+  const end = positions.findIndex(position => isIn(EXPLORE_URL, position))
+  return positions
+    .slice(0, end === -1 ? undefined : end)
+    .filter(position => !position.startsWith('node:') && !isIn(TESTNET_URL, position))
     .slice(0, COMPARED_FRAMES)
 }

@@ -8,6 +8,7 @@ import { debuglog } from 'node:util'
 import { abortable } from '../../base/abort.ts'
 import { faultSuffix, type OpenNetwork, openNetworks } from '../open-networks.ts'
 import { Testnet } from '../testnet.ts'
+import { MAX_DELAY_MS } from '../time/virtual-clock.ts'
 import { VirtualTime } from '../time/virtual-time.ts'
 import { recover } from './built-in-steps.ts'
 import type { Failure } from './failure.ts'
@@ -15,7 +16,7 @@ import type { Step } from './history.ts'
 import type { Plan } from './options.ts'
 import type { OwnWorld, World } from './world.ts'
 
-type Stage = [name: string, run: () => Promise<unknown>]
+type Stage = [name: string, run: () => Promise<unknown>, extraMs?: number]
 
 const debug = debuglog('p2pnode')
 
@@ -86,7 +87,8 @@ async function runStages(
   }
   const stageOf = ([name, ...args]: Step): Stage => [
     `the step ${JSON.stringify([name, ...args])}`,
-    async () => await kinds.get(name)?.run(world, ...structuredClone(args))
+    async () => await kinds.get(name)?.run(world, ...structuredClone(args)),
+    name === 'sleep' ? Number(args[0]) : 0
   ]
   const stages: Stage[] = [
     ['the set-up', setUp],
@@ -98,9 +100,9 @@ async function runStages(
 
   using ending = new DisposableStack()
   ending.defer(() => ended.abort(new Error('the run has ended')))
-  for (const [stage, run] of stages) {
+  for (const [stage, run, extraMs = 0] of stages) {
     try {
-      await withDeadline(abortable(run(), signal), within)
+      await withDeadline(abortable(run(), signal), Math.min(within + extraMs, MAX_DELAY_MS))
     } catch (error) {
       return { stage, error }
     }
