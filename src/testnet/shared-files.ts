@@ -32,6 +32,12 @@ export async function writeNewFile(path: string, content: string | Uint8Array, d
 
 /** Refuses an existing folder, whose share could still have the cid of its earlier content. */
 export async function writeNewFolder(path: string, files: FolderFiles, date?: Date): Promise<void> {
+  const isFile = ([name, content]: [string, unknown]): boolean =>
+    !name.split(/[/\\]/).includes('..') && (typeof content === 'string' || content instanceof Uint8Array)
+  const isRecord = Object.prototype.toString.call(files) === '[object Object]'
+  if (!isRecord || !Object.entries(files).every(isFile))
+    throw new TypeError(`shareFolder needs files like { 'week/a.txt': 'text' }; got ${inspect(files)}`)
+
   await mkdir(dirname(path), { recursive: true })
   await mkdir(path)
   for (const [name, content] of Object.entries(files)) await writeNewFile(join(path, name), content, date)

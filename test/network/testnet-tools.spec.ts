@@ -26,6 +26,7 @@ describe('The tools of a test network', () => {
     const strike = { node: 1, peerId: net.node(0).peerId, peerIndex: 0, reason: 'malformed' }
     assert.deepEqual(net.strikes(), [strike])
     assert.deepEqual(net.strikes(1), [strike])
+    assert.deepEqual(net.strikes('1' as never), [strike])
     assert.deepEqual(net.strikes(0), [])
     assert.throws(() => net.strikes(3), RangeError)
   })
@@ -118,5 +119,7 @@ describe('The tools of a test network', () => {
     await eventually(async () => assert.deepEqual([...(await readFile(join(path, 'week/b.bin')))], [1, 2]))
     assert.equal((await net.shareFolder(0, 'Empty', {})).size, 0)
     await assert.rejects(net.shareFolder(0, 'Course', { 'c.txt': 'three' }), { code: 'EEXIST' })
+    for (const files of [new Map(), ['a.txt'], { '../a.txt': '' }, { week: { 'a.txt': '' } }, undefined])
+      await assert.rejects(net.shareFolder(0, 'Wrong', files as never), /shareFolder needs files like/)
   })
 })
