@@ -3,6 +3,7 @@
  */
 import { peersLeftOut } from '../../base/peers-left-out.ts'
 import type { Gap, GapReason, SearchEvent, SearchQuery, StageReport } from '../../node/api/api.ts'
+import { MAX_QUERY_HOPS } from '../../wire/limits.ts'
 import { formatInteger, t } from '../language/language.ts'
 import { offlineMemberText } from '../member-catalogs.ts'
 import { escapeForTerminal } from './safe-text.ts'
@@ -48,7 +49,7 @@ function floodLimitText(limit: NonNullable<StageReport['limit']>): string {
     busy: t`a rate limit stopped it: retry in a few seconds`,
     'old-version': t`some nodes run an older version of p2pnode`,
     'not-forwarded': t`a node did not forward it, or did not report`,
-    timeout: t`it did not end in time: increase --timeout`
+    timeout: t`it did not end in time`
   }
   return t`the flood may have missed nodes because ${causes[limit]}`
 }
@@ -168,7 +169,7 @@ function remedyOf(
     joining: t`retry in a few seconds`,
     horizon: wholeWordsOnly
       ? t`add --wide`
-      : isFlood || ttl !== undefined
+      : ttl !== undefined && ttl < MAX_QUERY_HOPS
         ? t`increase --ttl, or use --from PEER`
         : t`use --from PEER`,
     withheld: t`add --network to send it anyway`
