@@ -177,8 +177,12 @@ async function assertFits(page: Page, width: number, view: string): Promise<void
       within: 5_000,
       what: `a menu of ${view}`
     })
-    const box = (await menu.boundingBox())!
-    assert.ok(box.x >= 0 && box.y >= 0 && box.x + box.width <= width && box.y + box.height <= 600, view)
+    // The menu is placed by its `toggle` event, which follows its appearance.
+    const isPlaced = async (): Promise<boolean> => {
+      const box = (await menu.boundingBox())!
+      return box.x >= 0 && box.y >= 0 && box.x + box.width <= width && box.y + box.height <= 600
+    }
+    await eventually(isPlaced, { within: 2_000, what: `the menu of ${view} to fit` })
     await page.keyboard.press('Escape')
   }
 }
