@@ -56,7 +56,16 @@ describe('A search in a terminal', () => {
     ])
       await net.write(`Term/${name}`)
     await ana.share(net.path('Term'))
-    await eventually(async () => (await ben.search('calculus')).hits.length === 25)
+
+    // After an exact hit, a search for similar words does not flood: it needs Ana's announcement.
+    const similarCount = async (text: string) => {
+      const { similar } = (await ben.search({ text, rows: true })).done
+      return similar && (await ben.search({ similar, rows: true })).hits.length
+    }
+    for (const [text, count] of Object.entries({ calc: 25, lectures: 1, lecture: 1 }))
+      await eventually(
+        async () => (await ben.search(text)).hits.length === 1 && (await similarCount(text)) === count
+      )
   })
   after(() => net[Symbol.asyncDispose]())
 
