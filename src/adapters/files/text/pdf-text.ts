@@ -3,8 +3,8 @@
  */
 import { readFileSync } from 'node:fs'
 import type { PDFiumDocument, PDFiumLibrary } from '@hyzyla/pdfium'
-import { repairPdfText } from '../../../catalog/passages.ts'
 import { MAX_WASM_BYTES, type Section, UnreadError } from './extraction.ts'
+import { repairPdfText } from './pdf-repair.ts'
 
 const WASM_PAGE_BYTES = 65_536
 /** WebAssembly memory never shrinks, so the thread is replaced once it has grown beyond this. */
