@@ -9,11 +9,14 @@ import { basename, join } from 'node:path'
 import fc from 'fast-check'
 import { TextThread } from '../../src/adapters/files/index.ts'
 import type { Share } from '../../src/node/api/api.ts'
-import type { TextReader } from '../../src/node/files/share/text/ports.ts'
+import type { DocumentText, TextReader } from '../../src/node/files/share/text/ports.ts'
+import { TextBatches } from '../../src/node/files/share/text/text-batches.ts'
 import { completeClock, systemClock } from '../../src/node/timing/system-clock.ts'
 import { eventually } from '../../src/testnet/index.ts'
+import { heavyPdf, pdf } from '../support/documents.ts'
 import { ManualClock } from '../support/manual-clock.ts'
 import { perTest } from '../support/per-test.ts'
+import { currentMetadata, temporaryFolder } from './files/temporary.ts'
 import { cidOf, onlyShare, ShareFixture } from './share-fixture.ts'
 import { found, shareDocuments, textOf, textSteps } from './text-fixture.ts'
 
@@ -25,7 +28,7 @@ type Options = NonNullable<Parameters<typeof ShareFixture.start>[0]>
 /** A fixture that can be restarted, and that records which documents it reads. */
 class Indexing implements AsyncDisposable {
   readonly read: string[] = []
-  readonly #thread = new TextThread({ onProblem: () => {} })
+  readonly #thread = new TextThread({ onProblem: () => {}, threads: 2 })
   #options: Options = {}
   fixture!: ShareFixture
   beforeRead: (signal: AbortSignal) => unknown = () => {}
@@ -245,6 +248,22 @@ describe('the text index of a share', () => {
     await eventually(() => assert.deepEqual(node.found('table'), ['a.txt', 'b.txt']))
   })
 
+  it('makes other documents searchable while one is slow to read', async () => {
+    const node = test.use(await Indexing.start())
+    const slow = Promise.withResolvers<void>()
+    node.beforeRead = () => node.read.length === 1 && slow.promise
+
+    const shared = shareDocuments(node.fixture, NOTES)
+    try {
+      await eventually(() => assert.deepEqual(node.found('table'), [node.read[1]]))
+    } finally {
+      slow.resolve()
+    }
+
+    await shared
+    assert.deepEqual(node.found('table'), ['a.txt', 'b.txt'])
+  })
+
   it('stops reading while the disk is nearly full', async () => {
     let freeBytes = 2 ** 20
     const node = await sharing(NOTES, { text: { freeBytes: async () => freeBytes } })
@@ -266,5 +285,74 @@ describe('the text index of a share', () => {
     await node.fixture.scan()
 
     assert.deepEqual([node.found('before'), node.found('edited')], [['copy.txt'], ['a.txt']])
+  })
+})
+
+describe('the threads that read documents', () => {
+  it('read a document while another thread is busy, and start the rest in order', async () => {
+    await using folder = await temporaryFolder()
+    const reader = new TextThread({ onProblem: () => {}, threads: 2 })
+    const ended = new AbortController()
+    const finished: string[] = []
+    const contents = { slow: heavyPdf(1_000_000), first: pdf(['first']), second: pdf(['second']) }
+    const files = await Array.fromAsync(Object.entries(contents), async ([name, bytes]) =>
+      currentMetadata(await folder.write(name, bytes))
+    )
+
+    const reads = files.map(async file => {
+      await reader.read(file, 'pdf', ended.signal)
+      finished.push(basename(file.absolute))
+    })
+    await reads.at(-1)
+    ended.abort()
+    await Promise.all([...reads, reader.stop()])
+
+    assert.deepEqual(finished, ['first', 'second', 'slow'])
+  })
+})
+
+describe('batches of text', () => {
+  const document = (length: number): DocumentText => ({
+    format: 'plain',
+    problem: undefined,
+    parts: [
+      { page: undefined, terms: 'a'.repeat(length), packed: new Uint8Array(), isContentsOrIndex: false }
+    ]
+  })
+
+  it('are saved after a second, when they are full, and on closing', async () => {
+    const clock = new ManualClock()
+    const saved: string[][] = []
+    const batches = new TextBatches(
+      clock,
+      async texts => void saved.push([...texts.keys()]),
+      assert.fail as () => void
+    )
+
+    await batches.add('a', document(10))
+    await batches.add('b', document(10))
+    await clock.advance(1_000)
+    await batches.add('c', document(10))
+    await batches.add('book', document(8_000_000))
+    await batches.add('d', document(10))
+    await batches.close()
+
+    assert.deepEqual(saved, [['a', 'b'], ['c', 'book'], ['d']])
+  })
+
+  it('report a failure of a delayed save', async () => {
+    const clock = new ManualClock()
+    let failures = 0
+    const batches = new TextBatches(
+      clock,
+      () => Promise.reject(new Error('disk full')),
+      () => failures++
+    )
+
+    await batches.add('a', document(10))
+    await clock.advance(1_000)
+
+    assert.equal(failures, 1)
+    await assert.rejects(batches.close(), /disk full/)
   })
 })
