@@ -3,13 +3,17 @@
  * rebuilt or deleted.
  */
 import assert from 'node:assert/strict'
+import { hash } from 'node:crypto'
 import { readdirSync, readFileSync } from 'node:fs'
 import { rename, rm, truncate, writeFile } from 'node:fs/promises'
 import { basename, join } from 'node:path'
+import { DatabaseSync } from 'node:sqlite'
+import { deflateSync } from 'node:zlib'
 import fc from 'fast-check'
 import { TextThread } from '../../src/adapters/files/index.ts'
+import { SqliteTextStore } from '../../src/adapters/sqlite/index.ts'
 import type { Share } from '../../src/node/api/api.ts'
-import type { DocumentText, TextReader } from '../../src/node/files/share/text/ports.ts'
+import { COPIES_INDEX, type DocumentText, type TextReader } from '../../src/node/files/share/text/ports.ts'
 import { TextBatches } from '../../src/node/files/share/text/text-batches.ts'
 import { completeClock, systemClock } from '../../src/node/timing/system-clock.ts'
 import { eventually } from '../../src/testnet/index.ts'
@@ -24,6 +28,11 @@ const HOUR_MS = 3_600_000
 const NOTES = { 'a.txt': 'finger table', 'b.txt': 'routing table' }
 
 type Options = NonNullable<Parameters<typeof ShareFixture.start>[0]>
+
+function markAsFirstVersion(path: string): void {
+  using database = new DatabaseSync(path)
+  database.exec('pragma user_version = 1')
+}
 
 /** A fixture that can be restarted, and that records which documents it reads. */
 class Indexing implements AsyncDisposable {
@@ -173,6 +182,17 @@ describe('the text index of a share', () => {
       assert.deepEqual([node.found('table'), node.read.length], [['a.txt', 'b.txt'], 4])
     })
 
+  it('is rebuilt once, without an error, if an earlier release wrote it', async () => {
+    const errors: unknown[] = []
+    const node = await sharing(NOTES, { text: { onError: error => errors.push(error) } })
+
+    await node.restart(async () => markAsFirstVersion(node.indexFiles()[0]!))
+    await node.restart()
+
+    assert.deepEqual([node.found('table'), node.read.length], [['a.txt', 'b.txt'], 4])
+    assert.deepEqual([errors, onlyShare(node.fixture).warning], [[], null])
+  })
+
   it('is rebuilt if its file is deleted while the node runs', async () => {
     const node = await sharing(NOTES)
 
@@ -285,6 +305,87 @@ describe('the text index of a share', () => {
     await node.fixture.scan()
 
     assert.deepEqual([node.found('before'), node.found('edited')], [['copy.txt'], ['a.txt']])
+  })
+})
+
+describe('the file of a text index', () => {
+  const test = perTest()
+  const never = new AbortController().signal
+  let folder: string
+  let store: SqliteTextStore
+
+  beforeEach(async () => {
+    folder = test.use(await temporaryFolder()).join('text')
+    store = new SqliteTextStore(folder)
+  })
+  afterEach(() => store.stop())
+
+  /** Every word and every compressed page is unique. Their lengths vary, so that rows move between pages. */
+  function documentOf(n: number): DocumentText {
+    const parts = Array.from({ length: 1 + (n % 5) }, (_, page) => {
+      const words = Array.from({ length: 5 + ((n * 7 + page) % 60) }, (_, i) =>
+        hash('md5', `${n} ${page} ${i}`)
+      )
+      const terms = words.join(' ')
+      return { page, terms, packed: deflateSync(terms), isContentsOrIndex: false }
+    })
+    return { format: 'pdf', problem: undefined, parts }
+  }
+
+  /** Counts the words and compressed pages that are in the file or its write-ahead log. */
+  function storedOf(numbers: readonly number[]): { words: number; pages: number } {
+    const bytes = Buffer.concat(readdirSync(folder).map(name => readFileSync(join(folder, name))))
+    const parts = numbers.flatMap(n => documentOf(n).parts)
+
+    // The word index omits the prefix that a word shares with the previous one.
+    const middles = new Set(
+      bytes
+        .toString('latin1')
+        .matchAll(/(?=([\da-f]{16}))/g)
+        .map(match => match[1])
+    )
+    const words = parts
+      .flatMap(({ terms }) => terms.split(' '))
+      .filter(word => middles.has(word.slice(8, 24)))
+    const pages = parts.filter(({ packed }) => bytes.includes(Buffer.from(packed.subarray(40, 70))))
+
+    return { words: words.length, pages: pages.length }
+  }
+
+  it('keeps no word or page of a removed document, after many additions and removals', async () => {
+    const index = store.open('share')
+    const removed: number[] = []
+
+    for (let round = 0; round < 4; round++) {
+      const added = Array.from({ length: 60 }, (_, i) => round * 60 + i)
+      for (const batch of Map.groupBy(added, n => n % 9).values())
+        await index.add(new Map(batch.map(n => [`cid${n}`, documentOf(n)])))
+
+      const due = Array.from({ length: (round + 1) * 60 }, (_, n) => n).filter(n => n % 8 === round)
+      assert.ok(storedOf(due).words > 0 && storedOf(due).pages > 0)
+      await index.purge(
+        due.map(n => `cid${n}`),
+        never
+      )
+
+      removed.push(...due)
+      assert.deepEqual(storedOf(removed), { words: 0, pages: 0 })
+    }
+
+    assert.equal(index.records().size, 240 - removed.length)
+    index.close()
+  })
+
+  it("is replaced with an empty one if an earlier release wrote it, also for the user's copies", async () => {
+    const old = store.open(COPIES_INDEX)
+    await old.add(new Map([['cid', documentOf(4)]]))
+    old.close()
+    markAsFirstVersion(join(folder, 'copies.db'))
+
+    const index = store.open(COPIES_INDEX)
+
+    assert.deepEqual([index.records().size, storedOf([4])], [0, { words: 0, pages: 0 }])
+    index.close()
   })
 })
 
