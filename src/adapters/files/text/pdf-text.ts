@@ -1,95 +1,190 @@
 /**
  * Extracts the pages of a PDF with PDFium, in WebAssembly.
  */
-import { readFileSync } from 'node:fs'
-import type { PDFiumDocument, PDFiumLibrary } from '@hyzyla/pdfium'
 import { MAX_WASM_BYTES, type Section, UnreadError } from './extraction.ts'
-import { repairPdfText } from './pdf-repair.ts'
+import { type DrawnText, type Glyph, repairPdfText } from './pdf-repair.ts'
+import { loadPdfium, type Pdfium, type Pointer } from './pdfium.ts'
 
 const WASM_PAGE_BYTES = 65_536
 /** WebAssembly memory never shrinks, so the thread is replaced once it has grown beyond this. */
 const MAX_RETAINED_BYTES = 192 * 2 ** 20
+/** Room for PDFium's `FPDF_FORMFILLINFO`, or for the numbers that describe a glyph. */
+const STRUCT_BYTES = 256
 
-interface WasmMemory {
-  buffer: ArrayBuffer
-  grow(pages: number): number
-}
-
-declare const WebAssembly: {
-  Module: new (bytes: Uint8Array) => object
-  Instance: new (module: object, imports: unknown) => { exports: { memory: WasmMemory } }
-  RuntimeError: new () => Error
-}
+/** `FPDF_ERR_PASSWORD` and `FPDF_ERR_SECURITY`. */
+const ENCRYPTION_ERRORS = [4, 5]
+/** Combo boxes, list boxes and text fields. The values of other fields are not shown as text. */
+const TEXT_FIELD_TYPES = [4, 5, 6]
+/** The annotation flags Hidden and NoView, and the field flag Password (ISO 32000-1, 12.5.3 and 12.7.4.3). */
+const HIDDEN_FLAGS = 0x22
+const PASSWORD_FLAG = 0x2000
 
 export class PdfReader {
-  #library: PDFiumLibrary | undefined
-  #memory: WasmMemory | undefined
+  #pdfium!: Pdfium
+  #scratch: Pointer = 0
   #isOutOfMemory = false
   #hasCrashed = false
 
   /** Whether this reader must not be given another document. */
   get isSpent(): boolean {
-    return (
-      this.#isOutOfMemory || this.#hasCrashed || (this.#memory?.buffer.byteLength ?? 0) > MAX_RETAINED_BYTES
-    )
+    const isLarge = this.#scratch !== 0 && this.#pdfium.memory.buffer.byteLength > MAX_RETAINED_BYTES
+    return this.#isOutOfMemory || this.#hasCrashed || isLarge
   }
 
   async load(): Promise<void> {
-    if (this.#library !== undefined) return
+    if (this.#scratch !== 0) return
 
-    const { PDFiumLibrary } = await import('@hyzyla/pdfium')
-    const module = new WebAssembly.Module(
-      readFileSync(new URL(import.meta.resolve('@hyzyla/pdfium/pdfium.wasm')))
-    )
-    this.#library = await PDFiumLibrary.init({
-      instantiateWasm: (imports, onInstance) => {
-        const instance = new WebAssembly.Instance(module, imports)
-        this.#limit(instance.exports.memory)
-        onInstance(instance, module)
-      }
-    })
+    this.#pdfium = await loadPdfium()
+    this.#limitMemory()
+    this.#scratch = this.#pdfium.malloc(STRUCT_BYTES)
   }
 
-  /** Call `load` first. */
-  async *pages(bytes: Uint8Array): AsyncGenerator<Section> {
-    let document: PDFiumDocument | undefined
+  /** Call `load` first. A damaged page does not hide the pages after it. */
+  *pages(bytes: Uint8Array): Generator<Section> {
+    const cleanup = new DisposableStack()
+    let isDamaged = false
+
     try {
-      document = await (this.#library as PDFiumLibrary).loadDocument(bytes)
-      yield* this.#pagesOf(document)
+      const document = this.#openDocument(bytes, cleanup)
+      const form = this.#openForm(document, cleanup)
+
+      for (let i = 0, count = this.#pdfium.FPDF_GetPageCount(document); i < count; i++) {
+        const text = this.#textOf(document, i, form)
+        if (this.#isOutOfMemory) throw new UnreadError('too-large')
+
+        isDamaged ||= text === undefined
+        yield { page: i + 1, text: text ?? '' }
+      }
+      if (isDamaged) throw new UnreadError('damaged')
     } catch (error) {
-      this.#hasCrashed ||= error instanceof WebAssembly.RuntimeError || error instanceof RangeError
-      if (this.#isOutOfMemory) throw new UnreadError('too-large')
-      throw /password|security/i.test(String(error)) ? new UnreadError('encrypted') : error
+      this.#hasCrashed ||= !(error instanceof UnreadError)
+      throw this.#isOutOfMemory ? new UnreadError('too-large') : error
     } finally {
-      if (!this.isSpent) document?.destroy()
+      if (!this.isSpent) cleanup.dispose()
     }
   }
 
-  /** A damaged page does not hide the pages after it. */
-  *#pagesOf(document: PDFiumDocument): Generator<Section> {
-    let damage: unknown
+  #openDocument(bytes: Uint8Array, cleanup: DisposableStack): Pointer {
+    const pdfium = this.#pdfium
+    const data = this.#allocate(bytes.length, cleanup)
+    new Uint8Array(pdfium.memory.buffer).set(bytes, data)
 
-    for (let i = 0, count = document.getPageCount(); i < count; i++) {
-      const page = document.getPage(i)
-      let text = ''
-      try {
-        text = page.getText()
-      } catch (error) {
-        if (error instanceof WebAssembly.RuntimeError || error instanceof RangeError) throw error
-        damage = error
-      }
-      page.close()
+    const document = pdfium.FPDF_LoadMemDocument(data, bytes.length, 0)
+    if (document === 0)
+      throw new UnreadError(ENCRYPTION_ERRORS.includes(pdfium.FPDF_GetLastError()) ? 'encrypted' : 'damaged')
 
-      if (this.#isOutOfMemory) throw new UnreadError('too-large')
-      yield { page: i + 1, text: repairPdfText(text) }
+    return cleanup.adopt(document, pdfium.FPDF_CloseDocument)
+  }
+
+  /** Returns 0 if the document has no form. */
+  #openForm(document: Pointer, cleanup: DisposableStack): Pointer {
+    const pdfium = this.#pdfium
+    if (pdfium.FPDF_GetFormType(document) === 0) return 0
+
+    // Version 2 of the structure, without any callbacks.
+    const info = this.#allocate(STRUCT_BYTES, cleanup)
+    new Uint8Array(pdfium.memory.buffer, info, STRUCT_BYTES).fill(0).set([2])
+
+    const form = pdfium.FPDFDOC_InitFormFillEnvironment(document, info)
+    return cleanup.adopt(form, pdfium.FPDFDOC_ExitFormFillEnvironment)
+  }
+
+  /** Returns undefined if the page is damaged. An error leaves the page open, and spends the reader. */
+  #textOf(document: Pointer, index: number, form: Pointer): string | undefined {
+    const pdfium = this.#pdfium
+    const page = pdfium.FPDF_LoadPage(document, index)
+    if (page === 0) return undefined
+
+    const text = pdfium.FPDFText_LoadPage(page)
+    const lines = [repairPdfText(this.#drawnText(text))]
+    pdfium.FPDFText_ClosePage(text)
+
+    for (let i = 0, count = form === 0 ? 0 : pdfium.FPDFPage_GetAnnotCount(page); i < count; i++) {
+      const annotation = pdfium.FPDFPage_GetAnnot(page, i)
+      if (this.#showsValue(form, annotation)) lines.push(this.#valueOf(form, annotation))
+      pdfium.FPDFPage_CloseAnnot(annotation)
     }
-    if (damage !== undefined) throw damage
+
+    pdfium.FPDF_ClosePage(page)
+    return lines.join('\n')
+  }
+
+  #drawnText(text: Pointer): DrawnText {
+    const pdfium = this.#pdfium
+    const { FPDFText_GetUnicode, FPDFText_GetTextObject } = pdfium
+    const codes = new Uint16Array(Math.max(0, pdfium.FPDFText_CountChars(text)))
+    const runStarts = new Set<number>()
+
+    for (let i = 0, last = 0; i < codes.length; i++) {
+      const code = FPDFText_GetUnicode(text, i)
+      const isLineEndHyphen = code === 2 && pdfium.FPDFText_IsHyphen(text, i) === 1
+      codes[i] = isLineEndHyphen ? 0xfffe : code > 0xffff ? 0xfffd : code
+
+      const object = code > 0x20 ? FPDFText_GetTextObject(text, i) : last
+      if (object !== last) runStarts.add(i)
+      last = object
+    }
+
+    return {
+      text: Buffer.from(codes.buffer).toString('utf16le'),
+      runStarts,
+      glyphAt: i => this.#glyphAt(text, i),
+      isGenerated: i => pdfium.FPDFText_IsGenerated(text, i) === 1,
+      isUnmapped: i => pdfium.FPDFText_HasUnicodeMapError(text, i) === 1
+    }
+  }
+
+  #glyphAt(text: Pointer, index: number): Glyph {
+    const [pdfium, at] = [this.#pdfium, this.#scratch]
+    pdfium.FPDFText_GetCharOrigin(text, index, at, at + 8)
+    pdfium.FPDFText_GetCharBox(text, index, at + 16, at + 24, at + 32, at + 40)
+    pdfium.FPDFText_GetMatrix(text, index, at + 48)
+
+    const { buffer } = pdfium.memory
+    const [x = 0, y = 0, left = 0, right = 0, bottom = 0, top = 0] = new Float64Array(buffer, at, 6)
+    const [a = 1, b = 0, c = 0, d = 1] = new Float32Array(buffer, at + 48, 4)
+
+    // The coordinates are rotated with the text, so that its baseline is horizontal.
+    const angle = Math.atan2(b, a)
+    const [cos, sin] = [Math.cos(angle), Math.sin(angle)]
+    const edges = [left * cos + bottom * sin, right * cos + top * sin]
+    return {
+      x: x * cos + y * sin,
+      y: y * cos - x * sin,
+      left: Math.min(...edges),
+      right: Math.max(...edges),
+      size: Math.abs(pdfium.FPDFText_GetFontSize(text, index)) * Math.hypot(c, d)
+    }
+  }
+
+  #showsValue(form: Pointer, annotation: Pointer): boolean {
+    const pdfium = this.#pdfium
+    return (
+      TEXT_FIELD_TYPES.includes(pdfium.FPDFAnnot_GetFormFieldType(form, annotation)) &&
+      (pdfium.FPDFAnnot_GetFlags(annotation) & HIDDEN_FLAGS) === 0 &&
+      (pdfium.FPDFAnnot_GetFormFieldFlags(form, annotation) & PASSWORD_FLAG) === 0
+    )
+  }
+
+  #valueOf(form: Pointer, annotation: Pointer): string {
+    using cleanup = new DisposableStack()
+    const bytes = this.#pdfium.FPDFAnnot_GetFormFieldValue(form, annotation, 0, 0)
+    const value = this.#allocate(bytes, cleanup)
+
+    this.#pdfium.FPDFAnnot_GetFormFieldValue(form, annotation, value, bytes)
+    return Buffer.from(this.#pdfium.memory.buffer, value, bytes).toString('utf16le').slice(0, -1)
+  }
+
+  #allocate(bytes: number, cleanup: DisposableStack): Pointer {
+    const pointer = this.#pdfium.malloc(bytes)
+    if (pointer === 0) throw new UnreadError('too-large')
+    return cleanup.adopt(pointer, this.#pdfium.free)
   }
 
   /** A worker's `resourceLimits` do not cover WebAssembly memory. */
-  #limit(memory: WasmMemory): void {
+  #limitMemory(): void {
+    const { memory } = this.#pdfium
     const grow = memory.grow.bind(memory)
-    this.#memory = memory
 
     memory.grow = pages => {
       this.#isOutOfMemory = memory.buffer.byteLength + pages * WASM_PAGE_BYTES > MAX_WASM_BYTES
