@@ -38,7 +38,8 @@ function unreadText(path: string, reason: UnreadReason): string {
     encrypted: t('it is encrypted'),
     damaged: t('it is damaged'),
     'too-large': t('it is too large'),
-    'too-slow': t('reading it takes too long')
+    'too-slow': t('reading it takes too long'),
+    unsupported: t('its format is not supported; save it as PDF or in a current Office format')
   }[reason]
   return t`text not searchable: ${path}: ${cause}`
 }

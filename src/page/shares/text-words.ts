@@ -24,6 +24,7 @@ const en = {
     damaged: 'It is damaged.',
     'too-large': 'It is too large.',
     'too-slow': 'Reading it took too long.',
+    unsupported: 'Its format is not supported. Save it as PDF or in a current Office format.',
     cut: 'It is so long that only its first part is searchable.'
   }
 }
@@ -48,6 +49,7 @@ const es: typeof en = {
     damaged: 'Está dañado.',
     'too-large': 'Es demasiado grande.',
     'too-slow': 'Su lectura tardó demasiado.',
+    unsupported: 'Su formato no es compatible. Guárdalo como PDF o en un formato actual de Office.',
     cut: 'Es tan largo que solo se puede buscar en su primera parte.'
   }
 }
