@@ -147,6 +147,23 @@ export function pptx(slides: readonly string[], hidden = ''): Buffer {
   })
 }
 
+/** The ids are `r0`, `r1` and so on. A target may start with its type and a space. */
+export function relationships(...targets: string[]): string {
+  const elements = targets.map((each, i) => {
+    const [target, type = 'part'] = each.split(' ').reverse()
+    return `<Relationship Id="r${i}" Type="types/${type}" Target="${target}"/>`
+  })
+  return `<Relationships>${elements.join('')}</Relationships>`
+}
+
+/** The files that list a workbook's sheets. */
+export function workbook(sheets: string, targets: string[], properties = ''): Record<string, string> {
+  return {
+    'xl/workbook.xml': `<workbook><workbookPr ${properties}/><sheets>${sheets}</sheets></workbook>`,
+    'xl/_rels/workbook.xml.rels': relationships(...targets)
+  }
+}
+
 /** The cells alternate between shared and inline strings. @param hidden - the text of a comment */
 export function xlsx(cells: readonly string[], hidden = ''): Buffer {
   const strings = cells.map(text => `<t>${escapeXml(text)}</t>`)
@@ -154,10 +171,98 @@ export function xlsx(cells: readonly string[], hidden = ''): Buffer {
     i % 2 === 0 ? `<c t="s"><v>${i}</v></c>` : `<c t="inlineStr"><is>${text}</is></c>`
   )
   return zip({
+    ...workbook('<sheet name="Sheet" r:id="r0"/>', ['worksheets/sheet1.xml']),
     'xl/sharedStrings.xml': `<sst>${strings.map((text, i) => `<si>${i % 2 === 0 ? text : ''}</si>`).join('')}</sst>`,
     'xl/worksheets/sheet1.xml': `<worksheet><sheetData><row>${row.join('')}</row></sheetData></worksheet>`,
     'xl/comments1.xml': `<comments><t>${hidden}</t></comments>`
   })
+}
+
+/** @param hidden - the text of a comment and of a tracked deletion */
+export function rtf(paragraphs: readonly string[], hidden = ''): Buffer {
+  const body = paragraphs.map(text => `${text}\\par\n`).join('')
+  return Buffer.from(`{\\rtf1\\ansi ${body}{\\*\\annotation ${hidden}}{\\deleted ${hidden}}}`)
+}
+
+/** A compound file with one sector for its allocation table, and so of at most 64 KiB. */
+export function compoundFile(streams: Record<string, Buffer>): Buffer {
+  const header = Buffer.alloc(512, 0xff).fill(0, 0, 60).fill(0, 72, 80)
+  header.write('d0cf11e0a1b11ae1', 'hex')
+  for (const [at, value] of Object.entries({ 30: 9, 32: 6, 44: 1, 48: 1, 56: 4_096, 64: 0 }))
+    header.writeUInt16LE(value, Number(at))
+
+  const table = Buffer.alloc(512, 0xff)
+  const directory = Buffer.alloc(512)
+  const sectors: Buffer[] = [table, directory]
+
+  for (const [i, [name, data]] of [
+    ['Root Entry', Buffer.alloc(0)] as const,
+    ...Object.entries(streams)
+  ].entries()) {
+    const entry = directory.subarray(128 * i).fill(0xff, 68, 80)
+    const next = i < Object.keys(streams).length ? i + 1 : -1
+    entry.writeUInt16LE(entry.write(`${name}\0`, 'utf16le'), 64)
+    entry.writeUInt8(i === 0 ? 5 : 2, 66)
+    entry.writeInt32LE(next, i === 0 ? 76 : 72)
+    entry.writeInt32LE(i === 0 ? -2 : sectors.length, 116)
+    if (i === 0) continue
+
+    // Smaller streams would need mini sectors.
+    const size = Math.max(4_096, data.length)
+    entry.writeUInt32LE(size, 120)
+    for (let at = 0; at < size; at += 512) {
+      table.writeInt32LE(at + 512 < size ? sectors.length + 1 : -2, 4 * sectors.length)
+      sectors.push(Buffer.concat([data.subarray(at)], 512))
+    }
+  }
+  return Buffer.concat([header, ...sectors])
+}
+
+/**
+ * A Word 97 document. A run is its text and its properties in hex. It is stored as one piece, with one byte for
+ * each character if that is enough.
+ */
+export function binaryWord(runs: ReadonlyArray<[string, string?]>, comment = '', flags = 0): Buffer {
+  const all: typeof runs = [...runs, [comment]]
+  const main = Buffer.alloc(8_192)
+  const formatting = main.subarray(1_024, 1_536)
+  const table = Buffer.alloc(512)
+  const piecesAt = 17
+  let [position, offset] = [0, 1_536]
+
+  for (const [i, [text, properties = '']] of all.entries()) {
+    const isNarrow = /^\p{ASCII}*$/u.test(text)
+    table.writeUInt32LE(isNarrow ? 2 * offset + 2 ** 30 : offset, piecesAt + 4 * (all.length + 1) + 8 * i + 2)
+    formatting.writeUInt32LE(offset, 4 * i)
+    formatting[4 * (all.length + 1) + i] = 128 + 4 * i
+    formatting[256 + 8 * i] = formatting.write(properties, 257 + 8 * i, 'hex')
+
+    position += text.length
+    offset += main.write(text, offset, isNarrow ? 'latin1' : 'utf16le')
+    table.writeUInt32LE(position, piecesAt + 4 * (i + 1))
+    formatting.writeUInt32LE(offset, 4 * (i + 1))
+  }
+
+  formatting[511] = all.length
+  table.writeUInt32LE(2, 8)
+  table.writeUInt8(2, 12)
+  table.writeUInt32LE(12 * all.length + 4, 13)
+  main.write('eca5c100', 'hex')
+  const lengths = { 76: position - comment.length, 92: comment.length }
+  for (const [at, value] of Object.entries({
+    10: flags,
+    ...lengths,
+    254: 12,
+    418: 12,
+    422: 12 * all.length + 9
+  }))
+    main.writeUInt32LE(value, Number(at))
+  return compoundFile({ WordDocument: main, '0Table': table })
+}
+
+/** @param hidden - the text of a comment and of a tracked deletion */
+export function doc(paragraphs: readonly string[], hidden = ''): Buffer {
+  return binaryWord([[`${paragraphs.join('\r')}\r`], [hidden, '000801']], hidden)
 }
 
 const paragraph = (text: string): string => `<text:p>${escapeXml(text)}</text:p>`

@@ -7,7 +7,7 @@ import type { Share } from '../../../api/api.ts'
 import type { FileIndex, FileRow } from '../../../network/library/ports.ts'
 import type { ShareState } from '../share-files.ts'
 import { namingPath } from '../share-name.ts'
-import { documentFormatOf, isOfficeFormat } from './formats.ts'
+import { documentFormatOf, suggestsDocuments } from './formats.ts'
 import { TextIndexer, type TextIndexerPorts, type TextSource } from './text-indexer.ts'
 
 /**
@@ -83,7 +83,7 @@ export class ShareText {
     const format = documentFormatOf(path || namingPath(this.#share.saved))
     if (format === undefined) return
 
-    const examples = this.#examples[isOfficeFormat(format) ? 'office' : 'other']
+    const examples = this.#examples[suggestsDocuments(format) ? 'office' : 'other']
     if (examples.size < MAX_EXAMPLES) examples.add(path)
   }
 

@@ -1,12 +1,14 @@
 /**
- * Extracts the text of the formats that are text files: plain text, code, HTML, subtitles and notebooks.
+ * Extracts the text of the formats that are text files: plain text, code, HTML, TeX, subtitles and notebooks.
  */
 import { isUtf8 } from 'node:buffer'
-import { decodeAs, decodeText } from '../../../base/decode-text.ts'
-import { tryOrUndefined } from '../../../base/try-or-undefined.ts'
-import type { DocumentFormat } from '../../../node/files/share/text/formats.ts'
-import { type Section, UnreadError } from './extraction.ts'
-import { HTML, markupText } from './markup-text.ts'
+import { decodeAs, decodeText } from '../../../../base/decode-text.ts'
+import { tryOrUndefined } from '../../../../base/try-or-undefined.ts'
+import type { DocumentFormat } from '../../../../node/files/share/text/formats.ts'
+import { type Section, UnreadError } from '../extraction.ts'
+import { htmlText } from './html.ts'
+import { subtitleText } from './subtitles.ts'
+import { texText } from './tex.ts'
 
 /** Enough for the longest text that is indexed, at four bytes per character. */
 const MAX_DECODED_BYTES = 32 * 2 ** 20
@@ -23,10 +25,11 @@ export async function* plainSections(format: DocumentFormat, bytes: Uint8Array):
   const start = bytes.subarray(0, MAX_DECODED_BYTES)
   const declared = format === 'html' ? decodeAsDeclared(start, isCut) : undefined
   const text = declared ?? (await decodeText(start, isCut))?.text
-  if (text === undefined) throw new UnreadError('no-text')
+  if (text === undefined) throw new UnreadError('damaged')
 
-  if (format === 'html') yield { text: markupText(text, HTML) }
-  else if (format === 'subtitles') yield { text: markupText(cueTexts(text), HTML) }
+  if (format === 'html') yield { text: htmlText(text) }
+  else if (format === 'subtitles') yield { text: subtitleText(text) }
+  else if (format === 'tex') yield { text: texText(text) }
   else yield { text }
 
   if (isCut) throw new UnreadError('too-large')
@@ -42,15 +45,7 @@ function decodeAsDeclared(bytes: Uint8Array, isCut: boolean): string | undefined
   return tryOrUndefined(RangeError, () => decodeAs(encoding, bytes, isCut))
 }
 
-/** Leaves out the numbers and times of cues, and blocks without a time, such as notes and styles. */
-function cueTexts(subtitles: string): string {
-  const cues = subtitles.split(/\n[ \t]*\n/).filter(block => block.includes('-->'))
-  return cues
-    .map(cue => cue.slice(cue.indexOf('-->')).replace(/^(?:\d+\n)?.*-->.*$|\{\\[^{}]*\}/gm, ''))
-    .join(' ')
-}
-
 function notebookSources(json: string): string {
-  const { cells } = JSON.parse(json) as { cells: Array<{ source?: string | string[] }> }
-  return cells.map(({ source = '' }) => [source].flat().join('')).join('\n')
+  const { cells } = JSON.parse(json) as { cells: Array<{ source?: string | string[] } | null> }
+  return cells.map(cell => [cell?.source].flat().join('')).join('\n')
 }

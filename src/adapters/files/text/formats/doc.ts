@@ -1,0 +1,142 @@
+/**
+ * Extracts the text of a binary Word document, from Word 97 on ([MS-DOC] 2.4.1 and 2.4.6).
+ */
+import { MAX_TEXT_LENGTH, type Section, UnreadError } from '../extraction.ts'
+import { openCompoundFile } from './compound-file.ts'
+import { TextBuilder } from './text-builder.ts'
+
+/** Offsets in the file information block, which starts the main stream. */
+const FIB = { version: 0x02, flags: 0x0a, storyLengths: 0x4c, formatting: 0xfa, pieces: 0x1a2 }
+const WORD_97 = 0xc0
+const IS_ENCRYPTED = 0x100
+const USES_TABLE_1 = 0x200
+const IS_SINGLE_BYTE = 0x4000_0000
+/** The parts of the text, in their order. */
+const STORIES = ['body', 'footnotes', 'headers', 'macros', 'comments', 'endnotes', 'boxes', 'header boxes']
+
+const PAGE_BYTES = 512
+const PROPERTY = { deleted: 0x0800, hidden: 0x083c, position: 0x2a48 }
+/** The size of a property's value, by the top three bits of its code. Zero means that a size byte follows. */
+const VALUE_BYTES = [1, 1, 2, 4, 2, 2, 0, 3]
+const [HIDDEN, RAISED] = [1, 2]
+
+/** An innermost field: its instruction, and then its result. */
+const FIELD = /\cS[^\cS-\cU]*(?:\cT([^\cS-\cU]*))?\cU/g
+const MAX_FIELD_DEPTH = 20
+/** The control characters that stand for text. The others are anchors and optional hyphens. */
+const CONTROLS: Record<number, string> = {
+  2: ' ',
+  7: '\t',
+  9: '\t',
+  10: '\n',
+  11: '\n',
+  12: '\n',
+  13: '\n',
+  14: '\n',
+  30: '-'
+}
+
+export function* docSections(file: Buffer): Generator<Section> {
+  const streamOf = openCompoundFile(file)
+  const main = streamOf('WordDocument')
+  if (main === undefined || main.readUInt16LE(FIB.version) < WORD_97) throw new UnreadError('unsupported')
+
+  const flags = main.readUInt16LE(FIB.flags)
+  if (flags & IS_ENCRYPTED) throw new UnreadError('encrypted')
+
+  const table = streamOf(flags & USES_TABLE_1 ? '1Table' : '0Table')
+  if (table === undefined) throw new UnreadError('damaged')
+
+  const tableAt = (field: number): Buffer =>
+    table.subarray(main.readUInt32LE(field)).subarray(0, main.readUInt32LE(field + 4))
+  const { text, looks } = charactersOf(main, tableAt(FIB.pieces), looksOf(main, tableAt(FIB.formatting)))
+
+  const output = new TextBuilder()
+  let start = 0
+  for (const [i, story] of STORIES.entries()) {
+    const end = start + main.readUInt32LE(FIB.storyLengths + 4 * i)
+    if (story !== 'comments' && story !== 'macros')
+      output.addParagraph(storyText(text.slice(start, end), looks.subarray(start, end)))
+    start = end
+  }
+
+  yield { text: output.take() }
+  if (text.length === MAX_TEXT_LENGTH) throw new UnreadError('too-large')
+}
+
+/** Joins the pieces in which the text is stored, and returns the look of each character. */
+function charactersOf(
+  main: Buffer,
+  list: Buffer,
+  byteLooks: Uint8Array
+): { text: string; looks: Uint8Array } {
+  // Lists of properties precede the piece table.
+  while (list[0] === 1) list = list.subarray(3 + list.readUInt16LE(1))
+  const count = (list.readUInt32LE(1) - 4) / 12
+  if (list[0] !== 2 || !Number.isInteger(count)) throw new UnreadError('damaged')
+
+  const positionAt = (i: number): number => Math.min(list.readUInt32LE(5 + 4 * i), MAX_TEXT_LENGTH)
+  const looks = new Uint8Array(positionAt(count))
+  const western = new TextDecoder('windows-1252')
+  let text = ''
+
+  for (let i = 0; i < count; i++) {
+    const location = list.readUInt32LE(5 + 4 * (count + 1) + 8 * i + 2)
+    const width = location & IS_SINGLE_BYTE ? 1 : 2
+    const offset = width === 1 ? (location - IS_SINGLE_BYTE) >>> 1 : location
+    const length = positionAt(i + 1) - text.length
+    if (length < 0 || offset + width * length > main.length) throw new UnreadError('damaged')
+
+    const bytes = main.subarray(offset, offset + width * length)
+    for (let at = 0; at < length; at++) looks[text.length + at] = byteLooks[offset + width * at] ?? 0
+    text += width === 1 ? western.decode(bytes) : bytes.toString('utf16le')
+  }
+  return { text, looks }
+}
+
+/** Returns for each byte of the main stream whether its direct formatting hides or raises it. */
+function looksOf(main: Buffer, pages: Buffer): Uint8Array {
+  const looks = new Uint8Array(main.length)
+
+  for (let at = (pages.length + 4) / 2; at + 4 <= pages.length; at += 4) {
+    const page = main.subarray(pages.readUInt32LE(at) * PAGE_BYTES).subarray(0, PAGE_BYTES)
+    const runs = page[PAGE_BYTES - 1] ?? 0
+
+    for (let i = 0; i < runs; i++) {
+      const offset = 2 * (page[4 * (runs + 1) + i] ?? 0)
+      const look = offset && lookOf(page.subarray(offset + 1).subarray(0, page[offset]))
+      if (look !== 0) looks.fill(look, page.readUInt32LE(4 * i), page.readUInt32LE(4 * i + 4))
+    }
+  }
+  return looks
+}
+
+function lookOf(properties: Buffer): number {
+  let look = 0
+
+  for (let at = 0; at + 2 < properties.length; ) {
+    const code = properties.readUInt16LE(at)
+    const value = properties.readUInt8(at + 2)
+    if ((code === PROPERTY.deleted || code === PROPERTY.hidden) && value & 1) look |= HIDDEN
+    if (code === PROPERTY.position && value === 1) look |= RAISED
+    at += 2 + (VALUE_BYTES[code >> 13] || 1 + value)
+  }
+  return look
+}
+
+function storyText(characters: string, looks: Uint8Array): string {
+  const output = new TextBuilder()
+
+  for (let start = 0, end = 0; start < characters.length; start = end) {
+    const look = looks[start] ?? 0
+    while (end < characters.length && looks[end] === look) end++
+
+    // The borders of a field must stay in pairs, even if it is partly hidden.
+    const run = characters.slice(start, end)
+    output.add(look & HIDDEN ? run.replace(/[^\cS-\cU]/g, '') : run, look === RAISED)
+  }
+
+  let text = output.take()
+  for (let i = 0; i < MAX_FIELD_DEPTH && text.includes('\x13'); i++) text = text.replace(FIELD, '$1')
+  return text.replace(/\p{Cc}/gu, control => CONTROLS[control.charCodeAt(0)] ?? '')
+}

@@ -1,0 +1,35 @@
+/**
+ * Extracts the text of an EPUB book, in the order of its spine (EPUB 3.3).
+ */
+import { type Section, UnreadError } from '../extraction.ts'
+import { type Archive, keyOf, resolveName } from './archive.ts'
+import { htmlText } from './html.ts'
+import { elementsNamed } from './markup.ts'
+
+export const EPUB_CONTAINER = /^meta-inf\/container\.xml$/
+
+export function* epubSections(archive: Archive): Generator<Section> {
+  const [rootFile] = elementsNamed(archive.required('META-INF/container.xml'), 'rootfile')
+  const root = rootFile?.attributes['full-path'] ?? ''
+  const content = archive.required(root)
+  const items = new Map(elementsNamed(content, 'item').map(({ attributes }) => [attributes.id, attributes]))
+
+  // The spine may list a picture, with a chapter as its fallback.
+  const spine = elementsNamed(content, 'itemref').flatMap(({ attributes }) => {
+    const item = items.get(attributes.idref)
+    return [item, items.get(item?.fallback ?? '')].find(isMarkup)?.href ?? []
+  })
+  const names = new Set(spine.map(href => resolveName(root, href)))
+
+  // Many readable books encrypt their fonts.
+  const references = elementsNamed(archive.optional('META-INF/encryption.xml'), 'CipherReference')
+  const encrypted = new Set(references.map(({ attributes }) => keyOf(resolveName('', attributes.URI ?? ''))))
+
+  for (const name of names)
+    if (encrypted.has(keyOf(name))) archive.failure ??= new UnreadError('encrypted')
+    else yield { text: htmlText(archive.required(name)) }
+}
+
+function isMarkup(item: Record<string, string> | undefined): boolean {
+  return item !== undefined && /html|xml|oeb/.test(item['media-type'] ?? 'html')
+}

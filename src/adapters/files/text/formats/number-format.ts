@@ -1,0 +1,73 @@
+/**
+ * Spells a spreadsheet's numbers as its cells show them, and as a user would type them.
+ */
+import { format, getFormatInfo } from 'numfmt'
+
+/** The formats that a workbook uses without defining them (ECMA-376, part 1, 18.8.30). */
+const BUILT_IN: Record<string, string> = {
+  1: '0',
+  2: '0.00',
+  3: '#,##0',
+  4: '#,##0.00',
+  9: '0%',
+  10: '0.00%',
+  11: '0.00E+00',
+  12: '# ?/?',
+  13: '# ??/??',
+  15: 'd-mmm-yy',
+  16: 'd-mmm',
+  17: 'mmm-yy',
+  18: 'h:mm AM/PM',
+  19: 'h:mm:ss AM/PM',
+  20: 'h:mm',
+  21: 'h:mm:ss',
+  22: 'yyyy/m/d h:mm',
+  45: 'mm:ss',
+  46: '[h]:mm:ss',
+  47: 'mm:ss.0',
+  48: '##0.0E+0'
+}
+/** Formats that depend on the reader's locale. A date starts with its year, which is not ambiguous. */
+const LOCAL: ReadonlyArray<[ids: RegExp, code: string]> = [
+  [/^(?:14|2[7-9]|3[016]|5[0-8])$/, 'yyyy/m/d'],
+  [/^3[2-5]$/, 'h:mm:ss'],
+  [/^(?:[56]|3[78]|4[12])$/, '#,##0'],
+  [/^(?:[78]|39|4[034])$/, '#,##0.00']
+]
+const DAYS_FROM_1900_TO_1904 = 1_462
+/** Spreadsheets show no more digits, although they store more. */
+const SIGNIFICANT_DIGITS = 15
+
+export function builtInFormat(id: string): string {
+  return BUILT_IN[id] ?? LOCAL.find(([ids]) => ids.test(id))?.[1] ?? 'General'
+}
+
+/** The plain spelling of a date is that of ISO 8601. */
+export function numberSpellings(value: number, code: string, isFrom1904 = false): Spellings {
+  const plain = plainNumber(value)
+  if (code === 'General') return { shown: plain, plain }
+
+  const { type } = getFormatInfo(code)
+  if (type === 'error') return { shown: plain, plain }
+
+  const isDate = type === 'date' || type === 'datetime'
+  const serial = isDate && isFrom1904 ? value + DAYS_FROM_1900_TO_1904 : value
+  const shown = format(code, serial, { throws: false }).trim()
+  if (type === 'time' || shown === '') return { shown, plain: shown }
+
+  return { shown, plain: isDate ? format('yyyy-mm-dd', serial, { throws: false }) : plain }
+}
+
+export interface Spellings {
+  shown: string
+  plain: string
+}
+
+export function plainNumber(value: number): string {
+  return String(Number(value.toPrecision(SIGNIFICANT_DIGITS)))
+}
+
+/** Whether a search for the plain spelling would miss the shown one. */
+export function needsPlain({ shown, plain }: Spellings): boolean {
+  return shown !== plain && shown !== '' && String(shown.match(/\d+/g)) !== String(plain.match(/\d+/g))
+}

@@ -1,0 +1,134 @@
+/**
+ * What Word, PowerPoint and Excel files have in common: relationships, paragraphs of runs, shapes, diagrams and
+ * charts (ECMA-376).
+ */
+import { type Archive, resolveName } from './archive.ts'
+import { ancestor, type Dialect, type Element, elementsNamed, markupText, prefixed, walk } from './markup.ts'
+import { numberSpellings } from './number-format.ts'
+import { joinDistinct, type TextBuilder } from './text-builder.ts'
+
+/** Deleted and moved text, second versions of the same content, and phonetic guides. */
+const HIDDEN = new Set(['del', 'moveFrom', 'Fallback', 'rPh', 'rt'])
+const SEPARATORS = new Map<string, '\n' | '\t'>([
+  ['p', '\n'],
+  ['tr', '\n'],
+  ['tc', '\t']
+])
+const CHARACTERS = new Map([
+  ['br', '\n'],
+  ['cr', '\n'],
+  ['tab', '\t'],
+  ['ptab', '\t'],
+  ['noBreakHyphen', '-'],
+  ['footnoteReference', ' '],
+  ['endnoteReference', ' '],
+  ['den', '/']
+])
+/** The longest chain has a slide, a layout, a master, a chart and its shapes. The limit ends circular ones. */
+const MAX_DEPTH = 5
+
+/** One file of a package. */
+export class Part {
+  readonly archive: Archive
+  readonly name: string
+  readonly #depth: number
+  #relationships: Array<Record<string, string>> | undefined
+
+  constructor(archive: Archive, name: string, depth = 0) {
+    this.archive = archive
+    this.name = name
+    this.#depth = depth
+  }
+
+  read(): string {
+    return this.archive.required(this.name)
+  }
+
+  /** Returns the part that a relationship of this id or type points to. */
+  related(idOrType: string | undefined): Part | undefined {
+    if (idOrType === undefined || this.#depth === MAX_DEPTH) return undefined
+
+    this.#relationships ??= elementsNamed(
+      this.archive.optional(this.name.replace(/[^/]*$/, '_rels/$&.rels')),
+      'Relationship'
+    ).map(({ attributes }) => attributes)
+
+    const { Target, TargetMode } =
+      this.#relationships.find(({ Id, Type }) => Id === idOrType || Type?.endsWith(`/${idOrType}`)) ?? {}
+    if (Target === undefined || TargetMode === 'External') return undefined
+    return new Part(this.archive, resolveName(this.name, Target), this.#depth + 1)
+  }
+
+  /** @param onOpen - applies the rules of one format, after the common ones */
+  text(onOpen?: Dialect['onOpen']): string {
+    return markupText(this.read(), {
+      separatorOf: name => SEPARATORS.get(name),
+      onOpen: (element, output) => {
+        applyCommonRules(element, output)
+        if (!element.isHidden) this.addGraphic(element, output)
+        onOpen?.(element, output)
+      }
+    })
+  }
+
+  /** Adds the text of the diagram, chart or drawing that an element refers to, if any. */
+  addGraphic(element: Element, output: TextBuilder): void {
+    const { name } = element
+    if (name !== 'relIds' && name !== 'chart' && name !== 'drawing' && name !== 'userShapes') return
+
+    const part = this.related(prefixed(element, name === 'relIds' ? 'dm' : 'id'))
+    if (part === undefined) return
+
+    const labels = name === 'chart' ? chartLabels(part.read()) : []
+    output.addParagraph(joinDistinct([part.text(), ...labels]))
+  }
+}
+
+export function isTrue(value: string | undefined): boolean {
+  return value === '1' || value === 'true' || value === 'on'
+}
+
+function applyCommonRules(element: Element, output: TextBuilder): void {
+  const { name, attributes, parent = element } = element
+  element.isText = name === 't'
+  if (HIDDEN.has(name)) element.isHidden = true
+
+  // These elements describe a shape, a run or a formula that contains them.
+  if (name === 'docPr' && isTrue(attributes.hidden)) parent.isHidden = true
+  if (name === 'cNvPr' && isTrue(attributes.hidden)) {
+    const shape = parent.name.startsWith('nv') ? parent.parent : parent
+    if (shape !== undefined) shape.isHidden = true
+  }
+  if (name === 'rPr' && Number.parseFloat(attributes.baseline ?? '') > 0) parent.isRaised = true
+  if (name === 'sup') element.isRaised = true
+
+  const isTabStop = parent.name === 'tabs' || parent.name === 'tabLst'
+  if (!element.isHidden && !isTabStop) output.add(CHARACTERS.get(name) ?? '')
+}
+
+/** Returns the names of a chart's series and categories, and the titles that it takes from cells. */
+function chartLabels(xml: string): string[] {
+  const labels: string[] = []
+  let value = ''
+  let code = 'General'
+
+  walk(xml, {
+    onOpen(element) {
+      if (element.name.startsWith('filtered')) element.isHidden = true
+      if (element.name === 'numCache') code = 'General'
+      value = ''
+    },
+    onText(text) {
+      value += text
+    },
+    onClose(element) {
+      if (element.name === 'formatCode') code = value
+
+      const isValue = element.name === 'v' || (element.name === 'pt' && element.parent?.name === 'lvl')
+      if (isValue && !element.isHidden && ancestor(element, 'tx', 'cat', 'strDim', 'datalabelsRange'))
+        labels.push(ancestor(element, 'numCache') ? numberSpellings(Number(value), code).shown : value.trim())
+      value = ''
+    }
+  })
+  return labels
+}

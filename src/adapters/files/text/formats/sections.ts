@@ -1,0 +1,57 @@
+/**
+ * Chooses the extractor for a document other than a PDF. Office documents are recognised by their content,
+ * because they are often saved under each other's extensions.
+ */
+import { type DocumentFormat, isOfficeFormat } from '../../../../node/files/share/text/formats.ts'
+import { type Section, UnreadError } from '../extraction.ts'
+import { Archive } from './archive.ts'
+import { COMPOUND_SIGNATURE } from './compound-file.ts'
+import { docSections } from './doc.ts'
+import { DOCX_BODY, docxSections } from './docx.ts'
+import { EPUB_CONTAINER, epubSections } from './epub.ts'
+import { openDocumentSections } from './open-document.ts'
+import { plainSections } from './plain.ts'
+import { pptxSections } from './pptx.ts'
+import { rtfSections } from './rtf.ts'
+import { WORKSHEET, xlsxSections } from './xlsx.ts'
+
+/** Office stores an encrypted document in a compound file, as a stream of this name. */
+const ENCRYPTED_PACKAGE = Buffer.from('EncryptedPackage', 'utf16le')
+/** The file that identifies each kind of archive. */
+const ZIPPED: ReadonlyArray<[RegExp, (archive: Archive) => Iterable<Section>]> = [
+  [DOCX_BODY, docxSections],
+  [/^ppt\/presentation\.xml$/, pptxSections],
+  [WORKSHEET, xlsxSections],
+  [EPUB_CONTAINER, epubSections],
+  [/^content\.xml$|^meta-inf\/manifest\.xml$/, openDocumentSections]
+]
+/** Web archives, Word's XML files, and the binary formats of Word 2, Write and WordPerfect. */
+const UNSUPPORTED_START = /^MIME-Version:|<\?mso-application|^(?:\xdb\xa5|[12]\xbe|\xffWPC)/im
+const START_BYTES = 1_024
+
+export async function* documentSections(format: DocumentFormat, bytes: Uint8Array): AsyncGenerator<Section> {
+  const mayBeText = format === 'doc' || format === 'dot' || format === 'rtf'
+  if (!mayBeText && !isOfficeFormat(format)) return yield* plainSections(format, bytes)
+
+  const file = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
+  const start = file.toString('latin1', 0, START_BYTES).replace(/^\xef\xbb\xbf/, '')
+
+  if (start.startsWith('PK')) yield* zippedSections(file)
+  else if (/^\s*\{\\rtf/.test(start)) yield* rtfSections(file.subarray(file.indexOf('{')))
+  else if (COMPOUND_SIGNATURE.equals(file.subarray(0, COMPOUND_SIGNATURE.length))) {
+    if (file.includes(ENCRYPTED_PACKAGE)) throw new UnreadError('encrypted')
+    yield* docSections(file)
+  } else if (!mayBeText) throw new UnreadError('damaged')
+  else if (UNSUPPORTED_START.test(start)) throw new UnreadError('unsupported')
+  // Word also opens web pages and plain text, and Graphviz sources have the extension of its templates.
+  else yield* plainSections(/^\s*</.test(start) ? 'html' : format, bytes)
+}
+
+function* zippedSections(bytes: Uint8Array): Generator<Section> {
+  const archive = new Archive(bytes)
+  const [, sectionsOf] = ZIPPED.find(([name]) => archive.names(name).length > 0) ?? []
+  if (sectionsOf === undefined) throw new UnreadError('damaged')
+
+  yield* sectionsOf(archive)
+  if (archive.failure !== undefined) throw archive.failure
+}

@@ -1,0 +1,27 @@
+/**
+ * Named styles, as far as they decide which words a reader sees.
+ */
+
+/** The limit ends circular inheritance. */
+const MAX_ANCESTORS = 32
+
+export interface Style {
+  parent?: string
+  isHidden?: boolean
+  isRaised?: boolean
+}
+
+/** Returns a style with the properties that it inherits. */
+export function inheritedStyle<Own extends Style>(
+  styles: ReadonlyMap<string, Own>,
+  name: string | undefined
+): Partial<Own> {
+  let merged: Partial<Own> = {}
+
+  for (let i = 0; name !== undefined && i < MAX_ANCESTORS; i++) {
+    const style = styles.get(name)
+    merged = { ...style, ...merged }
+    name = style?.parent
+  }
+  return merged
+}

@@ -1,0 +1,357 @@
+/**
+ * Search finds what a reader sees in a document, and nothing that its author has hidden.
+ */
+import assert from 'node:assert/strict'
+import { truncate } from 'node:fs/promises'
+import type { Share } from '../../src/node/api/api.ts'
+import type { CollectionText } from '../../src/node/network/library/text-ports.ts'
+import * as documents from '../support/documents.ts'
+import { ShareFixture } from './share-fixture.ts'
+import { found, shareDocuments, textOf } from './text-fixture.ts'
+
+const { zip, relationships, workbook, binaryWord } = documents
+
+/** A file, the queries that must find it, and those that must not. No file may match `concealed`. */
+type Case = [name: string, content: string | Buffer, finds: string[], misses?: string[]]
+
+const run = (text: string, properties = ''): string =>
+  `<w:r><w:rPr>${properties}</w:rPr><w:t>${text}</w:t></w:r>`
+const word = (body: string, more = {}): Buffer =>
+  zip({ 'word/document.xml': `<w:document><w:body><w:p>${body}</w:p></w:body></w:document>`, ...more })
+const drawn = (text: string): string => `<a:p><a:r><a:t>${text}</a:t></a:r></a:p>`
+const shape = (text: string, properties = '<p:cNvPr/>'): string =>
+  `<p:sp><p:nvSpPr>${properties}</p:nvSpPr><p:txBody>${drawn(text)}</p:txBody></p:sp>`
+const deck = (slides: string[], more = {}): Buffer =>
+  zip({
+    'ppt/presentation.xml': `<p:presentation>${slides.map((_, i) => `<p:sldId id="9" r:id="r${i}"/>`).join('')}</p:presentation>`,
+    'ppt/_rels/presentation.xml.rels': relationships(...slides.map((_, i) => `slides/${i}.xml`)),
+    ...Object.fromEntries(slides.map((slide, i) => [`ppt/slides/${i}.xml`, slide])),
+    ...more
+  })
+const cell = (text: string, attributes = ''): string =>
+  `<c t="inlineStr" ${attributes}><is><t>${text}</t></is></c>`
+const sheet = (content: string, more = {}, properties = ''): Buffer =>
+  zip({
+    ...workbook('<sheet name="Resit candidates" r:id="r0"/>', ['/xl/worksheets/a.xml'], properties),
+    'xl/worksheets/a.xml': `<worksheet>${content}</worksheet>`,
+    'xl/styles.xml': `<styleSheet><numFmts><numFmt numFmtId="164" formatCode="d mmmm yyyy"/><numFmt numFmtId="165" formatCode="000000"/><numFmt numFmtId="166" formatCode="0;0;0;0;0;["/></numFmts><cellXfs>${[0, 164, 4, 165, 14, 10, 166].map(id => `<xf numFmtId="${id}"/>`).join('')}</cellXfs></styleSheet>`,
+    ...more
+  })
+const numbers = (...values: string[]): string =>
+  `<row>${values.map((value, style) => `<c s="${style}"><v>${value}</v></c>`).join('')}</row>`
+const p = (text: string): string => `<text:p>${text}</text:p>`
+const style = (family: string, name: string, properties: string, attributes = ''): string =>
+  `<style:style style:family="${family}" style:name="${name}" ${attributes}><style:any-properties ${properties}/></style:style>`
+const open = (content: string, styles = '', more = {}): Buffer =>
+  zip({
+    'content.xml': `<office:content>${content}</office:content>`,
+    'styles.xml': `<a>${styles}</a>`,
+    ...more
+  })
+const savedAs = (format: typeof documents.docx, extensions: string): Case[] =>
+  extensions
+    .split(' ')
+    .map(each => [`${format.name}.${each}`, format([`saved as ${each}`], 'concealed'), ['saved']])
+
+const CHART = `<c:chartSpace><c:chart><c:title>${drawn('Lookup latency')}</c:title><c:ser><c:tx><c:v>Chord</c:v></c:tx><c:cat><c:numCache><c:formatCode>mmmm</c:formatCode><c:pt><c:v>46519</c:v></c:pt></c:numCache></c:cat></c:ser></c:chart><c:userShapes r:id="r0"/></c:chartSpace>`
+const PROMPT = shape('concealed', '<p:nvPr><p:ph type="title"/></p:nvPr>')
+const PRIVATE_KEY = 'concealed\n-----BEGIN PRIVATE KEY-----'
+
+const CASES: Record<string, Case[]> = {
+  'cells are read as shown and as plain numbers': [
+    [
+      'numbers.xlsx',
+      sheet(numbers('8.6999999999999993', '46519', '1250.5', '4217', '46388', '0.125', '777')),
+      [
+        '8.7',
+        '"12 May 2027"',
+        '2027-05-12',
+        '"1,250.50"',
+        '1250.5',
+        '004217',
+        '4217',
+        '2027-01-01',
+        '12.50',
+        '777'
+      ],
+      ['46519']
+    ],
+    ['mac.xlsx', sheet(numbers('1', '45057'), {}, 'date1904="1"'), ['"12 May 2027"']],
+    ['escapes.xlsx', sheet(`<row>${cell('first_x000D_second')}</row>`), ['"first second"']],
+    [
+      'numbers.ods',
+      open(
+        `<office:spreadsheet><table:table table:name="Fees"><table:table-row><table:table-cell office:value="1250.5">${p('1.250,50 €')}</table:table-cell><table:table-cell office:date-value="2027-05-12">${p('12 mayo')}</table:table-cell></table:table-row></table:table></office:spreadsheet>`
+      ),
+      ['"1.250,50"', '1250.5', '"12 mayo"', '2027-05-12', 'fees']
+    ]
+  ],
+  'visible text outside the main part is read': [
+    [
+      'graphics.pptx',
+      deck(['<p:sld><dgm:relIds r:dm="r0"/><c:chart r:id="r1"/></p:sld>'], {
+        'ppt/slides/_rels/0.xml.rels': relationships(
+          '../data.xml',
+          '../Chart.xml',
+          'slideLayout ../layout.xml'
+        ),
+        'ppt/data.xml': `<dgm:dataModel><dgm:t>${drawn('Prepare promise')}</dgm:t></dgm:dataModel>`,
+        'ppt/chart.xml': CHART,
+        'ppt/_rels/chart.xml.rels': relationships('chart.xml'),
+        'ppt/layout.xml': `<p:sldLayout>${PROMPT}${shape('Autumn term')}</p:sldLayout>`,
+        'ppt/_rels/layout.xml.rels': relationships('slideMaster master.xml'),
+        'ppt/master.xml': `<p:sldMaster>${PROMPT}${shape('Zoology')}</p:sldMaster>`
+      }),
+      ['"prepare promise"', 'latency chord may', 'autumn zoology']
+    ],
+    [
+      'graphics.docx',
+      word(
+        '<w:r><c:chart r:id="r0"/></w:r><w:ddList><w:result w:val="1"/><w:listEntry w:val="concealed"/><w:listEntry w:val="Chosen"/></w:ddList>',
+        { 'word/_rels/document.xml.rels': relationships('chart.xml'), 'word/chart.xml': CHART }
+      ),
+      ['latency', 'chosen']
+    ],
+    [
+      'graphics.xlsx',
+      sheet(
+        '<oddHeader>&amp;L&amp;"Arial,Bold"&amp;12Left&amp;RRight &amp;P</oddHeader><drawing r:id="r0"/>',
+        {
+          'xl/worksheets/_rels/a.xml.rels': relationships('../drawing.xml'),
+          'xl/drawing.xml': `<xdr:wsDr>${shape('Bring a calculator')}</xdr:wsDr>`
+        }
+      ),
+      ['resit', '"left right"', 'calculator'],
+      ['arial']
+    ],
+    [
+      'margins.odt',
+      open(
+        '<form:form><form:text form:current-value="Odalys"/><form:password form:current-value="concealed"/></form:form><draw:object xlink:href="./Object 1"/>',
+        `<style:master-page style:name="A"><style:footer>${p('Zoology')}</style:footer></style:master-page>`,
+        { 'Object 1/content.xml': `<chart:chart><chart:title>${p('Latency')}</chart:title></chart:chart>` }
+      ),
+      ['zoology', 'odalys', 'latency']
+    ],
+    [
+      'master.odp',
+      open(
+        '<presentation:footer-decl presentation:name="f">Autumn</presentation:footer-decl><draw:page draw:master-page-name="A" presentation:use-footer-name="f"/>',
+        `<style:master-page style:name="A">${p('Zoology')}<draw:frame presentation:class="title">${p('concealed')}</draw:frame></style:master-page><style:master-page style:name="B">${p('concealed')}</style:master-page>`
+      ),
+      ['autumn zoology']
+    ],
+    ['form.html', '<input value="Odalys"><input type="hidden" value="concealed">', ['odalys']]
+  ],
+  "TeX's accents are letters": [
+    [
+      'notes.tex',
+      String.raw`replicaci\'on dise\~{n}o Gr\"o\ss e Mart\'{\i}n Erd\H{o}s Fran\c cois Bj\o rn dis\-tri\-buted \emph{word}`,
+      ['replicación', 'diseño', 'Größe', 'Martín', 'Erdős', 'François', 'Bjørn', 'distributed', 'word']
+    ],
+    [
+      'refs.bib',
+      String.raw`{G{\"o}del and Dvo{\v{r}}{\'a}k}, {{B}yzantine}`,
+      ['Gödel', 'Dvořák', 'Byzantine']
+    ]
+  ],
+  'raised text and tabs end a word, and lowered text does not': [
+    [
+      'raised.docx',
+      word(
+        `${run('causality')}${run('3', '<w:vertAlign w:val="superscript"/>')}${run(' left')}<w:r><w:ptab/></w:r>${run('right')}`
+      ),
+      ['causality', 'causality3', '"left right"']
+    ],
+    [
+      'raised.pptx',
+      deck(['<a:p><a:r><a:t>causality</a:t></a:r><a:r><a:rPr baseline="30000"/><a:t>3</a:t></a:r></a:p>']),
+      ['causality', 'causality3']
+    ],
+    [
+      'raised.odt',
+      open(
+        p('causality<text:span text:style-name="T">3</text:span>'),
+        style('text', 'T', 'style:text-position="super 58%"')
+      ),
+      ['causality', 'causality3']
+    ],
+    ['raised.html', 'CO<sub>2</sub> causality<sup>3</sup> 1<sup>st</sup>', ['CO2', 'causality', '1st']],
+    ['raised.rtf', String.raw`{\rtf1 causality{\super 3} CO{\sub 2}}`, ['causality', 'CO2']],
+    ['raised.doc', binaryWord([['causality'], ['3', '482a01']]), ['causality']]
+  ],
+  'hidden text is left out': [
+    [
+      'hidden.docx',
+      word(
+        [
+          `<w:pPr><w:rPr><w:vanish/></w:rPr></w:pPr>${run('exercise ')}${run('concealed ', '<w:vanish/>')}`,
+          `${run('concealed ', '<w:rStyle w:val="Child"/>')}<w:r><w:rPr><w:vanish/></w:rPr><w:footnoteReference w:id="2"/></w:r>`,
+          `</w:p><w:p><w:pPr><w:pStyle w:val="Child"/></w:pPr>${run('concealed ')}${run('hint', '<w:vanish w:val="0"/>')}`
+        ].join(''),
+        {
+          'word/styles.xml':
+            '<w:styles><w:style w:styleId="Base"><w:rPr><w:vanish/></w:rPr></w:style><w:style w:styleId="Child"><w:basedOn w:val="Base"/></w:style></w:styles>',
+          'word/footnotes.xml': `<w:footnote w:id="2"><w:p>${run('concealed')}</w:p></w:footnote>`
+        }
+      ),
+      ['"exercise hint"']
+    ],
+    [
+      'hidden.pptx',
+      deck([
+        `<p:sld show="0">${shape('concealed')}</p:sld>`,
+        `<p:sld>${shape('concealed', '<p:cNvPr hidden="1"/>')}${shape('exercise')}</p:sld>`
+      ]),
+      ['exercise']
+    ],
+    [
+      'hidden.xlsx',
+      zip({
+        ...workbook('<sheet r:id="r0"/><sheet name="concealed" state="hidden" r:id="r1"/>', [
+          'worksheets/a.xml',
+          'worksheets/b.xml'
+        ]),
+        'xl/worksheets/a.xml': `<worksheet><col min="27" max="27" hidden="1"/><row hidden="1">${cell('concealed')}</row><row>${cell('concealed', 'r="AA2"')}${cell('exercise')}</row></worksheet>`,
+        'xl/worksheets/b.xml': `<row>${cell('concealed')}</row>`
+      }),
+      ['exercise']
+    ],
+    [
+      'hidden.odt',
+      open(
+        `${style('text', 'T', '', 'style:parent-style-name="Base"')}${p('exercise <text:span text:style-name="T">concealed</text:span>')}<text:section text:display="none">${p('concealed')}</text:section>`,
+        style('text', 'Base', 'text:display="none"')
+      ),
+      ['exercise']
+    ],
+    [
+      'hidden.ods',
+      open(
+        `${style('table', 'T', 'table:display="false"')}<office:spreadsheet><table:table table:style-name="T">${p('concealed')}</table:table><table:table><table:table-column table:number-columns-repeated="2" table:visibility="collapse"/><table:table-row><table:table-cell/><table:table-cell>${p('concealed')}</table:table-cell><table:table-cell>${p('exercise')}</table:table-cell></table:table-row></table:table></office:spreadsheet>`
+      ),
+      ['exercise']
+    ],
+    [
+      'hidden.html',
+      '<style>@media print { .menu { display: none } } .solution, .tab { display: none } .tab.open { display: block }</style><p hidden>concealed<p style="display: none">concealed<p class="a solution">concealed<p class="tab">exercise<p class="menu">hint',
+      ['"exercise hint"']
+    ],
+    ['hidden.rtf', String.raw`{\rtf1 exercise {\v concealed }\v concealed \v0 hint}`, ['"exercise hint"']],
+    ['hidden.doc', binaryWord([['exercise '], ['concealed ', '3c0881'], ['hint']]), ['"exercise hint"']]
+  ],
+  'one odd item does not hide the rest': [
+    [
+      'loop.srt',
+      '1\n0:01,0 --> 0:02,0\nwhile i<n\n\n2\n0:03,0 --> 0:04,0\n<b>a --> b</b>\n\nlater',
+      ['later', '"a b"']
+    ],
+    ['zero.csv', 'name,mark\nOdalys\0,9\n', ['odalys']],
+    ['padded.txt', `padded${'\0'.repeat(500)}`, ['padded']],
+    ['null.ipynb', '{"cells":[null,{"source":null},{"source":"later"}]}', ['later']],
+    [
+      'picture.epub',
+      zip({
+        'META-INF/container.xml': '<rootfile full-path="a.opf"/>',
+        'a.opf':
+          '<a><item id="a" href="a.png" media-type="image/png"/><item id="b" href="%ff.html"/><itemref idref="a"/><itemref idref="b"/></a>',
+        'a.png': 'concealed',
+        '%ff.html': '<p>later</p>'
+      }),
+      ['later']
+    ],
+    ['partly.pptx', deck(['', `<p:sld>${shape('later')}</p:sld>`]), ['later']]
+  ],
+  'older formats are read': [
+    [
+      'scripts.rtf',
+      String.raw`{\rtf1\ansi\ansicpg1250{\fonttbl{\f1\fcharset204 concealed;}{\f2\fcharset128 b;}}\'9akola {\f1\'ec\'e8\'f0} {\f2\'93\'8c\'8b\'9e} a\u241?o {\uc2 \u-21504\'3f\'3f\u-20459??} {\pict\bin3 }}}}{\field{\*\fldinst concealed}{\fldrslt link}} op\-tional{\footnote note} {\b0\*\cs7 end}}`,
+      ['škola', 'мир', '東京', 'año', '가뀕', '"link optional end"', 'note']
+    ],
+    [
+      'fields.doc',
+      binaryWord([
+        ['\x13 LINK concealed \x13 A\x14concealed\x15\x14link\x15 op\x1ftional\x07cell\x07'],
+        ['Привет']
+      ]),
+      ['"link optional cell привет"']
+    ]
+  ],
+  'variants and misnamed files are read': [
+    ...savedAs(documents.docx, 'docm dotx dotm doc rtf'),
+    ...savedAs(documents.pptx, 'pptm ppsx ppsm potx potm'),
+    ...savedAs(documents.xlsx, 'xlsm xltx xltm'),
+    ...savedAs(documents.odt, 'ott docx'),
+    ...savedAs(documents.odp, 'otp'),
+    ...savedAs(documents.ods, 'ots'),
+    ...savedAs(documents.doc, 'dot docx'),
+    ...savedAs(documents.rtf, 'doc'),
+    ...savedAs(documents.html, 'doc'),
+    ['graph.dot', 'digraph { gossip -> flood }', ['gossip']]
+  ]
+}
+
+const circular = documents.doc(['circular'])
+circular.writeInt32LE(2, 512 + 4 * 3)
+
+const UNREAD: Array<[name: string, content: string | Buffer, reason: string | undefined]> = [
+  ['old.ppt', 'concealed 1', 'unsupported'],
+  ['old.xls', 'concealed 2', 'unsupported'],
+  ['apple.pages', 'concealed 3', 'unsupported'],
+  ['apple.key', Buffer.alloc(100_000), 'unsupported'],
+  ['old.xlsx', documents.compoundFile({ Workbook: Buffer.from('concealed') }), 'unsupported'],
+  ['web.doc', 'MIME-Version: 1.0\n\nconcealed', 'unsupported'],
+  ['locked.doc', binaryWord([['concealed']], '', 0x100), 'encrypted'],
+  ['locked.ppsx', documents.encryptedOfficeFile(), 'encrypted'],
+  ['truncated.doc', documents.doc(['concealed']).subarray(0, 5_000), 'damaged'],
+  ['circular.doc', circular, 'damaged'],
+  ['truncated.xlsm', documents.xlsx(['concealed']).subarray(0, 200), 'damaged'],
+  ['truncated.rtf', documents.rtf(['start', 'concealed']).subarray(0, 22), 'cut'],
+  ['nested.rtf', `{\\rtf1${'{'.repeat(100_000)}`, 'damaged'],
+  ['endless.rtf', documents.rtf(['0123456789 '.repeat(750_000), 'concealed']), 'cut'],
+  ['bomb.docm', documents.zipBomb(8 * 2 ** 20, 100), 'too-large'],
+  ['licence.key', 'concealed 4', undefined],
+  ['note.rtf', documents.rtf([PRIVATE_KEY]), undefined],
+  ['note.dot', PRIVATE_KEY, undefined]
+]
+
+describe('text extraction', () => {
+  let fixture: ShareFixture
+  let share: Share
+  let text: CollectionText
+  const filesWith = (query: string): string[] => found(text, query).map(name => name.replace(/#.*/, ''))
+
+  before(async () => {
+    fixture = await ShareFixture.start()
+    const files = [...Object.values(CASES).flat(), ...UNREAD].map(([name, content]) => [name, content])
+    await truncate(await fixture.folder.write('docs/huge.doc'), 128 * 2 ** 20 + 1)
+    share = await shareDocuments(fixture, Object.fromEntries(files))
+    text = textOf(fixture, share)
+  })
+
+  after(() => fixture[Symbol.asyncDispose]())
+
+  for (const [title, cases] of Object.entries(CASES))
+    for (const [name, , finds, misses = []] of cases)
+      it(`${title}: ${name}`, () => {
+        const matching = [...finds, ...misses, 'concealed'].filter(query => filesWith(query).includes(name))
+        assert.deepEqual(matching, finds)
+      })
+
+  it('keeps the numbers of the slides after a hidden one', () => {
+    assert.ok(found(text, 'exercise').includes('hidden.pptx#2'))
+  })
+
+  it('lists and counts the documents that it cannot read, but no secrets', () => {
+    const expected = [...UNREAD, ['huge.doc', '', 'too-large'], ['partly.pptx', '', 'cut']].flatMap(
+      ([name, , reason]) => (reason ? `${name} ${reason}` : [])
+    )
+
+    assert.deepEqual(
+      share.documents!.unread.map(({ path, reason }) => `${path} ${reason}`),
+      expected.sort()
+    )
+    assert.equal(text.summary().unread, expected.length)
+    assert.deepEqual(filesWith('concealed'), [])
+  })
+})
