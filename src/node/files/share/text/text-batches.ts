@@ -7,7 +7,7 @@ import { DelayedTask } from '../../../timing/delayed-task.ts'
 import type { DocumentText } from './ports.ts'
 
 /** A batch exceeds this by at most one document. */
-const BATCH_BYTES = 4 * 2 ** 20
+const BATCH_BYTES = 2 * 2 ** 20
 /** What a document without text counts as. */
 const RECORD_BYTES = 1_024
 /** The longest time that a document waits for others, which may be slow to read. */
