@@ -4,7 +4,6 @@
  * A PDF draws every line from left to right. PDFium reverses the letters of some words, but never the order
  * of the words, so each line is rebuilt from the positions of its characters.
  */
-import type { Glyph } from './pdf-repair.ts'
 
 /** Hebrew, Arabic, Syriac, Thaana, N'Ko and their neighbours, with their presentation forms. */
 const RIGHT_TO_LEFT = /[[\u0590-\u08ff\ufb1d-\ufdff\ufe70-\ufefc]&&\p{L}]/v
@@ -14,6 +13,16 @@ const BRACKETS = '()[]{}<>«»'
 /** These match the result of `kindsOf`. Latin words and numbers keep their direction in a right-to-left run. */
 const RIGHT_TO_LEFT_RUN = /R(?:[^L]*R)?/g
 const LEFT_TO_RIGHT_RUN = /D*L(?:[^R]*[LD])?|D+(?:,D+)*/g
+
+/** Where a character is drawn. `x` runs along its baseline, and `y` upwards. */
+export interface Glyph {
+  x: number
+  y: number
+  /** The edges of its ink. */
+  left: number
+  right: number
+  size: number
+}
 
 interface Character extends Glyph {
   text: string

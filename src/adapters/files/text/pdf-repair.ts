@@ -2,17 +2,7 @@
  * Turns the characters that a PDF draws into the text that a reader sees. Pure.
  */
 import { RAISED_BORDER } from '../../../catalog/passages.ts'
-import { hasRightToLeft, inReadingOrder } from './pdf-reading-order.ts'
-
-/** Where a character is drawn. `x` runs along its baseline, and `y` upwards. */
-export interface Glyph {
-  x: number
-  y: number
-  /** The edges of its ink. */
-  left: number
-  right: number
-  size: number
-}
+import { type Glyph, hasRightToLeft, inReadingOrder } from './pdf-reading-order.ts'
 
 /** The characters of a page. Its functions take an index of `text`, and are too slow to call for each. */
 export interface DrawnText {

@@ -2,7 +2,8 @@
  * Extracts the pages of a PDF with PDFium, in WebAssembly.
  */
 import { MAX_WASM_BYTES, type Section, UnreadError } from './extraction.ts'
-import { type DrawnText, type Glyph, repairPdfText } from './pdf-repair.ts'
+import type { Glyph } from './pdf-reading-order.ts'
+import { type DrawnText, repairPdfText } from './pdf-repair.ts'
 import { loadPdfium, type Pdfium, type Pointer } from './pdfium.ts'
 
 const WASM_PAGE_BYTES = 65_536
