@@ -16,7 +16,7 @@ const TEXT_PROBLEMS = {
   'too-many-words':
     'a search inside documents takes at most 8 words, or 32 pairs of Chinese, Japanese or Korean characters',
   'single-character':
-    'a search inside documents needs at least two adjacent Chinese, Japanese or Korean characters',
+    'a search inside documents needs another word, or at least two adjacent Chinese, Japanese or Korean characters',
   prefix:
     'a search inside documents takes only one prefix, which needs at least five letters, such as: text:replic*'
 }

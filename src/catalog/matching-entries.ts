@@ -34,8 +34,9 @@ export function matchingEntries(
     const step = store.search(query, { ...range, cursor, limit: range.limit - entries.length })
     entries.push(...step.matches)
     cursor = step.cursor
-    if (cursor === undefined || step.isFailed || entries.length >= range.limit || !hasTime())
-      return { ...step, matches: entries }
+    // A step inside documents has the best matches already, and its size must not depend on a clock.
+    const isDone = query.inside !== undefined || entries.length >= range.limit || !hasTime()
+    if (cursor === undefined || step.isFailed || isDone) return { ...step, matches: entries }
   }
 }
 

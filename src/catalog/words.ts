@@ -106,6 +106,19 @@ export function queryWordsOf(text: string): string[] {
 }
 
 /**
+ * Like `queryWordsOf`, but each run of bigrams is followed by its last character. Every character of an unspaced
+ * script then starts one word, so that a lone character is found as a prefix.
+ */
+export function indexWordsOf(text: string): string[] {
+  return ONLY_ASCII.test(text) ? asciiWords(text) : tokenise(normaliseCharacters(text), overlappingPairsOf)
+}
+
+/** Whether a word is a single character of a script that is written without spaces. */
+export function isLoneCharacter(word: string): boolean {
+  return STARTS_UNSPACED.test(word) && [...word].length === 1
+}
+
+/**
  * Returns `text` as one word without punctuation, e.g. `wutang` for `Wu-Tang`. Undefined unless that gives
  * exactly one word.
  */
@@ -149,9 +162,13 @@ function compoundsOf(text: string, { inside, compound }: typeof UNICODE_PATTERNS
   return compounds.length === 0 ? [] : queryWordsOf(compounds.join(' '))
 }
 
-function tokenise(text: string): string[] {
+function tokenise(text: string, splitRun = bigramsOf): string[] {
   const runs = foldText(text).match(RUN) ?? []
-  return runs.flatMap(run => (STARTS_UNSPACED.test(run) ? bigramsOf(run) : run))
+  return runs.flatMap(run => (STARTS_UNSPACED.test(run) ? splitRun(run) : run))
+}
+
+function overlappingPairsOf(run: string): string[] {
+  return [...run].map((character, i, all) => character + (all[i + 1] ?? ''))
 }
 
 /**

@@ -1,22 +1,15 @@
 /**
  * Helpers for searching the text of a `ShareFixture`'s shares.
  */
-import { type ParsedQuery, parseQuery } from '../../src/catalog/index.ts'
-import { queryWordsOf } from '../../src/catalog/words.ts'
+import { parseQuery } from '../../src/catalog/index.ts'
 import type { Share } from '../../src/node/api/api.ts'
 import type { CollectionText } from '../../src/node/network/library/text-ports.ts'
+import { searchText, type TextStep } from '../../src/node/network/library/text-search.ts'
 import type { Passage } from '../../src/wire/passage.ts'
 import type { ShareFixture } from './share-fixture.ts'
 
 export interface TextHit extends Partial<Passage> {
   names: string[]
-}
-
-/** Parses the part of a query after `text:`, whose words keep their order and repeats. */
-export function textQuery(text: string): ParsedQuery {
-  const terms = text.split(' ').filter(term => !term.startsWith('-'))
-  const words = terms.flatMap(term => (term.endsWith('*') ? term : queryWordsOf(term)))
-  return { ...parseQuery(text, 0), words }
 }
 
 /** Writes files into a folder, shares it with its text, and waits for the text. */
@@ -37,24 +30,19 @@ export function textOf(fixture: ShareFixture, share: Pick<Share, 'id'>): Collect
   return fixture.library.collections('owner').find(({ id }) => id === share.id)!.text!
 }
 
-/** Yields every step of both rounds. */
-export function* textSteps(index: CollectionText, text: string): Generator<TextHit[]> {
-  const query = textQuery(text)
+/** Yields every step of a search. */
+export function* textSteps(index: CollectionText, text: string, limit = 10): Generator<TextHit[]> {
+  const query = parseQuery(`text:${text}`, 0)
 
-  for (const round of ['phrase', 'rest'] as const)
-    for (let after: number | undefined, isLast = false; !isLast; ) {
-      const step = index.search(query, { round, after })
-      yield step.matches.map(({ entries, passage }) => ({
-        names: entries.map(({ name }) => name),
-        ...passage()
-      }))
-      after = step.matches.at(-1)?.position
-      isLast = step.isLast
-    }
+  for (let cursor: string | undefined = ''; cursor !== undefined; ) {
+    const step: TextStep<unknown> = searchText([{ id: 'share', text: index }], query, { limit, cursor })
+    yield step.found.map(({ entry }) => ({ names: [entry.name], ...entry.passage }))
+    cursor = step.cursor
+  }
 }
 
 export function textHits(index: CollectionText, text: string): TextHit[] {
-  return [...textSteps(index, text)].flat().filter(hit => hit.text !== undefined)
+  return [...textSteps(index, text)].flat().map(({ score: _, ...hit }) => hit)
 }
 
 /** Returns the sorted names of the matching files, each with its page if it has one. */

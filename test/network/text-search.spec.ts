@@ -71,6 +71,20 @@ describe('A search inside documents', () => {
     assert.deepEqual(await namesOf(ben, { text: 'text:finger', from: 'cleo' }), [])
   })
 
+  for (const audience of ['public', 'restricted'])
+    it(`shows the best of many documents first, from a ${audience} share`, async () => {
+      const notes = Array.from({ length: 260 }, (_, i) => [`${i}.txt`, `Week ${i}. See also: quorum.`])
+      const files = { ...Object.fromEntries(notes), 'scan.txt': 'Each quorum meets the others. '.repeat(20) }
+      await publish(ana, 'Course', files, audience === 'public' ? undefined : [ben.peerId])
+      await settle()
+
+      for (const node of [ben, ana]) {
+        const [best] = (await node.search({ text: 'text:quorum', limit: 10 })).hits
+        assert.deepEqual([best?.name, Object.keys(best?.passage ?? {})], ['scan.txt', ['text', 'count']])
+        assert.equal(new Set(await namesOf(node, { text: 'text:quorum', all: true })).size, 261)
+      }
+    })
+
   it('reaches a distant provider by a flood, also with a long query, and pages through its hits', async () => {
     const far = await net.join('far', {}, [ana])
     const files = Array.from({ length: 130 }, (_, i) => [

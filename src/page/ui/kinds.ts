@@ -58,7 +58,8 @@ export function extensionLabelOf(name: string): string {
 /**
  * Splits a name or a passage into parts, and marks the parts that match the search words.
  *
- * @param isProse - whether to mark only whole words, in scripts that have letter case
+ * @param isProse - whether to mark only whole words, in scripts that have letter case, and also their plural
+ *   or singular
  */
 export function splitByMatches(
   name: string,
@@ -72,7 +73,10 @@ export function splitByMatches(
     .flatMap(word => {
       const literal = word.replace(/["*]/g, '').replace(/[.+?^${}()|[\]\\]/g, '\\$&')
       if (literal === '') return []
-      return isProse ? `(?<!\\p{LC})${literal}${word.endsWith('*') ? '\\p{LC}*' : '(?!\\p{LC})'}` : literal
+      if (!isProse) return literal
+
+      const forms = `(?:${literal}(?:e?s)?|${literal.replace(/(?<=...)s$/, '').replace(/(?<=...)e$/, 'e?')})`
+      return `(?<!\\p{LC})${word.endsWith('*') ? `${literal}\\p{LC}*` : `${forms}(?!\\p{LC})`}`
     })
   if (words.length === 0) return [{ part: name, isMatch: false }]
 

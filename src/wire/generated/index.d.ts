@@ -574,6 +574,7 @@ export interface Passage {
     text: Uint8Array<ArrayBuffer>;
     page: number;
     count: number;
+    score: number;
 }
 export declare namespace Passage {
     const codec: () => Codec<Passage>;
@@ -589,7 +590,11 @@ export declare namespace Passage {
         field: '$.count';
         value: number;
     }
+    interface PassageScoreFieldEvent {
+        field: '$.score';
+        value: number;
+    }
     function encode(obj: Partial<Passage>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Passage>): Passage;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Passage>): Generator<PassageTextFieldEvent | PassagePageFieldEvent | PassageCountFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Passage>): Generator<PassageTextFieldEvent | PassagePageFieldEvent | PassageCountFieldEvent | PassageScoreFieldEvent>;
 }

@@ -175,6 +175,11 @@ export declare namespace LibraryMessage {
         value: number;
         index: number;
     }
+    interface LibraryMessageFoundPassagesScoreFieldEvent {
+        field: '$.found.passages[].score';
+        value: number;
+        index: number;
+    }
     interface LibraryMessageBusyRetryMsFieldEvent {
         field: '$.busy.retryMs';
         value: number;
@@ -380,7 +385,7 @@ export declare namespace LibraryMessage {
     }
     function encode(obj: Partial<LibraryMessage>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<LibraryMessage>): LibraryMessage;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<LibraryMessage>): Generator<LibraryMessageFindTextFieldEvent | LibraryMessageFindCursorFieldEvent | LibraryMessageFindLimitFieldEvent | LibraryMessageFindSuggestFieldEvent | LibraryMessageFoundEntriesCidFieldEvent | LibraryMessageFoundEntriesPathFieldEvent | LibraryMessageFoundEntriesSizeFieldEvent | LibraryMessageFoundEntriesMimeFieldEvent | LibraryMessageFoundEntriesModifiedFieldEvent | LibraryMessageFoundCursorFieldEvent | LibraryMessageFoundListingFieldEvent | LibraryMessageFoundFilesFieldEvent | LibraryMessageFoundTagsArtistFieldEvent | LibraryMessageFoundTagsAlbumFieldEvent | LibraryMessageFoundTagsTitleFieldEvent | LibraryMessageFoundSoundsDurationFieldEvent | LibraryMessageFoundSoundsBitrateFieldEvent | LibraryMessageFoundSoundsDiscFieldEvent | LibraryMessageFoundSoundsTrackFieldEvent | LibraryMessageFoundNearEntriesCidFieldEvent | LibraryMessageFoundNearEntriesPathFieldEvent | LibraryMessageFoundNearEntriesSizeFieldEvent | LibraryMessageFoundNearEntriesMimeFieldEvent | LibraryMessageFoundNearEntriesModifiedFieldEvent | LibraryMessageFoundNearTagsArtistFieldEvent | LibraryMessageFoundNearTagsAlbumFieldEvent | LibraryMessageFoundNearTagsTitleFieldEvent | LibraryMessageFoundNearSoundsDurationFieldEvent | LibraryMessageFoundNearSoundsBitrateFieldEvent | LibraryMessageFoundNearSoundsDiscFieldEvent | LibraryMessageFoundNearSoundsTrackFieldEvent | LibraryMessageFoundPassagesTextFieldEvent | LibraryMessageFoundPassagesPageFieldEvent | LibraryMessageFoundPassagesCountFieldEvent | LibraryMessageBusyRetryMsFieldEvent | LibraryMessageListPathFieldEvent | LibraryMessageListDepthFieldEvent | LibraryMessageListAfterPathFieldEvent | LibraryMessageListAfterShareFieldEvent | LibraryMessageListPublicOnlyFieldEvent | LibraryMessageListAlsoFieldEvent | LibraryMessageListNewestFieldEvent | LibraryMessageListedItemsPathFieldEvent | LibraryMessageListedItemsShareFieldEvent | LibraryMessageListedItemsCidFieldEvent | LibraryMessageListedItemsSizeFieldEvent | LibraryMessageListedItemsMimeFieldEvent | LibraryMessageListedItemsModifiedFieldEvent | LibraryMessageListedItemsFilesFieldEvent | LibraryMessageListedItemsEntriesCidFieldEvent | LibraryMessageListedItemsEntriesPathFieldEvent | LibraryMessageListedItemsEntriesSizeFieldEvent | LibraryMessageListedItemsEntriesMimeFieldEvent | LibraryMessageListedItemsEntriesModifiedFieldEvent | LibraryMessageListedItemsRestrictedFieldEvent | LibraryMessageListedItemsHasNamesakeFieldEvent | LibraryMessageListedItemsIsCopyFieldEvent | LibraryMessageListedItemsDurationFieldEvent | LibraryMessageListedItemsBitrateFieldEvent | LibraryMessageListedItemsKeepsNameFieldEvent | LibraryMessageListedItemsTagsArtistFieldEvent | LibraryMessageListedItemsTagsAlbumFieldEvent | LibraryMessageListedItemsTagsTitleFieldEvent | LibraryMessageListedItemsSinceFieldEvent | LibraryMessageListedItemsDiscFieldEvent | LibraryMessageListedItemsTrackFieldEvent | LibraryMessageListedItemsHasAudioFieldEvent | LibraryMessageListedItemsWaitingFilesFieldEvent | LibraryMessageListedMoreFieldEvent | LibraryMessageListedListingFieldEvent | LibraryMessageListedNowFieldEvent | LibraryMessageListedIsCutFieldEvent | LibraryMessageGetThumbnailCidFieldEvent | LibraryMessageGetThumbnailFolderFieldEvent | LibraryMessageGetThumbnailSizeFieldEvent | LibraryMessageGetThumbnailPublicOnlyFieldEvent | LibraryMessageThumbnailJpegFieldEvent | LibraryMessageThumbnailKindFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<LibraryMessage>): Generator<LibraryMessageFindTextFieldEvent | LibraryMessageFindCursorFieldEvent | LibraryMessageFindLimitFieldEvent | LibraryMessageFindSuggestFieldEvent | LibraryMessageFoundEntriesCidFieldEvent | LibraryMessageFoundEntriesPathFieldEvent | LibraryMessageFoundEntriesSizeFieldEvent | LibraryMessageFoundEntriesMimeFieldEvent | LibraryMessageFoundEntriesModifiedFieldEvent | LibraryMessageFoundCursorFieldEvent | LibraryMessageFoundListingFieldEvent | LibraryMessageFoundFilesFieldEvent | LibraryMessageFoundTagsArtistFieldEvent | LibraryMessageFoundTagsAlbumFieldEvent | LibraryMessageFoundTagsTitleFieldEvent | LibraryMessageFoundSoundsDurationFieldEvent | LibraryMessageFoundSoundsBitrateFieldEvent | LibraryMessageFoundSoundsDiscFieldEvent | LibraryMessageFoundSoundsTrackFieldEvent | LibraryMessageFoundNearEntriesCidFieldEvent | LibraryMessageFoundNearEntriesPathFieldEvent | LibraryMessageFoundNearEntriesSizeFieldEvent | LibraryMessageFoundNearEntriesMimeFieldEvent | LibraryMessageFoundNearEntriesModifiedFieldEvent | LibraryMessageFoundNearTagsArtistFieldEvent | LibraryMessageFoundNearTagsAlbumFieldEvent | LibraryMessageFoundNearTagsTitleFieldEvent | LibraryMessageFoundNearSoundsDurationFieldEvent | LibraryMessageFoundNearSoundsBitrateFieldEvent | LibraryMessageFoundNearSoundsDiscFieldEvent | LibraryMessageFoundNearSoundsTrackFieldEvent | LibraryMessageFoundPassagesTextFieldEvent | LibraryMessageFoundPassagesPageFieldEvent | LibraryMessageFoundPassagesCountFieldEvent | LibraryMessageFoundPassagesScoreFieldEvent | LibraryMessageBusyRetryMsFieldEvent | LibraryMessageListPathFieldEvent | LibraryMessageListDepthFieldEvent | LibraryMessageListAfterPathFieldEvent | LibraryMessageListAfterShareFieldEvent | LibraryMessageListPublicOnlyFieldEvent | LibraryMessageListAlsoFieldEvent | LibraryMessageListNewestFieldEvent | LibraryMessageListedItemsPathFieldEvent | LibraryMessageListedItemsShareFieldEvent | LibraryMessageListedItemsCidFieldEvent | LibraryMessageListedItemsSizeFieldEvent | LibraryMessageListedItemsMimeFieldEvent | LibraryMessageListedItemsModifiedFieldEvent | LibraryMessageListedItemsFilesFieldEvent | LibraryMessageListedItemsEntriesCidFieldEvent | LibraryMessageListedItemsEntriesPathFieldEvent | LibraryMessageListedItemsEntriesSizeFieldEvent | LibraryMessageListedItemsEntriesMimeFieldEvent | LibraryMessageListedItemsEntriesModifiedFieldEvent | LibraryMessageListedItemsRestrictedFieldEvent | LibraryMessageListedItemsHasNamesakeFieldEvent | LibraryMessageListedItemsIsCopyFieldEvent | LibraryMessageListedItemsDurationFieldEvent | LibraryMessageListedItemsBitrateFieldEvent | LibraryMessageListedItemsKeepsNameFieldEvent | LibraryMessageListedItemsTagsArtistFieldEvent | LibraryMessageListedItemsTagsAlbumFieldEvent | LibraryMessageListedItemsTagsTitleFieldEvent | LibraryMessageListedItemsSinceFieldEvent | LibraryMessageListedItemsDiscFieldEvent | LibraryMessageListedItemsTrackFieldEvent | LibraryMessageListedItemsHasAudioFieldEvent | LibraryMessageListedItemsWaitingFilesFieldEvent | LibraryMessageListedMoreFieldEvent | LibraryMessageListedListingFieldEvent | LibraryMessageListedNowFieldEvent | LibraryMessageListedIsCutFieldEvent | LibraryMessageGetThumbnailCidFieldEvent | LibraryMessageGetThumbnailFolderFieldEvent | LibraryMessageGetThumbnailSizeFieldEvent | LibraryMessageGetThumbnailPublicOnlyFieldEvent | LibraryMessageThumbnailJpegFieldEvent | LibraryMessageThumbnailKindFieldEvent>;
 }
 export interface Find {
     text: Uint8Array<ArrayBuffer>;
@@ -569,9 +574,14 @@ export declare namespace Found {
         value: number;
         index: number;
     }
+    interface FoundPassagesScoreFieldEvent {
+        field: '$.passages[].score';
+        value: number;
+        index: number;
+    }
     function encode(obj: Partial<Found>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Found>): Found;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Found>): Generator<FoundEntriesCidFieldEvent | FoundEntriesPathFieldEvent | FoundEntriesSizeFieldEvent | FoundEntriesMimeFieldEvent | FoundEntriesModifiedFieldEvent | FoundCursorFieldEvent | FoundListingFieldEvent | FoundFilesFieldEvent | FoundTagsArtistFieldEvent | FoundTagsAlbumFieldEvent | FoundTagsTitleFieldEvent | FoundSoundsDurationFieldEvent | FoundSoundsBitrateFieldEvent | FoundSoundsDiscFieldEvent | FoundSoundsTrackFieldEvent | FoundNearEntriesCidFieldEvent | FoundNearEntriesPathFieldEvent | FoundNearEntriesSizeFieldEvent | FoundNearEntriesMimeFieldEvent | FoundNearEntriesModifiedFieldEvent | FoundNearTagsArtistFieldEvent | FoundNearTagsAlbumFieldEvent | FoundNearTagsTitleFieldEvent | FoundNearSoundsDurationFieldEvent | FoundNearSoundsBitrateFieldEvent | FoundNearSoundsDiscFieldEvent | FoundNearSoundsTrackFieldEvent | FoundPassagesTextFieldEvent | FoundPassagesPageFieldEvent | FoundPassagesCountFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Found>): Generator<FoundEntriesCidFieldEvent | FoundEntriesPathFieldEvent | FoundEntriesSizeFieldEvent | FoundEntriesMimeFieldEvent | FoundEntriesModifiedFieldEvent | FoundCursorFieldEvent | FoundListingFieldEvent | FoundFilesFieldEvent | FoundTagsArtistFieldEvent | FoundTagsAlbumFieldEvent | FoundTagsTitleFieldEvent | FoundSoundsDurationFieldEvent | FoundSoundsBitrateFieldEvent | FoundSoundsDiscFieldEvent | FoundSoundsTrackFieldEvent | FoundNearEntriesCidFieldEvent | FoundNearEntriesPathFieldEvent | FoundNearEntriesSizeFieldEvent | FoundNearEntriesMimeFieldEvent | FoundNearEntriesModifiedFieldEvent | FoundNearTagsArtistFieldEvent | FoundNearTagsAlbumFieldEvent | FoundNearTagsTitleFieldEvent | FoundNearSoundsDurationFieldEvent | FoundNearSoundsBitrateFieldEvent | FoundNearSoundsDiscFieldEvent | FoundNearSoundsTrackFieldEvent | FoundPassagesTextFieldEvent | FoundPassagesPageFieldEvent | FoundPassagesCountFieldEvent | FoundPassagesScoreFieldEvent>;
 }
 export interface Near {
     entries: Entry[];
@@ -1174,6 +1184,7 @@ export interface Passage {
     text: Uint8Array<ArrayBuffer>;
     page: number;
     count: number;
+    score: number;
 }
 export declare namespace Passage {
     const codec: () => Codec<Passage>;
@@ -1189,7 +1200,11 @@ export declare namespace Passage {
         field: '$.count';
         value: number;
     }
+    interface PassageScoreFieldEvent {
+        field: '$.score';
+        value: number;
+    }
     function encode(obj: Partial<Passage>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Passage>): Passage;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Passage>): Generator<PassageTextFieldEvent | PassagePageFieldEvent | PassageCountFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Passage>): Generator<PassageTextFieldEvent | PassagePageFieldEvent | PassageCountFieldEvent | PassageScoreFieldEvent>;
 }

@@ -106,9 +106,14 @@ export declare namespace RestrictedMessage {
         value: number;
         index: number;
     }
+    interface RestrictedMessageListedPassagesScoreFieldEvent {
+        field: '$.listed.passages[].score';
+        value: number;
+        index: number;
+    }
     function encode(obj: Partial<RestrictedMessage>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<RestrictedMessage>): RestrictedMessage;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<RestrictedMessage>): Generator<RestrictedMessageNoticeHasTextFieldEvent | RestrictedMessageListTextFieldEvent | RestrictedMessageListLimitFieldEvent | RestrictedMessageListTagsFieldEvent | RestrictedMessageListedEntriesCidFieldEvent | RestrictedMessageListedEntriesPathFieldEvent | RestrictedMessageListedEntriesSizeFieldEvent | RestrictedMessageListedEntriesMimeFieldEvent | RestrictedMessageListedEntriesModifiedFieldEvent | RestrictedMessageListedLastFieldEvent | RestrictedMessageListedListingFieldEvent | RestrictedMessageListedTagsArtistFieldEvent | RestrictedMessageListedTagsAlbumFieldEvent | RestrictedMessageListedTagsTitleFieldEvent | RestrictedMessageListedSoundsDurationFieldEvent | RestrictedMessageListedSoundsBitrateFieldEvent | RestrictedMessageListedSoundsDiscFieldEvent | RestrictedMessageListedSoundsTrackFieldEvent | RestrictedMessageListedPassagesTextFieldEvent | RestrictedMessageListedPassagesPageFieldEvent | RestrictedMessageListedPassagesCountFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<RestrictedMessage>): Generator<RestrictedMessageNoticeHasTextFieldEvent | RestrictedMessageListTextFieldEvent | RestrictedMessageListLimitFieldEvent | RestrictedMessageListTagsFieldEvent | RestrictedMessageListedEntriesCidFieldEvent | RestrictedMessageListedEntriesPathFieldEvent | RestrictedMessageListedEntriesSizeFieldEvent | RestrictedMessageListedEntriesMimeFieldEvent | RestrictedMessageListedEntriesModifiedFieldEvent | RestrictedMessageListedLastFieldEvent | RestrictedMessageListedListingFieldEvent | RestrictedMessageListedTagsArtistFieldEvent | RestrictedMessageListedTagsAlbumFieldEvent | RestrictedMessageListedTagsTitleFieldEvent | RestrictedMessageListedSoundsDurationFieldEvent | RestrictedMessageListedSoundsBitrateFieldEvent | RestrictedMessageListedSoundsDiscFieldEvent | RestrictedMessageListedSoundsTrackFieldEvent | RestrictedMessageListedPassagesTextFieldEvent | RestrictedMessageListedPassagesPageFieldEvent | RestrictedMessageListedPassagesCountFieldEvent | RestrictedMessageListedPassagesScoreFieldEvent>;
 }
 export interface Notice {
     hasText?: boolean;
@@ -239,9 +244,14 @@ export declare namespace Listed {
         value: number;
         index: number;
     }
+    interface ListedPassagesScoreFieldEvent {
+        field: '$.passages[].score';
+        value: number;
+        index: number;
+    }
     function encode(obj: Partial<Listed>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Listed>): Listed;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Listed>): Generator<ListedEntriesCidFieldEvent | ListedEntriesPathFieldEvent | ListedEntriesSizeFieldEvent | ListedEntriesMimeFieldEvent | ListedEntriesModifiedFieldEvent | ListedLastFieldEvent | ListedListingFieldEvent | ListedTagsArtistFieldEvent | ListedTagsAlbumFieldEvent | ListedTagsTitleFieldEvent | ListedSoundsDurationFieldEvent | ListedSoundsBitrateFieldEvent | ListedSoundsDiscFieldEvent | ListedSoundsTrackFieldEvent | ListedPassagesTextFieldEvent | ListedPassagesPageFieldEvent | ListedPassagesCountFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Listed>): Generator<ListedEntriesCidFieldEvent | ListedEntriesPathFieldEvent | ListedEntriesSizeFieldEvent | ListedEntriesMimeFieldEvent | ListedEntriesModifiedFieldEvent | ListedLastFieldEvent | ListedListingFieldEvent | ListedTagsArtistFieldEvent | ListedTagsAlbumFieldEvent | ListedTagsTitleFieldEvent | ListedSoundsDurationFieldEvent | ListedSoundsBitrateFieldEvent | ListedSoundsDiscFieldEvent | ListedSoundsTrackFieldEvent | ListedPassagesTextFieldEvent | ListedPassagesPageFieldEvent | ListedPassagesCountFieldEvent | ListedPassagesScoreFieldEvent>;
 }
 export interface Entry {
     cid: Uint8Array<ArrayBuffer>;
@@ -349,6 +359,7 @@ export interface Passage {
     text: Uint8Array<ArrayBuffer>;
     page: number;
     count: number;
+    score: number;
 }
 export declare namespace Passage {
     const codec: () => Codec<Passage>;
@@ -364,7 +375,11 @@ export declare namespace Passage {
         field: '$.count';
         value: number;
     }
+    interface PassageScoreFieldEvent {
+        field: '$.score';
+        value: number;
+    }
     function encode(obj: Partial<Passage>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Passage>): Passage;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Passage>): Generator<PassageTextFieldEvent | PassagePageFieldEvent | PassageCountFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Passage>): Generator<PassageTextFieldEvent | PassagePageFieldEvent | PassageCountFieldEvent | PassageScoreFieldEvent>;
 }

@@ -972,6 +972,10 @@ export var Passage;
                     w.uint32(24);
                     w.uint32(obj.count);
                 }
+                if ((obj.score != null && obj.score !== 0)) {
+                    w.uint32(32);
+                    w.uint32(obj.score);
+                }
                 if (opts.lengthDelimited !== false) {
                     w.ldelim();
                 }
@@ -979,7 +983,8 @@ export var Passage;
                 const obj = {
                     text: uint8ArrayAlloc(0),
                     page: 0,
-                    count: 0
+                    count: 0,
+                    score: 0
                 };
                 const end = length == null ? reader.len : reader.pos + length;
                 while (reader.pos < end) {
@@ -995,6 +1000,10 @@ export var Passage;
                         }
                         case 3: {
                             obj.count = reader.uint32();
+                            break;
+                        }
+                        case 4: {
+                            obj.score = reader.uint32();
                             break;
                         }
                         default: {
@@ -1026,6 +1035,13 @@ export var Passage;
                         case 3: {
                             yield {
                                 field: `${prefix}.count`,
+                                value: reader.uint32()
+                            };
+                            break;
+                        }
+                        case 4: {
+                            yield {
+                                field: `${prefix}.score`,
                                 value: reader.uint32()
                             };
                             break;

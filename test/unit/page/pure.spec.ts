@@ -52,6 +52,14 @@ describe('file display in the web interface', () => {
       ['finger', 'table', 'lookup', '指表']
     )
   })
+
+  it('highlights the plural and the singular of a word in a passage', () => {
+    const parts = splitByMatches('Los nodos, a box, a table.', 'text:nodo boxes tables', true)
+    assert.deepEqual(
+      parts.filter(({ isMatch }) => isMatch).map(({ part }) => part),
+      ['nodos', 'box', 'table']
+    )
+  })
 })
 
 describe('SVG paths in the web interface', () => {

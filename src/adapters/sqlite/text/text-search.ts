@@ -1,148 +1,116 @@
 /**
- * One step of a search in a text index. It uses no statistics of the whole index, such as those of `bm25`,
- * because they would reveal the words of hidden documents.
+ * Finds the documents of one text index that match a query, with the facts that rank them. It uses no
+ * statistics of the whole index, such as those of `bm25`, because they would reveal the words of hidden
+ * documents.
  */
 import type { DatabaseSync } from 'node:sqlite'
 import { inflateSync } from 'node:zlib'
-import type { ParsedQuery } from '../../../catalog/index.ts'
 import { cutPassage, pageScore } from '../../../catalog/passages.ts'
-import { MAX_PARTS, type TextIndex } from '../../../node/files/share/text/ports.ts'
-import type { TextRange } from '../../../node/network/library/text-ports.ts'
-import type { Passage } from '../../../wire/passage.ts'
+import { MATCH_CLASS, type MatchClass, spellingsOf, type TextTerms } from '../../../catalog/text-terms.ts'
+import { MAX_PARTS } from '../../../node/files/share/text/ports.ts'
+import type { DocumentMatch, FoundPassage, TextMatches } from '../../../node/network/library/text-ports.ts'
+import { anyWordOf, expressionsOf } from './text-expressions.ts'
 
-/** A step ends with the document that reaches one of these limits. */
-const STEP_DOCUMENTS = 10
-const STEP_PARTS = 4_000
-/** The characters that one step compares to choose the best pages of its documents. */
-const STEP_COMPARED_LENGTH = 200_000
+/** The characters that are compared to choose a document's best page, and the least that a page counts for. */
+const COMPARED_LENGTH = 200_000
+const MIN_PAGE_LENGTH = 1_000
+const BEST_FIRST = Object.values(MATCH_CLASS)
 
-const MATCHING_PARTS = 'select rowid from words where words match ? and rowid between ? and ? order by rowid'
+// Rows cross into JavaScript several times faster as one JSON array.
+const MATCHING_PARTS = 'select json_group_array(rowid) json from words where words match ?'
+const DOCUMENTS = `select json_group_array(json_array(document.id, cid, length)) json
+  from json_each(?) cross join document on document.id = value`
+const OCCURRENCES = `select json_group_array(json_array(id, n)) json
+  from (select doc / ${MAX_PARTS} id, count(*) n from occurrences where term between ? and ? group by id)`
 
-interface MatchingDocument {
-  id: number
-  cid: string
-  parts: number[]
-}
+/** The ids of parts in ascending order, by the id of their document. */
+type Parts = Map<number, number[]>
 
-export function searchText(
-  database: DatabaseSync,
-  query: ParsedQuery,
-  { round, after }: TextRange,
-  isVisible: (cid: string) => boolean
-): ReturnType<TextIndex['search']> {
-  const expressions = expressionsOf(query)
-  const expression = expressions[round]
-  if (expression === undefined) return { matches: [], isLast: true }
+export class IndexSearch implements TextMatches<DocumentMatch> {
+  readonly matches: DocumentMatch[] = []
+  readonly #database: DatabaseSync
+  readonly #terms: TextTerms
+  readonly #isVisible: (cid: string) => boolean
+  /** Most queries have the same expression for several classes. */
+  readonly #parts = new Map<string, Parts>()
 
-  const { documents, isLast } = nextDocuments(database, expression, (after ?? -1) + 1, isVisible)
+  constructor(database: DatabaseSync, terms: TextTerms, isVisible: (cid: string) => boolean) {
+    this.#database = database
+    this.#terms = terms
+    this.#isVisible = isVisible
 
-  let withPhrase: Set<number> | undefined
-  const matches = documents.map(({ id, cid, parts }) => ({
-    cid,
-    position: id,
-    passage(): Passage | undefined {
-      if (round === 'rest') withPhrase ??= matchingAmong(database, expressions.phrase as string, documents)
-      if (withPhrase?.has(id)) return undefined
-      return bestPassage(database, query, parts, STEP_COMPARED_LENGTH / documents.length)
+    const { byClass, phrase, otherPhrase } = expressionsOf(terms)
+    const partsOf = (id: number, matchClass: MatchClass): number[] =>
+      this.#matching(byClass[matchClass]).get(id) ?? []
+    const ids = JSON.stringify([...this.#matching(byClass[MATCH_CLASS.otherForms]).keys()])
+
+    for (const [id, cid, length] of this.#rows<[number, string, number]>(DOCUMENTS, ids)) {
+      if (!isVisible(cid)) continue
+
+      const matchClass = BEST_FIRST.find(each => partsOf(id, each).length > 0) as MatchClass
+      const isExact = matchClass !== MATCH_CLASS.otherForms
+      const pages = partsOf(id, isExact ? MATCH_CLASS.words : matchClass).length
+      const hasPhrase = this.#matching(isExact ? phrase : (otherPhrase ?? phrase)).has(id)
+
+      const passage = (): FoundPassage => this.#bestPassage(matchClass, partsOf(id, matchClass))
+      this.matches.push({ cid, position: id, matchClass, length, pages, hasPhrase, passage })
     }
-  }))
-  return { matches, isLast }
-}
+  }
 
-/** Returns the FTS5 expression of each round. */
-function expressionsOf({
-  words,
-  phrases,
-  excluded
-}: ParsedQuery): Partial<Record<TextRange['round'], string>> {
-  if (words.length === 0) return {}
+  countPages(spellings: readonly string[], max: number): number {
+    const parts = this.#database
+      .prepare('select rowid from words where words match ?')
+      .iterate(anyWordOf(spellings))
+    const cidOf = this.#database.prepare('select cid from document where id = ?')
+    let [pages, current, isVisible] = [0, -1, false]
 
-  const termOf = (word: string): string => `"${word.replace(/["*]/g, '')}"${word.endsWith('*') ? '*' : ''}`
-  const phraseOf = (all: readonly string[]): string => all.map(termOf).join(' + ')
-  const without = excluded.map(all => ` NOT ${phraseOf(all)}`).join('')
-
-  const quoted = new Set(phrases.flat())
-  const required = new Set([...phrases.map(phraseOf), ...words.filter(word => !quoted.has(word)).map(termOf)])
-  const phrase = `(${phraseOf(words)})${without}`
-  const isOnePhrase = required.size === 1 && required.has(phraseOf(words))
-
-  return isOnePhrase ? { phrase } : { phrase, rest: `(${[...required].join(' AND ')})${without}` }
-}
-
-function nextDocuments(
-  database: DatabaseSync,
-  expression: string,
-  firstId: number,
-  isVisible: (cid: string) => boolean
-): { documents: MatchingDocument[]; isLast: boolean } {
-  const cidOf = database.prepare('select cid from document where id = ?')
-  const documents: MatchingDocument[] = []
-  let current: MatchingDocument | undefined
-  let earlierParts = 0
-
-  for (const part of matchingParts(database, expression, firstId, 2 ** 41 - 1)) {
-    const id = Math.floor(part / MAX_PARTS)
-    if (id !== current?.id) {
-      current = { id, cid: String(cidOf.get(id)?.cid), parts: [] }
-      if (!isVisible(current.cid)) continue
-
-      earlierParts += documents.at(-1)?.parts.length ?? 0
-      if (documents.length === STEP_DOCUMENTS || earlierParts >= STEP_PARTS)
-        return { documents, isLast: false }
-      documents.push(current)
+    for (const { rowid } of parts) {
+      const id = documentOf(rowid as number)
+      if (id !== current) [current, isVisible] = [id, this.#isVisible(String(cidOf.get(id)?.cid))]
+      if (isVisible && ++pages >= max) break
     }
-    current.parts.push(part)
-  }
-  return { documents, isLast: true }
-}
-
-/** Returns the ids of the documents that match, from the first to the last of `documents`. */
-function matchingAmong(
-  database: DatabaseSync,
-  expression: string,
-  documents: MatchingDocument[]
-): Set<number> {
-  const parts = matchingParts(database, expression, documents[0]?.id ?? 0, documents.at(-1)?.id ?? 0)
-  return new Set(parts.map(part => Math.floor(part / MAX_PARTS)))
-}
-
-function* matchingParts(
-  database: DatabaseSync,
-  expression: string,
-  firstId: number,
-  lastId: number
-): Generator<number> {
-  // FTS5 ignores a rowid limit that is not bound as an integer.
-  const range = [BigInt(firstId * MAX_PARTS), BigInt((lastId + 1) * MAX_PARTS - 1)]
-  const statement = database.prepare(MATCHING_PARTS)
-  for (const { rowid } of statement.iterate(expression, ...range)) yield rowid as number
-}
-
-function bestPassage(
-  database: DatabaseSync,
-  query: ParsedQuery,
-  parts: number[],
-  maxLength: number
-): Passage {
-  const partAt = database.prepare('select page, is_list, text from part where id = ?')
-  let best: { page: number | null; text: string; score: number } | undefined
-  let length = 0
-
-  for (const id of parts) {
-    const part = partAt.get(id) as { page: number | null; is_list: number; text: Uint8Array } | undefined
-    if (best !== undefined && (part?.is_list === 1 || length >= maxLength)) break
-
-    const text = unpack(part?.text)
-    const score = parts.length === 1 ? 0 : pageScore(query, text)
-    if (best === undefined || score > best.score) best = { page: part?.page ?? null, text, score }
-    length += Math.max(text.length, 1_000)
+    return pages
   }
 
-  return {
-    text: cutPassage(query, best?.text ?? ''),
-    ...(best?.page && { page: best.page }),
-    count: parts.length
+  countWord(spelling: string): Map<number, number> {
+    const range = [spelling.replace('*', ''), spelling.replace('*', '\u{10ffff}')]
+    return new Map(this.#rows<[number, number]>(OCCURRENCES, ...range))
   }
+
+  #matching(expression: string): Parts {
+    const parts =
+      this.#parts.get(expression) ?? Map.groupBy(this.#rows<number>(MATCHING_PARTS, expression), documentOf)
+    this.#parts.set(expression, parts)
+    return parts
+  }
+
+  #rows<Row>(sql: string, ...parameters: string[]): Row[] {
+    return JSON.parse(this.#database.prepare(sql).get(...parameters)?.json as string)
+  }
+
+  #bestPassage(matchClass: MatchClass, parts: readonly number[]): FoundPassage {
+    const partAt = this.#database.prepare('select page, is_list, text from part where id = ?')
+    const spellings = spellingsOf(this.#terms.wanted, matchClass)
+
+    let best: { page: number | null; text: string; score: number } | undefined
+    let cost = 0
+    for (const id of parts) {
+      const part = partAt.get(id) as { page: number | null; is_list: number; text: Uint8Array } | undefined
+      if (best !== undefined && (part?.is_list === 1 || cost >= COMPARED_LENGTH)) break
+
+      const text = unpack(part?.text)
+      const score = parts.length === 1 ? 0 : pageScore(spellings, text)
+      if (best === undefined || score > best.score) best = { page: part?.page ?? null, text, score }
+      cost += Math.max(text.length, MIN_PAGE_LENGTH)
+    }
+
+    const text = cutPassage(spellings, best?.text ?? '')
+    return { text, ...(best?.page && { page: best.page }), count: parts.length, cost }
+  }
+}
+
+function documentOf(part: number): number {
+  return Math.floor(part / MAX_PARTS)
 }
 
 /** SQLite does not notice damage inside a value, but the checksum of zlib does. */

@@ -40,6 +40,8 @@ const UPDATE_MS = 1_000
 /** Copies that may have been edited are compared with the disk at most this often. */
 const RECHECK_MS = 60_000
 const CONCURRENT_FILES = 16
+/** The hits that a search checks against the disk together. */
+const STEP_DOCUMENTS = 100
 const BATCH_ROWS = 500
 
 export interface CopyTextPorts
@@ -132,9 +134,8 @@ export class CopyText implements SearchableCopies {
   }
 
   async *matchingEntries(query: ParsedQuery, owners: ReadonlySet<PeerKey>): AsyncGenerator<CopyEntry[]> {
-    const search: CollectionText['search'] = (inside, range) =>
-      this.#indexer?.search(inside, range, this.#scopeOf(owners)) ?? { matches: [], isLast: true }
-    const indexes = [{ id: COPIES_INDEX, text: { search, summary: () => this.summary(owners) } }]
+    const search: CollectionText['search'] = terms => this.#indexer?.search(terms, this.#scopeOf(owners))
+    const indexes = [{ id: COPIES_INDEX, text: { search } }]
     let hasDiskFailed = false
 
     // Nothing watches a download that is not shared, so a search is the occasion to notice its edits.
@@ -143,8 +144,8 @@ export class CopyText implements SearchableCopies {
     )
 
     for (let cursor: string | undefined = ''; cursor !== undefined; ) {
-      const step: TextStep<unknown> = searchText(indexes, query, { limit: CONCURRENT_FILES, cursor })
-      const entries = step.entries as CopyEntry[]
+      const step: TextStep<unknown> = searchText(indexes, query, { limit: STEP_DOCUMENTS, cursor })
+      const entries = step.found.map(({ entry }) => entry as CopyEntry)
       const states = await Promise.all(entries.map(({ key }) => this.#verify(key)))
 
       // A changed file has left the index, so the same step now finds any other path of its content.
@@ -226,6 +227,7 @@ export class CopyText implements SearchableCopies {
       {
         id: COPIES_INDEX,
         purgesOnRequest: true,
+        nameAt: key => this.#documents.get(key)?.entry.name ?? '',
         formatAt: documentFormatOf,
         isShown: () => true,
         rows: () => inBatches(this.#documents.values()),

@@ -2,30 +2,37 @@
  * The text of one share's documents, as the library searches it.
  */
 import type { PeerKey } from '../../../base/ports.ts'
+import type { DocumentFacts } from '../../../catalog/document-score.ts'
 import type { ParsedQuery } from '../../../catalog/index.ts'
+import type { TextTerms } from '../../../catalog/text-terms.ts'
 import type { Entry, ListedEntry } from '../../../wire/entry.ts'
 import type { Passage } from '../../../wire/passage.ts'
 
-export interface TextRange {
-  /**
-   * `phrase`: the documents in which the query's words are consecutive. `rest`: the others that match. A
-   * query of one word or one phrase has no `rest`.
-   */
-  round: 'phrase' | 'rest'
-  /** The position of the previous step's last match. */
-  after?: number | undefined
+/** The matches of one query in one text index. Use it before the next `await`. */
+export interface TextMatches<Match = TextMatch> {
+  matches: Match[]
+  /** Counts the readable pages that have any of a word's spellings, up to `max`. */
+  countPages(spellings: readonly string[], max: number): number
+  /** Returns the occurrences of a word by the position of each document. It reads every page that has the word. */
+  countWord(spelling: string): Map<number, number>
 }
 
-export interface TextMatch {
+export interface DocumentMatch extends Omit<DocumentFacts, 'counts' | 'nameScore'> {
   cid: string
-  /** The document's place in the order of matches, which depends only on its cid. */
+  /** Orders documents with equal scores. It depends only on the cid. */
   position: number
-  /** The share's files with this cid; at least one. */
-  entries: Entry[]
-  /**
-   * Cuts the passage from the best page. Undefined in the round `rest` for a document of the round `phrase`.
-   */
-  passage(): Passage | undefined
+  /** Cuts the passage from the best page. */
+  passage(): FoundPassage
+}
+
+export interface FoundPassage extends Passage {
+  /** The characters that were compared to choose the page. */
+  cost: number
+}
+
+export interface TextMatch extends DocumentMatch {
+  /** The share's files with this cid; at least one. Reading an entry is slow. */
+  files: Array<{ name: string; entry(): Entry | undefined }>
 }
 
 export interface TextSummary {
@@ -37,16 +44,10 @@ export interface TextSummary {
   isScanning: boolean
 }
 
-/**
- * A removed, withheld or blocked document affects no result of these methods. Both are synchronous, and
- * cheap.
- */
+/** A removed, withheld or blocked document affects no result of these methods. */
 export interface CollectionText {
-  /**
-   * Runs one bounded step of a search, in a stable order. Only the last step may be empty.
-   * @throws if the index cannot be read
-   */
-  search(query: ParsedQuery, range: TextRange): { matches: TextMatch[]; isLast: boolean }
+  /** Undefined while the share has no index. @throws if the index cannot be read */
+  search(terms: TextTerms): TextMatches | undefined
   summary(): TextSummary
 }
 

@@ -3,6 +3,7 @@
  * notes whether the share has documents.
  */
 
+import { baseNameOf } from '../../../../base/hit-folders.ts'
 import type { Share } from '../../../api/api.ts'
 import type { FileIndex, FileRow } from '../../../network/library/ports.ts'
 import type { ShareState } from '../share-files.ts'
@@ -127,6 +128,7 @@ export class ShareText {
         const row = index.row(saved.id, path)
         return row && isServed(row) ? row : undefined
       },
+      nameAt: path => baseNameOf(path || namingPath(saved)),
       formatAt: path => documentFormatOf(path || namingPath(saved)),
       isBusy: () => !files.areAllPendingFilesBusy,
       isShown,
