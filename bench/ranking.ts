@@ -1,8 +1,9 @@
 /**
  * Measures whether a search ranks the intended result first, compared with one central SQLite FTS5 index
- * ranked by BM25. The paths come from a real folder, and are spread over cached and uncached providers.
+ * ranked by BM25. The paths come from a real folder, and are spread over cached and uncached providers. The
+ * search inside documents needs the packages `man-db`, `manpages-dev` and `recollcmd`.
  *
- *   npm run bench -- ranking [--from /usr] [--files 60000] [--queries 100]
+ *   npm run bench -- ranking [names] [text] [--from /usr] [--files 60000] [--documents 1500] [--queries 100]
  */
 import assert from 'node:assert/strict'
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs'
@@ -14,6 +15,7 @@ import { sample, seededRandom } from '../src/base/random.ts'
 import { eventually, star, type TestNode, Testnet } from '../src/testnet/index.ts'
 import { printTable } from './lines/lab.ts'
 import { describeMachine } from './machine.ts'
+import { measureTextRanking } from './text-ranking.ts'
 import { median } from './transfer/peers.ts'
 
 const PROVIDERS = 5
@@ -35,20 +37,30 @@ const isAt = (path: string, target: Target): boolean => `${path}/`.startsWith(`$
 const percent = (part: number, all: number): string => `${Math.round((100 * part) / all)} %`
 
 export async function main(args: string[]): Promise<void> {
-  const { values } = parseArgs({
+  const { values, positionals } = parseArgs({
     args,
+    allowPositionals: true,
     options: {
       from: { type: 'string', default: '/usr' },
       files: { type: 'string', default: '60000' },
+      documents: { type: 'string', default: '1500' },
       queries: { type: 'string', default: '100' }
     }
   })
+  const isChosen = (part: string): boolean => positionals.length === 0 || positionals.includes(part)
+
+  console.log(describeMachine())
+  if (isChosen('names')) await measureNameRanking(values.from, Number(values.files), Number(values.queries))
+  if (isChosen('text')) await measureTextRanking(Number(values.documents), Number(values.queries))
+}
+
+async function measureNameRanking(root: string, fileCount: number, queryCount: number): Promise<void> {
   const random = seededRandom(1)
-  const found = realPaths(values.from, Number(values.files))
+  const found = realPaths(root, fileCount)
   const each = Math.ceil(found.length / PROVIDERS)
   const paths = found.map((path, i) => `library${Math.floor(i / each)}/${path}`)
   const central = centralIndex(paths)
-  console.log(`${describeMachine()}\n${paths.length} paths of ${values.from} at ${PROVIDERS} providers.\n`)
+  console.log(`${paths.length} paths of ${root} at ${PROVIDERS} providers.\n`)
 
   const cachedEntries = CACHED_PROVIDERS * (each + 1)
   await using net = await Testnet.start({
@@ -92,7 +104,7 @@ export async function main(args: string[]): Promise<void> {
       central(text, COMMON_MATCHES + 1, false).length > COMMON_MATCHES ? 'common' : 'rare'
     )
     for (const frequency of ['rare', 'common'] as const) {
-      const chosen = sample(byCount[frequency] ?? [], Number(values.queries), random)
+      const chosen = sample(byCount[frequency] ?? [], queryCount, random)
       const counts = { ten: 0, first: 0, central: 0, typos: 0, suggested: 0 }
       const times: number[] = []
       for (const target of chosen) {
