@@ -3,6 +3,7 @@
  */
 import assert from 'node:assert/strict'
 import { truncate } from 'node:fs/promises'
+import { documentSections } from '../../src/adapters/files/text/formats/sections.ts'
 import type { Share } from '../../src/node/api/api.ts'
 import type { CollectionText } from '../../src/node/network/library/text-ports.ts'
 import * as documents from '../support/documents.ts'
@@ -52,6 +53,10 @@ const savedAs = (format: typeof documents.docx, extensions: string): Case[] =>
   extensions
     .split(' ')
     .map(each => [`${format.name}.${each}`, format([`saved as ${each}`], 'concealed'), ['saved']])
+
+/** A book whose first chapter has a size that exceeds the archive. */
+const oversized = documents.epub(['concealed', 'later'])
+oversized.writeUInt32LE(100_000, oversized.lastIndexOf('PK\x01\x02') + 20)
 
 const CHART = `<c:chartSpace><c:chart><c:title>${drawn('Lookup latency')}</c:title><c:ser><c:tx><c:v>Chord</c:v></c:tx><c:cat><c:numCache><c:formatCode>mmmm</c:formatCode><c:pt><c:v>46519</c:v></c:pt></c:numCache></c:cat></c:ser></c:chart><c:userShapes r:id="r0"/></c:chartSpace>`
 const PROMPT = shape('concealed', '<p:nvPr><p:ph type="title"/></p:nvPr>')
@@ -260,6 +265,7 @@ const CASES: Record<string, Case[]> = {
       }),
       ['later']
     ],
+    ['oversized.epub', oversized, ['later']],
     ['partly.pptx', deck(['', `<p:sld>${shape('later')}</p:sld>`]), ['later']]
   ],
   'older formats are read': [
@@ -278,6 +284,7 @@ const CASES: Record<string, Case[]> = {
     ]
   ],
   'variants and misnamed files are read': [
+    ['zip64.docx', documents.zip64('word/document.xml', run('streamed')), ['streamed']],
     ...savedAs(documents.docx, 'docm dotx dotm doc rtf'),
     ...savedAs(documents.pptx, 'pptm ppsx ppsm potx potm'),
     ...savedAs(documents.xlsx, 'xlsm xltx xltm'),
@@ -342,10 +349,31 @@ describe('text extraction', () => {
     assert.ok(found(text, 'exercise').includes('hidden.pptx#2'))
   })
 
+  for (const [format, archiveOf] of [
+    ['epub', documents.epub],
+    ['pptx', documents.pptx]
+  ] as const)
+    it(`reads the files of a large ${format} in linear time`, async () => {
+      const microsecondsEach = async (count: number): Promise<number> => {
+        const bytes = archiveOf(Array(count).fill('text'))
+        const start = process.threadCpuUsage()
+        assert.equal((await Array.fromAsync(documentSections(format, bytes))).length, count)
+
+        const { user, system } = process.threadCpuUsage(start)
+        // Some systems count CPU time in steps of 16 ms.
+        return (user + system + 16_000) / count
+      }
+
+      assert.ok((await microsecondsEach(200)) * 4 > (await microsecondsEach(4_000)))
+    })
+
   it('lists and counts the documents that it cannot read, but no secrets', () => {
-    const expected = [...UNREAD, ['huge.doc', '', 'too-large'], ['partly.pptx', '', 'cut']].flatMap(
-      ([name, , reason]) => (reason ? `${name} ${reason}` : [])
-    )
+    const expected = [
+      ...UNREAD,
+      ['huge.doc', '', 'too-large'],
+      ['partly.pptx', '', 'cut'],
+      ['oversized.epub', '', 'cut']
+    ].flatMap(([name, , reason]) => (reason ? `${name} ${reason}` : []))
 
     assert.deepEqual(
       share.documents!.unread.map(({ path, reason }) => `${path} ${reason}`),

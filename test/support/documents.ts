@@ -19,6 +19,31 @@ export function zip(files: Record<string, string | Uint8Array>): Buffer {
   return Buffer.from(zipSync(Object.fromEntries(entries), { mtime: FIXED_DATE }))
 }
 
+/** An archive of one stored file, whose sizes and offsets are all in Zip64 records. It has no checksum. */
+export function zip64(name: string, content: string): Buffer {
+  const record = (start: string, length: number, fields: Record<number, number>): Buffer => {
+    const bytes = Buffer.alloc(length)
+    bytes.write(start, 'latin1')
+    for (const [at, value] of Object.entries(fields)) bytes.writeInt32LE(value, Number(at))
+    return bytes
+  }
+
+  const file = Buffer.concat([record('PK\x03\x04', 30, { 26: name.length }), Buffer.from(name + content)])
+  const directory = Buffer.concat([
+    record('PK\x01\x02', 46, { 20: -1, 24: -1, 28: name.length + (37 << 16), 42: -1 }),
+    Buffer.from(name),
+    record('UT\x05', 9, {}),
+    record('\x01\0\x18', 28, { 4: content.length, 12: content.length })
+  ])
+  return Buffer.concat([
+    file,
+    directory,
+    record('PK\x06\x06', 56, { 4: 44, 24: 1, 32: 1, 40: directory.length, 48: file.length }),
+    record('PK\x06\x07', 20, { 8: file.length + directory.length, 16: 1 }),
+    record('PK\x05\x06', 22, { 8: -1, 12: -1, 16: -1 })
+  ])
+}
+
 /**
  * A PDF in any script. `\n` ends a line, and a page may have up to 128 different characters outside ASCII.
  */

@@ -32,7 +32,8 @@ export class Part {
   readonly archive: Archive
   readonly name: string
   readonly #depth: number
-  #relationships: Array<Record<string, string>> | undefined
+  /** By id, and by the last segment of their type. */
+  #relationships: Map<string | undefined, Record<string, string>> | undefined
 
   constructor(archive: Archive, name: string, depth = 0) {
     this.archive = archive
@@ -48,13 +49,17 @@ export class Part {
   related(idOrType: string | undefined): Part | undefined {
     if (idOrType === undefined || this.#depth === MAX_DEPTH) return undefined
 
-    this.#relationships ??= elementsNamed(
-      this.archive.optional(this.name.replace(/[^/]*$/, '_rels/$&.rels')),
-      'Relationship'
-    ).map(({ attributes }) => attributes)
+    this.#relationships ??= new Map(
+      elementsNamed(
+        this.archive.optional(this.name.replace(/[^/]*$/, '_rels/$&.rels')),
+        'Relationship'
+      ).flatMap(({ attributes }) => [
+        [attributes.Type?.split('/').at(-1), attributes],
+        [attributes.Id, attributes]
+      ])
+    )
 
-    const { Target, TargetMode } =
-      this.#relationships.find(({ Id, Type }) => Id === idOrType || Type?.endsWith(`/${idOrType}`)) ?? {}
+    const { Target, TargetMode } = this.#relationships.get(idOrType) ?? {}
     if (Target === undefined || TargetMode === 'External') return undefined
     return new Part(this.archive, resolveName(this.name, Target), this.#depth + 1)
   }
