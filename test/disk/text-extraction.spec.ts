@@ -243,7 +243,27 @@ const CASES: Record<string, Case[]> = {
       ['"exercise hint"']
     ],
     ['hidden.rtf', String.raw`{\rtf1 exercise {\v concealed }\v concealed \v0 hint}`, ['"exercise hint"']],
-    ['hidden.doc', binaryWord([['exercise '], ['concealed ', '3c0881'], ['hint']]), ['"exercise hint"']]
+    ['hidden.doc', binaryWord([['exercise '], ['concealed ', '3c0881'], ['hint']]), ['"exercise hint"']],
+    [
+      'fast-saved.doc',
+      binaryWord([
+        ['exercise '],
+        ['concealed ', '', 1],
+        ['concealed ', '', 0x182],
+        ['concealed ', '', 0x1b8],
+        ['concealed ', '000801', 0xb8],
+        ['hint', '3c0801', 0xb8]
+      ]),
+      ['"exercise hint"']
+    ],
+    ['leftover.rtf', String.raw`{\rtf1 exercise\par}concealed\par}`, ['exercise']],
+    [
+      'merged.ods',
+      open(
+        `<table:table-cell>${p('exercise')}</table:table-cell><table:covered-table-cell>${p('concealed')}<draw:frame>${p('hint')}</draw:frame></table:covered-table-cell>`
+      ),
+      ['"exercise hint"']
+    ]
   ],
   'one odd item does not hide the rest': [
     [
@@ -265,7 +285,18 @@ const CASES: Record<string, Case[]> = {
       }),
       ['later']
     ],
+    [
+      'fallbacks.epub',
+      zip({
+        'META-INF/container.xml': '<rootfile full-path="a.opf"/>',
+        'a.opf':
+          '<a><item id="a" media-type="image/avif" fallback="b"/><item id="b" media-type="image/png" fallback="c"/><item id="c" href="c.html"/><item id="d" media-type="image/png" fallback="d"/><itemref idref="d"/><itemref idref="a"/></a>',
+        'c.html': '<p>later</p>'
+      }),
+      ['later']
+    ],
     ['oversized.epub', oversized, ['later']],
+    ['mention.doc', documents.doc(['“EncryptedPackage” later']), ['later']],
     ['partly.pptx', deck(['', `<p:sld>${shape('later')}</p:sld>`]), ['later']]
   ],
   'older formats are read': [
@@ -273,6 +304,12 @@ const CASES: Record<string, Case[]> = {
       'scripts.rtf',
       String.raw`{\rtf1\ansi\ansicpg1250{\fonttbl{\f1\fcharset204 concealed;}{\f2\fcharset128 b;}}\'9akola {\f1\'ec\'e8\'f0} {\f2\'93\'8c\'8b\'9e} a\u241?o {\uc2 \u-21504\'3f\'3f\u-20459??} {\pict\bin3 }}}}{\field{\*\fldinst concealed}{\fldrslt link}} op\-tional{\footnote note} {\b0\*\cs7 end}}`,
       ['škola', 'мир', '東京', 'año', '가뀕', '"link optional end"', 'note']
+    ],
+    ['western.rtf', String.raw`{\rtf1\ansicpg1251{\fonttbl{\f1\fcharset0 a;}}\f1 cr\'e8me}`, ['crème']],
+    [
+      'twice.rtf',
+      String.raw`{\rtf1{\info{\upr{a}{\*\ud concealed}}}{\upr{concealed}{\*\ud{\uc0\u1084\u1080\u1088}}}}`,
+      ['мир']
     ],
     [
       'fields.doc',

@@ -150,11 +150,7 @@ export function zipBomb(bytes: number, declaredBytes?: number): Buffer {
 
 /** The outline of a password-protected docx, pptx or xlsx. */
 export function encryptedOfficeFile(): Buffer {
-  return Buffer.concat([
-    Buffer.from('d0cf11e0a1b11ae1', 'hex'),
-    Buffer.alloc(504),
-    Buffer.from('EncryptedPackage', 'utf16le')
-  ])
+  return compoundFile({ EncryptedPackage: Buffer.alloc(0) })
 }
 
 /**
@@ -245,19 +241,24 @@ export function compoundFile(streams: Record<string, Buffer>): Buffer {
 
 /**
  * A Word 97 document. A run is its text and its properties in hex. It is stored as one piece, with one byte for
- * each character if that is enough.
+ * each character if that is enough. A fast save adds a modifier to a piece: 1 applies a shared list that hides it.
  */
-export function binaryWord(runs: ReadonlyArray<[string, string?]>, comment = '', flags = 0): Buffer {
+export function binaryWord(
+  runs: ReadonlyArray<[text: string, properties?: string, modifier?: number]>,
+  comment = '',
+  flags = 0
+): Buffer {
   const all: typeof runs = [...runs, [comment]]
   const main = Buffer.alloc(8_192)
   const formatting = main.subarray(1_024, 1_536)
   const table = Buffer.alloc(512)
-  const piecesAt = 17
+  const piecesAt = 23
   let [position, offset] = [0, 1_536]
 
-  for (const [i, [text, properties = '']] of all.entries()) {
+  for (const [i, [text, properties = '', modifier = 0]] of all.entries()) {
     const isNarrow = /^\p{ASCII}*$/u.test(text)
     table.writeUInt32LE(isNarrow ? 2 * offset + 2 ** 30 : offset, piecesAt + 4 * (all.length + 1) + 8 * i + 2)
+    table.writeUInt16LE(modifier, piecesAt + 4 * (all.length + 1) + 8 * i + 6)
     formatting.writeUInt32LE(offset, 4 * i)
     formatting[4 * (all.length + 1) + i] = 128 + 4 * i
     formatting[256 + 8 * i] = formatting.write(properties, 257 + 8 * i, 'hex')
@@ -270,8 +271,8 @@ export function binaryWord(runs: ReadonlyArray<[string, string?]>, comment = '',
 
   formatting[511] = all.length
   table.writeUInt32LE(2, 8)
-  table.writeUInt8(2, 12)
-  table.writeUInt32LE(12 * all.length + 4, 13)
+  table.write('0103003c080102', 12, 'hex')
+  table.writeUInt32LE(12 * all.length + 4, 19)
   main.write('eca5c100', 'hex')
   const lengths = { 76: position - comment.length, 92: comment.length }
   for (const [at, value] of Object.entries({
@@ -279,7 +280,7 @@ export function binaryWord(runs: ReadonlyArray<[string, string?]>, comment = '',
     ...lengths,
     254: 12,
     418: 12,
-    422: 12 * all.length + 9
+    422: 12 * all.length + 15
   }))
     main.writeUInt32LE(value, Number(at))
   return compoundFile({ WordDocument: main, '0Table': table })

@@ -1,5 +1,5 @@
 /**
- * Extracts the text of a binary Word document, from Word 97 on ([MS-DOC] 2.4.1 and 2.4.6).
+ * Extracts the text of a binary Word document, from Word 97 on ([MS-DOC] 2.4.1 and 2.4.6.2).
  */
 import { MAX_TEXT_LENGTH, type Section, UnreadError } from '../extraction.ts'
 import { openCompoundFile } from './compound-file.ts'
@@ -15,10 +15,15 @@ const IS_SINGLE_BYTE = 0x4000_0000
 const STORIES = ['body', 'footnotes', 'headers', 'macros', 'comments', 'endnotes', 'boxes', 'header boxes']
 
 const PAGE_BYTES = 512
-const PROPERTY = { deleted: 0x0800, hidden: 0x083c, position: 0x2a48 }
+const [DELETED, HIDDEN, RAISED] = [1, 2, 4]
+/** The properties that set each bit of a character's look, and their short codes in a piece's modifier. */
+const PROPERTIES = [
+  { bit: DELETED, code: 0x0800, shortCode: 0x41 },
+  { bit: HIDDEN, code: 0x083c, shortCode: 0x5c },
+  { bit: RAISED, code: 0x2a48, shortCode: 0x68 }
+]
 /** The size of a property's value, by the top three bits of its code. Zero means that a size byte follows. */
 const VALUE_BYTES = [1, 1, 2, 4, 2, 2, 0, 3]
-const [HIDDEN, RAISED] = [1, 2]
 
 /** An innermost field: its instruction, and then its result. */
 const FIELD = /\cS[^\cS-\cU]*(?:\cT([^\cS-\cU]*))?\cU/g
@@ -36,9 +41,17 @@ const CONTROLS: Record<number, string> = {
   30: '-'
 }
 
+/** The bits of a look that some properties specify, and their values. */
+interface Change {
+  mask: number
+  look: number
+}
+
 export function* docSections(file: Buffer): Generator<Section> {
   const streamOf = openCompoundFile(file)
   const main = streamOf('WordDocument')
+  // Office stores an encrypted docx, pptx or xlsx in a compound file too.
+  if (main === undefined && streamOf('EncryptedPackage') !== undefined) throw new UnreadError('encrypted')
   if (main === undefined || main.readUInt16LE(FIB.version) < WORD_97) throw new UnreadError('unsupported')
 
   const flags = main.readUInt16LE(FIB.flags)
@@ -71,7 +84,10 @@ function charactersOf(
   byteLooks: Uint8Array
 ): { text: string; looks: Uint8Array } {
   // Lists of properties precede the piece table.
-  while (list[0] === 1) list = list.subarray(3 + list.readUInt16LE(1))
+  const changes: Change[] = []
+  for (; list[0] === 1; list = list.subarray(3 + list.readUInt16LE(1)))
+    changes.push(changeOf(list.subarray(3, 3 + list.readUInt16LE(1))))
+
   const count = (list.readUInt32LE(1) - 4) / 12
   if (list[0] !== 2 || !Number.isInteger(count)) throw new UnreadError('damaged')
 
@@ -81,14 +97,17 @@ function charactersOf(
   let text = ''
 
   for (let i = 0; i < count; i++) {
-    const location = list.readUInt32LE(5 + 4 * (count + 1) + 8 * i + 2)
+    const piece = list.subarray(5 + 4 * (count + 1) + 8 * i)
+    const location = piece.readUInt32LE(2)
     const width = location & IS_SINGLE_BYTE ? 1 : 2
     const offset = width === 1 ? (location - IS_SINGLE_BYTE) >>> 1 : location
     const length = positionAt(i + 1) - text.length
     if (length < 0 || offset + width * length > main.length) throw new UnreadError('damaged')
 
     const bytes = main.subarray(offset, offset + width * length)
-    for (let at = 0; at < length; at++) looks[text.length + at] = byteLooks[offset + width * at] ?? 0
+    const { mask, look } = modifierChange(piece.readUInt16LE(6), changes)
+    for (let at = 0; at < length; at++)
+      looks[text.length + at] = ((byteLooks[offset + width * at] ?? 0) & ~mask) | look
     text += width === 1 ? western.decode(bytes) : bytes.toString('utf16le')
   }
   return { text, looks }
@@ -104,24 +123,33 @@ function looksOf(main: Buffer, pages: Buffer): Uint8Array {
 
     for (let i = 0; i < runs; i++) {
       const offset = 2 * (page[4 * (runs + 1) + i] ?? 0)
-      const look = offset && lookOf(page.subarray(offset + 1).subarray(0, page[offset]))
+      const look = offset && changeOf(page.subarray(offset + 1).subarray(0, page[offset])).look
       if (look !== 0) looks.fill(look, page.readUInt32LE(4 * i), page.readUInt32LE(4 * i + 4))
     }
   }
   return looks
 }
 
-function lookOf(properties: Buffer): number {
-  let look = 0
+/** A fast save stores new formatting in a piece's modifier, as one property or as the number of a list. */
+function modifierChange(modifier: number, lists: readonly Change[]): Change {
+  if (modifier & 1) return lists[modifier >> 1] ?? { mask: 0, look: 0 }
+
+  const mask = PROPERTIES.find(({ shortCode }) => shortCode === (modifier & 0xff) >> 1)?.bit ?? 0
+  return { mask, look: modifier & 0x100 ? mask : 0 }
+}
+
+function changeOf(properties: Buffer): Change {
+  let [mask, look] = [0, 0]
 
   for (let at = 0; at + 2 < properties.length; ) {
     const code = properties.readUInt16LE(at)
     const value = properties.readUInt8(at + 2)
-    if ((code === PROPERTY.deleted || code === PROPERTY.hidden) && value & 1) look |= HIDDEN
-    if (code === PROPERTY.position && value === 1) look |= RAISED
+    const bit = PROPERTIES.find(property => property.code === code)?.bit ?? 0
+    mask |= bit
+    look = value & 1 ? look | bit : look & ~bit
     at += 2 + (VALUE_BYTES[code >> 13] || 1 + value)
   }
-  return look
+  return { mask, look }
 }
 
 function storyText(characters: string, looks: Uint8Array): string {
@@ -133,7 +161,7 @@ function storyText(characters: string, looks: Uint8Array): string {
 
     // The borders of a field must stay in pairs, even if it is partly hidden.
     const run = characters.slice(start, end)
-    output.add(look & HIDDEN ? run.replace(/[^\cS-\cU]/g, '') : run, look === RAISED)
+    output.add(look & (DELETED | HIDDEN) ? run.replace(/[^\cS-\cU]/g, '') : run, look === RAISED)
   }
 
   let text = output.take()

@@ -7,6 +7,8 @@ import { htmlText } from './html.ts'
 import { elementsNamed } from './markup.ts'
 
 export const EPUB_CONTAINER = /^meta-inf\/container\.xml$/
+/** The limit ends circular chains. */
+const MAX_FALLBACKS = 8
 
 export function* epubSections(archive: Archive): Generator<Section> {
   const [rootFile] = elementsNamed(archive.required('META-INF/container.xml'), 'rootfile')
@@ -14,10 +16,11 @@ export function* epubSections(archive: Archive): Generator<Section> {
   const content = archive.required(root)
   const items = new Map(elementsNamed(content, 'item').map(({ attributes }) => [attributes.id, attributes]))
 
-  // The spine may list a picture, with a chapter as its fallback.
+  // The spine may list a picture, with a chapter at the end of its chain of fallbacks.
   const spine = elementsNamed(content, 'itemref').flatMap(({ attributes }) => {
-    const item = items.get(attributes.idref)
-    return [item, items.get(item?.fallback ?? '')].find(isMarkup)?.href ?? []
+    let item = items.get(attributes.idref)
+    for (let i = 0; i < MAX_FALLBACKS && !isMarkup(item); i++) item = items.get(item?.fallback ?? '')
+    return (isMarkup(item) && item?.href) || []
   })
   const names = new Set(spine.map(href => resolveName(root, href)))
 

@@ -190,6 +190,9 @@ function isHidden(element: Element): boolean {
   const { name, attributes } = element
   if (HIDDEN.has(name)) return true
 
+  // A merged cell covers its neighbours' text, but not the shapes that are anchored there.
+  if (name === 'p' && element.parent?.name === 'covered-table-cell') return true
+
   // A shape's title is alternative text, unlike a chart's title and the field of that name.
   if (name === 'title') return !/^(?:chart|axis|p|h|span)$/.test(element.parent?.name ?? '')
 

@@ -12,7 +12,7 @@ const MAX_DEPTH = 1_000
 const words = (list: string): Set<string> => new Set(list.split(/\s+/))
 /** Groups without visible text. Most others of this kind start with `\*`. */
 const SKIPPED = words(`fonttbl colortbl stylesheet info pict nonshppict fldinst sp shprslt listtable revtbl
-  listoverridetable annotation atnid atnauthor objdata xe tc txe nonesttables pntxta pntxtb`)
+  listoverridetable annotation atnid atnauthor objdata xe tc txe nonesttables pntxta pntxtb upr`)
 /** Groups that start with `\*` although they contain visible text. */
 const NOT_SKIPPED = words('shpinst do footnote')
 /** Groups whose text is not part of the sentence around them. */
@@ -42,7 +42,7 @@ const CHARACTERS = new Map(
 )
 /** The code page of each font character set. The others use that of the document. */
 const CODE_PAGES: Record<number, number> = {
-  ...{ 77: 10_000, 128: 932, 129: 949, 134: 936, 136: 950, 161: 1253, 162: 1254, 163: 1258 },
+  ...{ 0: 1252, 77: 10_000, 128: 932, 129: 949, 134: 936, 136: 950, 161: 1253, 162: 1254, 163: 1258 },
   ...{ 177: 1255, 178: 1256, 186: 1257, 204: 1251, 222: 874, 238: 1250 }
 }
 const ENCODINGS: Record<number, string> = {
@@ -97,13 +97,14 @@ class RtfReader {
       else if (text !== undefined || /[\\{}]/.test(symbol ?? '')) this.#onBytes(text ?? symbol ?? '')
       else this.#onControl(word ?? symbol ?? '', Number(number ?? 1), optional !== undefined)
 
+      // Word processors ignore whatever follows the outermost group.
+      if (this.#outer.length === 0) return undefined
       if (this.#outer.length > MAX_DEPTH) return 'damaged'
       if (this.body.length + this.margins.length + this.#bytes.length > MAX_TEXT_LENGTH) break
     }
 
     this.#decode()
-    if (tokens.lastIndex > 0) return 'too-large'
-    return this.#outer.length > 0 ? 'damaged' : undefined
+    return tokens.lastIndex > 0 ? 'too-large' : 'damaged'
   }
 
   #onBrace(brace: string): void {
@@ -130,6 +131,8 @@ class RtfReader {
 
     const group = this.#group
     if (SKIPPED.has(word) || (isOptional && !NOT_SKIPPED.has(word))) group.output = undefined
+    // An `\upr` group contains its text twice: in a code page, and then in `\ud` with Unicode.
+    if (word === 'ud') group.output = this.#outer.at(-2)?.output
 
     if (MARGINS.has(word)) {
       // A note inside hidden text is hidden too, whatever its own formatting.

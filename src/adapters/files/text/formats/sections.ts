@@ -15,8 +15,6 @@ import { pptxSections } from './pptx.ts'
 import { rtfSections } from './rtf.ts'
 import { WORKSHEET, xlsxSections } from './xlsx.ts'
 
-/** Office stores an encrypted document in a compound file, as a stream of this name. */
-const ENCRYPTED_PACKAGE = Buffer.from('EncryptedPackage', 'utf16le')
 /** The file that identifies each kind of archive. */
 const ZIPPED: ReadonlyArray<[RegExp, (archive: Archive) => Iterable<Section>]> = [
   [DOCX_BODY, docxSections],
@@ -38,16 +36,14 @@ export async function* documentSections(format: DocumentFormat, bytes: Uint8Arra
 
   if (start.startsWith('PK')) yield* zippedSections(file)
   else if (/^\s*\{\\rtf/.test(start)) yield* rtfSections(file.subarray(file.indexOf('{')))
-  else if (COMPOUND_SIGNATURE.equals(file.subarray(0, COMPOUND_SIGNATURE.length))) {
-    if (file.includes(ENCRYPTED_PACKAGE)) throw new UnreadError('encrypted')
-    yield* docSections(file)
-  } else if (!mayBeText) throw new UnreadError('damaged')
+  else if (COMPOUND_SIGNATURE.equals(file.subarray(0, COMPOUND_SIGNATURE.length))) yield* docSections(file)
+  else if (!mayBeText) throw new UnreadError('damaged')
   else if (UNSUPPORTED_START.test(start)) throw new UnreadError('unsupported')
   // Word also opens web pages and plain text, and Graphviz sources have the extension of its templates.
   else yield* plainSections(/^\s*</.test(start) ? 'html' : format, bytes)
 }
 
-function* zippedSections(bytes: Uint8Array): Generator<Section> {
+function* zippedSections(bytes: Buffer): Generator<Section> {
   const archive = new Archive(bytes)
   const [, sectionsOf] = ZIPPED.find(([name]) => archive.names(name).length > 0) ?? []
   if (sectionsOf === undefined) throw new UnreadError('damaged')
