@@ -81,6 +81,8 @@ describe('A search inside documents', () => {
       for (const node of [ben, ana]) {
         const [best] = (await node.search({ text: 'text:quorum', limit: 10 })).hits
         assert.deepEqual([best?.name, Object.keys(best?.passage ?? {})], ['scan.txt', ['text', 'count']])
+        const { rows } = (await node.search({ text: 'text:quorum', rows: true })).done
+        assert.deepEqual([rows?.[0]?.row, rows?.[0]?.name], [1, 'scan.txt'])
         assert.equal(new Set(await namesOf(node, { text: 'text:quorum', all: true })).size, 261)
       }
     })

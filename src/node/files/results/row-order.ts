@@ -133,7 +133,9 @@ function isReachable({ result }: Branch): boolean {
   return result.holders.some(holder => holder.isReachable && !holder.isPartial)
 }
 
-function inDisplayOrder(ranked: readonly Branch[]): Branch[] {
+/** No two documents match equally well by their text, so they keep their order. */
+function inDisplayOrder(ranked: readonly Branch[]): readonly Branch[] {
+  if (ranked.some(({ result }) => result.passage)) return ranked
   return withNamesakesTogether(withSiblingsByName(ranked))
 }
 
