@@ -167,6 +167,20 @@ describe("A search inside the user's copies", () => {
       assert.deepEqual([isStored('ylophonist'), isStored('mine'), isStored('memory')], [false, false, true])
     })
 
+  it('reads the row of a private copy from the disk, and does not wait to download it again', async () => {
+    await download(COURSE, [ben.peerId])
+    await closeLaptop()
+    await ben.search({ text: 'text:xylophonist', rows: true })
+
+    const content = await ben.api.openContent({ target: '1' }, { signal: new AbortController().signal })
+    assert.equal(content.size, COURSE['exam.txt'].length)
+    content.close()
+    await assert.rejects(ben.get({ target: '1' }), {
+      code: 'unreachable',
+      message: new RegExp(`have it at ${saved('exam.txt')}`)
+    })
+  })
+
   it('omits a file that is deleted between two result pages', async () => {
     await download(COURSE, [ben.peerId])
     await closeLaptop()

@@ -48,6 +48,7 @@ interface Candidate {
 interface IntactItem {
   /** The path that search results show. */
   path: string
+  absolute: string
   /** Returns undefined for a folder. */
   open(): BlockReader | undefined
 }
@@ -106,7 +107,7 @@ export class LocalCopySearch {
 
     await forEachLimit(files, CONCURRENT_FILES, async ({ copy, row }) => {
       const open = await this.#openerOf(copy, row, signal)
-      if (open && row.written) intact.set(row.written.cid, { path: listedPathOf(copy, row), open })
+      if (open && row.written) intact.set(row.written.cid, { ...pathsOf(copy, row), open })
     })
 
     let budget = MAX_FOLDER_FILES
@@ -123,7 +124,7 @@ export class LocalCopySearch {
       budget -= rows.length
       const isRecorded = (await runInSlices(folderCidOf(row.source, rows))) === cid
       if (isRecorded && (await this.#areIntact(copy, rows, signal)))
-        intact.set(cid, { path: listedPathOf(copy, row), open: () => undefined })
+        intact.set(cid, { ...pathsOf(copy, row), open: () => undefined })
     }
   }
 
@@ -255,4 +256,8 @@ export function* folderCidOf(
 /** Returns the entry as the index records it, with an unknown date, if the file has been written. */
 function asRecorded({ row, entry }: Candidate): ListedEntry[] {
   return row.written?.cid === entry.cid ? [{ ...entry, modified: 0 }] : []
+}
+
+function pathsOf(copy: LocalCopy, row: DownloadedFileRow): Pick<IntactItem, 'path' | 'absolute'> {
+  return { path: listedPathOf(copy, row), absolute: join(copy.root, savedPathOf(row)) }
 }
