@@ -104,6 +104,7 @@ export const REASONS = [
   'existing-files',
   'own-subfolder-unshared',
   'inbox-closed',
+  'inbox-trash-large',
   // Warnings
   'downloads-on-hold',
   'wrong-clock',

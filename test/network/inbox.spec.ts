@@ -1,93 +1,18 @@
 import assert from 'node:assert/strict'
-import { mkdir, readdir, rename, rm, writeFile } from 'node:fs/promises'
+import { readFile, rm, truncate, writeFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { Readable } from 'node:stream'
 import fc from 'fast-check'
-import type { RunningNode } from '../../src/daemon.ts'
 import { eventually } from '../../src/testnet/index.ts'
-import { LocalNodes, WITHIN } from './local-nodes.ts'
+import { Classroom, HERS, HIS, type Inbox } from './classroom.ts'
+import { WITHIN } from './local-nodes.ts'
 
-const HERS = 'ana/downloads/Homework/ben'
-const HIS = 'ben/downloads/Homework/ben'
 const signal = new AbortController().signal
-
-/**
- * Files by path. Each value is the state in Ana's list, or `own` if the file is not listed, and then the
- * text.
- */
-type Inbox = Record<string, string>
-
-/** Ana's inbox, which Ben has joined. */
-class Classroom implements AsyncDisposable {
-  readonly net: LocalNodes
-  ana: RunningNode
-  ben: RunningNode
-
-  private constructor(net: LocalNodes, ana: RunningNode, ben: RunningNode) {
-    this.net = net
-    this.ana = ana
-    this.ben = ben
-  }
-
-  static async start(): Promise<Classroom> {
-    const net = await LocalNodes.inVirtualTime()
-    const ana = await net.start('ana', [], { dial: true })
-    await ana.node.group.create('class')
-    const ben = await net.start('ben', [], { dial: true, join: (await ana.node.group.invite('ben')).link })
-
-    await ana.node.groupFolders.create('Homework', { inbox: true })
-    await eventually(() => ben.node.groupFolders.join('Homework'), WITHIN)
-    return new Classroom(net, ana, ben)
-  }
-
-  async handIn(files: Record<string, string>): Promise<void> {
-    for (const [path, text] of Object.entries(files)) await this.net.write(`${HIS}/${path}`, text)
-  }
-
-  remove(path: string): Promise<void> {
-    return rm(this.net.path(`${HIS}/${path}`), { recursive: true })
-  }
-
-  async move(from: string, to: string): Promise<void> {
-    await mkdir(dirname(this.net.path(to)), { recursive: true })
-    await rename(this.net.path(from), this.net.path(to))
-  }
-
-  async whileAnaIsOffline(work: () => Promise<unknown>): Promise<void> {
-    await this.ana.stop()
-    await work()
-    this.ana = await this.net.start('ana', [this.ben], { dial: true })
-  }
-
-  async member() {
-    return (await this.ana.node.groupFolders.list())[0]?.members[0] ?? assert.fail('no member')
-  }
-
-  /** Waits until Ana's disk and list both match, and no update is running. */
-  expect(expected: Inbox): Promise<void> {
-    return eventually(async () => {
-      const { received, follow } = await this.member()
-      const states = new Map(received?.files.map(({ path, state }) => [path, state]))
-      const found = Object.entries(await this.net.read(HERS))
-        .filter(([path]) => !path.includes('.p2pnode-trash'))
-        .map(([path, text]) => [path, `${states.get(path) ?? 'own'} ${text}`])
-
-      assert.deepEqual(Object.fromEntries(found), expected)
-      assert.equal(received?.total, found.filter(([, file]) => !file?.startsWith('own')).length)
-      assert.equal(follow?.pending ?? null, null)
-    }, WITHIN)
-  }
-
-  async [Symbol.asyncDispose](): Promise<void> {
-    await this.net[Symbol.asyncDispose]()
-  }
-}
 
 const KINDS = [
   'add',
   'correct',
   'rename',
-  'copy, then delete',
   'delete',
   'move out',
   'restore',
@@ -109,8 +34,7 @@ class History {
     this.#room = room
   }
 
-  /** @param settle - waits until Ana has the predicted files, if she is online */
-  async apply(kind: (typeof KINDS)[number], choice: number, settle: () => Promise<void>): Promise<void> {
+  async apply(kind: (typeof KINDS)[number], choice: number): Promise<void> {
     const { inbox } = this
     const room = this.#room
     const text = `text ${this.#count++}`
@@ -127,7 +51,7 @@ class History {
     }
 
     if (kind === 'add' || kind === 'correct') {
-      const path = kind === 'add' ? fresh : (pick(unedited) ?? fresh)
+      const path = kind === 'add' ? fresh : (pick(live.filter(each => unedited.includes(each))) ?? fresh)
       await room.handIn({ [path]: text })
       inbox[path] = `received ${text}`
       this.#away.delete(path)
@@ -164,7 +88,6 @@ class History {
       const to = kind === 'restore' ? path : fresh
       await room.move(`documents/${path}`, `${HIS}/${to}`)
       inbox[to] = `received ${to === path ? this.#textAt(path) : this.#away.get(path)}`
-      if (to !== path && !this.#edited.has(path)) delete inbox[path]
       this.#away.delete(path)
       return
     }
@@ -173,12 +96,7 @@ class History {
     if (path === undefined) return
 
     inbox[fresh] = inbox[path] as string
-    if (kind === 'rename') await room.move(`${HIS}/${path}`, `${HIS}/${fresh}`)
-    else {
-      await room.handIn({ [fresh]: this.#textAt(path) })
-      await settle()
-      await room.remove(path)
-    }
+    await room.move(`${HIS}/${path}`, `${HIS}/${fresh}`)
     delete inbox[path]
   }
 
@@ -200,12 +118,12 @@ describe('an inbox', function () {
       await using room = await Classroom.start()
       const history = new History(room)
       const settle = (): Promise<void> => room.expect(history.inbox)
-      await history.apply('add', 0, settle)
+      await history.apply('add', 0)
       await settle()
 
       for (const { kind, choice, isOffline } of steps) {
-        if (isOffline) await room.whileAnaIsOffline(() => history.apply(kind, choice, async () => {}))
-        else await history.apply(kind, choice, settle)
+        if (isOffline) await room.whileAnaIsOffline(() => history.apply(kind, choice))
+        else await history.apply(kind, choice)
         await settle()
       }
     })
@@ -229,17 +147,86 @@ describe('an inbox', function () {
     await eventually(async () => assert.equal((await room.member()).follow?.state, 'up-to-date'), WITHIN)
   })
 
-  it('leaves no empty folder when a withdrawn folder comes back under another name', async () => {
+  it('numbers a withdrawn file when its name returns with other content', async () => {
     await using room = await Classroom.start()
-    await room.handIn({ 'lab/src/main.py': 'code' })
-    await room.expect({ 'lab/src/main.py': 'received code' })
-    await room.move(`${HIS}/lab`, 'documents/lab')
-    await room.expect({ 'lab/src/main.py': 'withdrawn code' })
+    const expected: Inbox = {}
 
-    await room.move('documents/lab', `${HIS}/lab 1`)
+    for (let week = 1; week <= 5; week++) {
+      await room.handIn({ 'homework.txt': `week ${week}` })
+      await room.expect({ ...expected, 'homework.txt': `received week ${week}` })
+      await room.remove('homework.txt')
+      await room.expect({ ...expected, 'homework.txt': `withdrawn week ${week}` })
+      expected[`homework (${week + 1}).txt`] = `withdrawn week ${week}`
+    }
+  })
 
-    await room.expect({ 'lab 1/src/main.py': 'received code' })
-    assert.deepEqual(await readdir(room.net.path(HERS)), ['lab 1'])
+  it('keeps a withdrawn folder whole, although equal files exist or arrive elsewhere', async () => {
+    await using room = await Classroom.start()
+    await room.handIn({ '1/lib.py': 'lib', '1/data.csv': 'data', '2/lib.py': 'lib' })
+    await room.expect({
+      '1/lib.py': 'received lib',
+      '1/data.csv': 'received data',
+      '2/lib.py': 'received lib'
+    })
+
+    await room.remove('1')
+    const expected = {
+      '1/lib.py': 'withdrawn lib',
+      '1/data.csv': 'withdrawn data',
+      '2/lib.py': 'received lib'
+    }
+    await room.expect(expected)
+
+    await room.handIn({ '3/data.csv': 'data' })
+    await room.expect({ ...expected, '3/data.csv': 'received data' })
+  })
+
+  it('keeps every earlier version for good, and warns when they are large', async () => {
+    await using room = await Classroom.start()
+    const versions = ['1', '22', '333', '4444', '55555', '666666']
+    const trash = room.net.path(`${HERS}/.p2pnode-trash`)
+    await room.handIn({ 'essay.txt': '1' })
+    await room.expect({ 'essay.txt': 'received 1' })
+    await room.net.write(`${HERS}/.p2pnode-trash/1990-01-01T000000.000Z/essay.txt`, 'old')
+    await truncate(
+      await room.net.write(`${HERS}/.p2pnode-trash/1990-01-01T000000.000Z/film.mp4`),
+      11 * 2 ** 30
+    )
+
+    for (const text of versions) {
+      await room.handIn({ 'essay.txt': text })
+      await eventually(
+        async () => assert.equal(await readFile(room.net.path(`${HERS}/essay.txt`), 'utf8'), text),
+        WITHIN
+      )
+    }
+    await room.ana.node.groupFolders.leave('Homework')
+    await room.whileAnaIsOffline(async () => {})
+    await room.ana.node.groupFolders.join('Homework')
+
+    assert.deepEqual((await room.member()).received?.trash, {
+      path: trash,
+      files: 7,
+      bytes: 11 * 2 ** 30 + 18
+    })
+    const isWarned = () => room.ana.node.status().warnings.some(each => each.endsWith(`empty ${trash}`))
+    assert.ok(isWarned())
+    await rm(trash, { recursive: true })
+    await eventually(() => !isWarned(), WITHIN)
+  })
+
+  it('dates a correction that arrives beside an edit of the creator', async () => {
+    await using room = await Classroom.start()
+    await room.handIn({ 'report.txt': 'draft' })
+    const first = await eventually(
+      async () => (await room.member()).received?.lastAt ?? assert.fail(),
+      WITHIN
+    )
+    await room.net.write(`${HERS}/report.txt`, 'draft with comments')
+
+    await room.handIn({ 'report.txt': 'the final one' })
+
+    await eventually(async () => ((await room.member()).received?.lastAt ?? 0) > first, WITHIN)
   })
 
   it('keeps a file that is replaced by a folder, and the files of a folder that is replaced by a file', async () => {

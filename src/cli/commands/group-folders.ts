@@ -143,6 +143,7 @@ async function list({ client, out, proc }: Context): Promise<void> {
           `${peerName(creator)} is offline; new files in ${name} are delivered only while you are both online`
         )
       )
+  for (const { warning } of folders) if (warning) out.warn(escapeForTerminal(warning.message))
   if (folders.length === 0)
     out.note(
       'there are no group folders; in a group, any member can create one with: p2pnode group folder create NAME'
@@ -214,9 +215,9 @@ function memberLines(member: GroupFolder['members'][number]): string[] {
 }
 
 function receivedLines({ received }: GroupFolder['members'][number]): string[] {
-  if (received === undefined || received.total === 0) return []
+  if (received === undefined || (received.total === 0 && !received.trash)) return []
 
-  const { files, total, withdrawn, lastAt } = received
+  const { files, total, withdrawn, lastAt, trash } = received
   const withdrawals = withdrawn === 0 ? '' : `, ${withdrawn} withdrawn by the member but kept here`
   // The Swedish locale writes ISO 8601 in local time.
   const arrival = lastAt === null ? '' : `; the last one arrived ${new Date(lastAt).toLocaleString('sv')}`
@@ -225,6 +226,7 @@ function receivedLines({ received }: GroupFolder['members'][number]): string[] {
   return [
     `  ${formatCount(total, 'file')}${withdrawals}${arrival}`,
     ...shown.map(({ path, state }) => `    ${state}: ${path}`),
-    ...(total > shown.length ? [`    and ${total - shown.length} more; use --json for a longer list`] : [])
+    ...(total > shown.length ? [`    and ${total - shown.length} more; use --json for a longer list`] : []),
+    ...(trash ? [`  ${formatCount(trash.files, 'earlier version')} in ${trash.path}`] : [])
   ]
 }

@@ -84,6 +84,7 @@ export function createGroupFolders(
   return {
     api: { groupFolders: folders },
     on: { onEvent },
+    warnings: () => folders.warnings(),
     services: { load: [{ start: load }], peers: [folders, receipts] }
   }
 }

@@ -66,6 +66,9 @@ export type InboxSubmission = z.infer<typeof handInSchema>
 /** Limits the size of a response. `total` counts the rest. */
 export const MAX_LISTED_RECEIVED_FILES = 1_000
 
+const trashUsageSchema = z.object({ path: z.string(), files: z.number(), bytes: z.number() })
+export type InboxTrashUsage = z.infer<typeof trashUsageSchema>
+
 const receivedSchema = z.object({
   /** The member's files that are on this disk, withdrawn ones first. At most 1,000. */
   files: z.array(
@@ -86,7 +89,9 @@ const receivedSchema = z.object({
    * When the latest new or corrected file arrived, in ms since the epoch on this node's clock. Null if that
    * is not recorded.
    */
-  lastAt: z.number().nullable()
+  lastAt: z.number().nullable(),
+  /** The folder with the earlier versions of the member's files. Absent if there are none. */
+  trash: trashUsageSchema.optional()
 })
 
 export const groupFolderSchema = z
@@ -132,7 +137,9 @@ export const groupFolderSchema = z
     /** Files and folders that are not shared, because they are outside `own`. At most 1,000. */
     strays: z.array(z.string()),
     /** The error that prevents this device from adding files. Joining again resolves it. */
-    problem: problemSchema.optional()
+    problem: problemSchema.optional(),
+    /** Set for the creator of an inbox whose trash is large. */
+    warning: problemSchema.optional()
   })
   .meta({ id: 'GroupFolder' })
 export type GroupFolder = z.infer<typeof groupFolderSchema>

@@ -79,7 +79,8 @@ export class ArrivalLog {
   }
 
   #onDone({ id, name, path, isFolder, updated }: Download): void {
-    const files = updated ? updated.added + updated.replaced.length : isFolder ? null : 1
+    const changed = updated && updated.added + updated.replaced.length + (updated.newConflicts ?? 0)
+    const files = changed ?? (isFolder ? null : 1)
     if (files === 0) return
     const follow = this.#ports.follows().find(each => each.path === path)
     if (follow === undefined) this.#addArrival({ kind: 'download', id, name, path, files })

@@ -107,6 +107,8 @@ const CAUSES: Readonly<Record<Reason, string>> = {
     'Seguir esta carpeta aquí forma un bucle: su autor también recibe archivos de ella, y las copias se multiplicarían. Deja de seguir una de las carpetas. Para intercambiar archivos en ambos sentidos, usa una carpeta del grupo',
   'existing-files': 'Tu subcarpeta ya contiene archivos, que se compartirían',
   'own-subfolder-unshared': 'Tu subcarpeta ya no se comparte',
+  'inbox-trash-large':
+    'Las versiones anteriores de las entregas ocupan más de 10 GiB, y nunca se borran solas',
   'inbox-closed': 'Quien creó este buzón lo ha dejado, así que nadie recibe tus archivos',
   'possible-secret': 'Se excluyó porque parece contener un secreto',
   'downloads-on-hold': 'Las descargas están en espera porque su carpeta no está disponible',

@@ -31,6 +31,8 @@ const RELIST_MS = 10 * 60_000
 export class DiskTrash implements Trash {
   /** The time and total size of the last listing of each large trash, by root. */
   readonly #listed = new Map<string, { at: number; bytes: number }>()
+  /** The last measurement of each large trash, by root. Each update changes the trash's mtime. */
+  readonly #measured = new Map<string, { at: number; mtimeMs: number; files: number; bytes: number }>()
   readonly #thread: WriteThread
 
   constructor(thread: WriteThread) {
@@ -88,6 +90,25 @@ export class DiskTrash implements Trash {
     } catch (error) {
       if (isMissing(error)) return 0
       throw diskError(error, 'delete', trash)
+    }
+  }
+
+  async measure(root: string, now: number): Promise<{ files: number; bytes: number }> {
+    const trash = join(root, TRASH_FOLDER)
+    try {
+      const stats = await lstat(trash)
+      const known = this.#measured.get(root)
+      if (known?.mtimeMs === stats.mtimeMs && Math.abs(now - known.at) < RELIST_MS)
+        return { files: known.files, bytes: known.bytes }
+
+      const files = stats.isDirectory() ? await listFiles(trash) : []
+      const usage = { files: files.length, bytes: bytesOf(files) }
+      if (usage.files > SMALL_TRASH_FILES)
+        this.#measured.set(root, { at: now, mtimeMs: stats.mtimeMs, ...usage })
+      return usage
+    } catch (error) {
+      if (isMissing(error)) return { files: 0, bytes: 0 }
+      throw diskError(error, 'read', trash)
     }
   }
 }

@@ -161,7 +161,8 @@ export class FollowedCopy implements CopyObserver {
         isDiverged ||
         mayBeInbox ||
         (groupFolder !== undefined && applied === undefined),
-      isDiverged
+      isDiverged,
+      mayBeInbox
     }
     // After the index was lost, existing files are adopted only for the folder version that was last applied.
     const isAdopting =

@@ -82,6 +82,7 @@ export interface GroupFolderPorts {
     | 'openFolder'
     | 'checkMounted'
     | 'removeEmptyFolder'
+    | 'trash'
   >
   /** Resolves the symlinks in a path, whether or not the path exists. */
   realPath(path: string): Promise<string>

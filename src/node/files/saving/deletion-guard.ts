@@ -17,6 +17,7 @@ import { cidOf, type InspectedFile } from './on-disk.ts'
 import type { PlanStep } from './plan.ts'
 import type { SavingPorts } from './ports.ts'
 import { MAX_TRASH_BYTES } from './trash-rules.ts'
+import { isInInbox } from './withdrawn-files.ts'
 
 export interface PlannedUpdate {
   copy: LocalCopy
@@ -54,7 +55,7 @@ export function unconfirmedVersionError({ root }: LocalCopy, files: number): Nod
  */
 export async function holdUnconfirmedSteps(
   update: PlannedUpdate,
-  { files, downloadedFiles }: Pick<SavingPorts, 'files' | 'downloadedFiles'>
+  { files, downloadedFiles, destinations }: Pick<SavingPorts, 'files' | 'downloadedFiles' | 'destinations'>
 ): Promise<NeedsConfirmationError | undefined> {
   const { copy, wanted, removals: gone, donors, now } = update
   const removals = (): PlanStep[] => gone.filter(step => step.action === 'remove' && !donors.has(step))
@@ -67,7 +68,8 @@ export async function holdUnconfirmedSteps(
   if (large !== undefined) hold(lost)
   const reasons = large === undefined ? [] : [large]
   const replaced = wanted.filter(({ action }) => action === 'replace')
-  const old = [...removals(), ...replaced]
+  // The trash of an inbox has no limit.
+  const old = isInInbox(copy, destinations) ? [] : [...removals(), ...replaced]
   let used = old.length === 0 ? 0 : await files.trash.prune(copy.root, now, now)
   const bytes = old.reduce((sum, step) => sum + sizeOf(step), used)
   if (bytes > MAX_TRASH_BYTES) {

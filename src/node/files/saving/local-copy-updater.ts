@@ -56,6 +56,7 @@ import type {
 import type { PreviouslyDownloadedFiles } from './previously-downloaded-files.ts'
 import { releaseFiles } from './take-over.ts'
 import { TRASH_FOLDER, withRemovals } from './trash-rules.ts'
+import { isInInbox } from './withdrawn-files.ts'
 
 const CONCURRENT_FILES = 32
 const STAT_BATCH_SIZE = 250
@@ -141,7 +142,6 @@ export class LocalCopyUpdater {
     if (!isEmpty) {
       await this.#planner.renumberConflictCopies(rows)
       await this.#planner.renumberRetainedFiles(rows)
-      rows = rows.concat(await this.#planner.findReturningFiles(rows))
     }
 
     this.#folders = rows.filter(isFolderRow)
@@ -154,7 +154,6 @@ export class LocalCopyUpdater {
     if (isEmpty) for (const { row } of steps) row.savedAs = null
     else {
       await this.#planner.decideActions(steps)
-      await this.#planner.removeRenamedFiles(steps)
       await this.#planner.protectAdoptedFiles(steps)
       await this.#planner.preserveReplacedFiles(wanted)
     }
@@ -344,7 +343,7 @@ export class LocalCopyUpdater {
     await this.#restoreEdited(this.#deleted)
     await this.#removeFolders(this.#folders)
     await forEachLimit([...this.#foldersToSync], CONCURRENT_FILES, files.syncFolder)
-    if (this.#record.update || this.#replacesOwn)
+    if ((this.#record.update || this.#replacesOwn) && !isInInbox(this.copy, this.#ports.destinations))
       await files.trash.prune(this.copy.root, clock.now(), this.#startedAt).catch(onError)
   }
 
@@ -406,6 +405,7 @@ export class LocalCopyUpdater {
     const wanted = [...this.#wanted.values()]
     const pathOf = ({ row }: PlanStep): string => this.#absolute(row.path)
     const beside = wanted.filter(({ row, file }) => file && row.savedAs !== null)
+    const newConflicts = beside.filter(({ action }) => action === 'add').length
     const edited = wanted.filter(({ action }) => action === 'edited').map(pathOf)
     const { follow, id } = this.copy
     const { addedPaths, removed } = this.#report
@@ -416,6 +416,7 @@ export class LocalCopyUpdater {
       added: addedPaths.length,
       ...(addedPaths.length > 0 &&
         !follow && { addedPaths: addedPaths.toSorted().slice(0, MAX_ADDED_PATHS) }),
+      ...(newConflicts > 0 && follow && { newConflicts }),
       removed,
       ...(unavailable.length > 0 && { unavailable }),
       ...(marks === 'all' && this.copy.isFolder && { isOwnerUnavailable: true }),

@@ -188,6 +188,7 @@ export interface Trash {
    * @returns the bytes left in the trash
    */
   prune(root: string, now: number, currentAt: number): Promise<number>
+  measure(root: string, now: number): Promise<{ files: number; bytes: number }>
 }
 
 export interface Disk {
