@@ -99,7 +99,10 @@ export class GuestNode implements GuestApi {
   }
 
   shares(): Share[] {
-    return this.#node.shares().map(withoutPrivateNames)
+    return this.#node
+      .shares()
+      .filter(({ hasHandIns }) => !hasHandIns)
+      .map(withoutPrivateNames)
   }
 
   entriesOf(cid: string): Entry[] {

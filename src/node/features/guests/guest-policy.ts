@@ -75,7 +75,7 @@ export class GuestPolicy {
         return event
       case 'share:added':
       case 'share:updated':
-        return { ...event, share: withoutPrivateNames(event.share) }
+        return event.share.hasHandIns ? undefined : { ...event, share: withoutPrivateNames(event.share) }
       case 'download:updated':
         return this.maySee(event.download)
           ? { ...event, download: this.withReadOnlyFlag(event.download) }
