@@ -6,18 +6,24 @@ import type { Context } from './context.ts'
 import { nextLine } from './input/next-line.ts'
 import { t } from './language/language.ts'
 
+interface SurpriseOptions {
+  yes?: boolean | undefined
+  tell?: 'note' | 'warn'
+  declined?: string | undefined
+}
+
 /**
  * Asks in a terminal whether to continue. A script, or a user who passed `--yes`, only gets the notice.
  *
- * @throws CliError if the user declines
+ * @throws CliError with the message `declined` if the user declines
  */
 export async function confirmSurprise(
   { proc, out }: Context,
   notice: string,
-  { yes, tell = 'warn' }: { yes?: boolean | undefined; tell?: 'note' | 'warn' }
+  { yes, tell = 'warn', declined = t`nothing was changed` }: SurpriseOptions
 ): Promise<void> {
   if (yes || out.json || proc.stdin.isTTY !== true || proc.stderr.isTTY !== true) return out[tell](notice)
 
   proc.stderr.write(`${notice}\n${t('continue?')} [y/N] `)
-  if (!/^y(es)?$/i.test((await nextLine(proc)).trim())) throw new CliError('conflict', t`nothing was changed`)
+  if (!/^y(es)?$/i.test((await nextLine(proc)).trim())) throw new CliError('conflict', declined)
 }

@@ -33,3 +33,20 @@ export function withoutInvitations(text: string): string {
 export const INVITATION_FILE_NAME = 'p2pnode-invitation.txt'
 /** The most that is read of a file that should hold an invitation. */
 export const MAX_INVITATION_BYTES = 16_384
+
+/** Follows the link in the file of a room code. `invitationIn` stops at its parenthesis. */
+const ROOM_MARK = '\n(room code)\n'
+
+export interface ReceivedInvitation {
+  link: string
+  /** Whether receiving the invitation has used its code up. A room code still works. */
+  isSpent: boolean
+}
+
+export function roomInvitationText(link: string): string {
+  return link + ROOM_MARK
+}
+
+export function parseReceivedInvitation(text: string): ReceivedInvitation {
+  return { link: text.replace(ROOM_MARK, ''), isSpent: !text.endsWith(ROOM_MARK) }
+}

@@ -4,6 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import type { RunningNode } from '../../src/daemon.ts'
 import type { RoomEvent } from '../../src/node/api/api.ts'
 import { eventually } from '../../src/testnet/index.ts'
+import { parseReceivedInvitation } from '../../src/typed/invitation-text.ts'
 import { LocalNodes } from './local-nodes.ts'
 
 /** Starts a founder with an open room code, and students in the open network. */
@@ -59,6 +60,16 @@ describe('a room code', () => {
     const joined = await ben.cli('group', 'join', code)
 
     assert.deepEqual([joined.code, (await ben.status()).group?.isRemoved], [0, false], joined.err)
+  })
+
+  it('is recognizable from its invitation, and can be used again', async () => {
+    await using net = await LocalNodes.inVirtualTime()
+    const { students, code } = await classroom(net, 1)
+    const student = students[0] as RunningNode
+
+    const first = await invitationBy(student, code)
+    assert.equal(parseReceivedInvitation(first).isSpent, false)
+    assert.equal(await invitationBy(student, code), first)
   })
 
   for (const size of [3, 30])

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { Readable } from 'node:stream'
 import { inLanguage } from '../../../src/cli/language/language.ts'
+import { roomInvitationText } from '../../../src/typed/invitation-text.ts'
 import { aTerminal } from '../../support/cli-context.ts'
 import { type CliNode, startCliNode } from '../../support/cli-node.ts'
 import { fakeGroup } from '../../support/fake-group.ts'
@@ -121,19 +122,30 @@ describe('the `group` command', () => {
 
   it('asks in a terminal before it joins by code', async () => {
     await using again = await startCliNode()
+    let text = 'LINK'
     const openContent = async () => ({
       cid: 'c',
       name: 'link',
-      size: 4,
+      size: text.length,
       mime: '',
-      read: () => Readable.from([Buffer.from('LINK')]),
+      read: () => Readable.from([Buffer.from(text)]),
       close() {}
     })
     Object.assign(again.node, { openContent })
-    const joinWith = (answer: string) =>
-      again.command('group join 4821-apricot-fox-violin', aTerminal(answer))
+    const joinWith = async (answer: string): Promise<{ out: string; err: string }> => {
+      const terminal = aTerminal(answer)
+      let err = ''
+      Object.assign(terminal.stderr, { write: (chunk: string) => (err += chunk) })
+      const { out } = await again.command('group join 4821-apricot-fox-violin', terminal)
+      return { out, err }
+    }
 
-    assert.equal((await joinWith('n')).out, '')
+    const declined = await joinWith('n')
+    assert.equal(declined.out, '')
+    assert.match(declined.err, /one-time code is now spent; to join, ask for a new one/)
+
+    text = roomInvitationText('LINK')
+    assert.match((await joinWith('n')).err, /nothing was changed/)
     assert.equal((await joinWith('y')).out, 'joined the group family\n')
   })
 

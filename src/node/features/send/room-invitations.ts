@@ -2,7 +2,7 @@
  * The invitations of one room code: one for each device that proves the code.
  */
 import type { Clock, PeerKey } from '../../../base/ports.ts'
-import { INVITATION_FILE_NAME } from '../../../typed/invitation-text.ts'
+import { INVITATION_FILE_NAME, roomInvitationText } from '../../../typed/invitation-text.ts'
 import { peerName } from '../../../typed/peer-name.ts'
 import type { SendEvent, SendProgress } from '../../api/api.ts'
 import {
@@ -68,7 +68,7 @@ export class RoomInvitations {
 
       try {
         const invited = this.#invited.get(peer) ?? (await this.#invite(peer, nickname))
-        invited.path ??= await this.#ports.store(INVITATION_FILE_NAME, invited.link)
+        invited.path ??= await this.#ports.store(INVITATION_FILE_NAME, roomInvitationText(invited.link))
         return invited.path
       } catch (error) {
         this.#ended.abort(error)
