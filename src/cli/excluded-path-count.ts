@@ -1,5 +1,5 @@
 /**
- * Reports how many files the `share` command has left out of its shares.
+ * Reports how many files the `share` command has left out of its shares, and the ignore rules that exclude nothing.
  */
 import type { ApiClient } from '../client/client.ts'
 import { errorReport } from '../client/errors.ts'
@@ -22,9 +22,13 @@ export async function printExcludedPathCount(
 ): Promise<void> {
   if (out.json || out.quiet) return
   const deadline = performance.now() + COUNT_MS[isWaiting ? 'waiting' : 'brief']
-  for (const { path } of shares.filter(({ reshared }) => !reshared)) {
+  for (const { path, remarks = [] } of shares.filter(({ reshared }) => !reshared)) {
     try {
-      const { leftOut, isWhole } = await countLeftOut(node, path, deadline)
+      const { leftOut, isWhole, warnings } = await countLeftOut(node, path, deadline)
+      // The table has listed the share's remarks, but a share that is still scanning has none yet.
+      for (const warning of warnings)
+        if (!remarks.includes(warning)) out.warn(escapeForTerminal(`${path}: ${warning}`))
+
       const files = formatCount(leftOut, 'file or folder', 'files or folders')
       const list = `p2pnode share --dry-run ${shellQuote(escapeForTerminal(path), proc)}`
       if (!isWhole) out.note(t`left out ${files} so far; for the full list: ${list}`)
@@ -42,13 +46,15 @@ async function countLeftOut(
   node: ApiClient,
   path: string,
   deadline: number
-): Promise<{ leftOut: number; isWhole: boolean }> {
+): Promise<{ leftOut: number; isWhole: boolean; warnings: string[] }> {
+  const warnings: string[] = []
   let leftOut = 0
   let seen = 0
-  for await (const { type } of node.events('POST /shares/preview', { body: { path } })) {
-    if (type === 'ignored' || type === 'refused') leftOut++
+  for await (const event of node.events('POST /shares/preview', { body: { path } })) {
+    if (event.type === 'ignored' || event.type === 'refused') leftOut++
+    if (event.type === 'remark' && event.isAboutRule) warnings.push(event.message)
     // The deadline is checked every 100 events, so a smaller share is always counted in full.
-    if (++seen % 100 === 0 && performance.now() > deadline) return { leftOut, isWhole: false }
+    if (++seen % 100 === 0 && performance.now() > deadline) return { leftOut, isWhole: false, warnings }
   }
-  return { leftOut, isWhole: true }
+  return { leftOut, isWhole: true, warnings }
 }

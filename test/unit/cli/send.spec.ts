@@ -72,6 +72,16 @@ describe('the send command', () => {
     assert.doesNotMatch(err, /arrived/)
   })
 
+  it('warns of an ignore rule that excludes nothing, even with --quiet', async () => {
+    const { send } = cli.node
+    cli.node.send = async function* (request, options) {
+      for await (const event of send.call(cli.node, request, options))
+        yield event.type === 'code' ? { ...event, warnings: ['app: matches nothing'] } : event
+    }
+
+    assert.match((await cli.command('send app --quiet')).err, /^warning: app: matches nothing$/m)
+  })
+
   it('lists a data folder in one line, and allows that a changed file was deleted', async () => {
     const errors = ['app/a/key', 'app/a/peers', 'app/b/key'].map(path => ({
       path,

@@ -79,6 +79,11 @@ export function rulesReader(root: string): (folder: string) => Promise<IgnoreRul
   return rulesIn
 }
 
+/** Returns a matcher without rules, which ignores case where the platform's file systems usually do. */
+export function createMatcher(): Ignore {
+  return ignore({ ignorecase: process.platform !== 'linux', allowRelativePaths: true })
+}
+
 /**
  * The ignore rules for the contents of one folder. Its own rules follow those of its ancestors, and the last
  * matching rule wins.
@@ -94,8 +99,7 @@ export class IgnoreRules {
   constructor(above?: IgnoreRules, folder = '', files: readonly IgnoreFile[] = []) {
     const inherited = above === undefined ? undefined : above.#ownerRules
     if (inherited === undefined && files.length === 0) return
-    const isCaseIgnored = process.platform !== 'linux'
-    this.#ownerRules = ignore({ ignorecase: isCaseIgnored, allowRelativePaths: true })
+    this.#ownerRules = createMatcher()
     if (inherited !== undefined) this.#ownerRules.add(inherited)
     for (const { path, lines } of files)
       for (const text of lines.flatMap(({ texts }) => texts))
@@ -128,6 +132,12 @@ export class IgnoreRules {
     if (this.#ownerRules === undefined) return undefined
     const { ignored, rule } = this.#ownerRules.test(path.normalize('NFC') + (isFolder ? '/' : ''))
     return ignored ? `in ${rule?.mark}` : undefined
+  }
+
+  /** Whether one of the owner's rules, negated or not, matches the path. */
+  isMatched(path: string, isFolder: boolean): boolean {
+    const result = this.#ownerRules?.test(path.normalize('NFC') + (isFolder ? '/' : ''))
+    return result !== undefined && (result.ignored || result.unignored)
   }
 
   /** Whether the owner has re-included the file with a negated (`!`) rule. */

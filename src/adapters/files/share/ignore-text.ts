@@ -17,6 +17,8 @@ export interface IgnoreLine {
   texts: string[]
   /** The assumed text of the line, if its encoding had to be guessed. */
   guess?: string
+  /** The line as it was typed, if `texts` spells it differently. */
+  typed?: string
 }
 
 /** Decodes an ignore file into lines. @throws if its encoding cannot be determined */
@@ -26,7 +28,20 @@ export function decodeIgnoreLines(bytes: Buffer): IgnoreLine[] {
     encoding == null
       ? splitLines(bytes.toString('latin1')).map(line => byteLine(Buffer.from(line, 'latin1')))
       : splitLines(decodeUtf16(bytes, encoding)).map(text => ({ texts: [text] }))
-  return lines.map((line, i) => ({ ...line, number: i + 1 }))
+  return lines.map((line, i) => {
+    const texts = line.texts.map(anchorDotPath)
+    const [typed = ''] = line.texts
+    return { ...line, texts, number: i + 1, ...(texts[0] !== typed && { typed }) }
+  })
+}
+
+/**
+ * Rewrites `./Diary` and `.\Diary` as `/Diary`, because such rules match nothing in .gitignore syntax. A
+ * backslash that may be an escape, as in `.\*`, is not taken for a Windows path.
+ */
+function anchorDotPath(text: string): string {
+  const isWindowsPath = /^!?\.\\[^\\*?[#! ]/.test(text)
+  return (isWindowsPath ? text.replaceAll('\\', '/') : text).replace(/^(!?)(?:\.\/)+/, '$1/')
 }
 
 /** Splits text into lines. A lone CR also ends a line, as on old Macs. */

@@ -26,6 +26,8 @@ export interface PutCoverage {
   /** Paths of the files that the cid covers. */
   files: string[]
   leftOut: LeftOut[]
+  /** Warnings about ignore rules that exclude nothing. */
+  warnings: string[]
 }
 
 export interface OriginalFilesPorts {
@@ -169,9 +171,10 @@ export class OriginalFiles {
   ): Promise<PutCoverage> {
     const { scanner, readFolder } = this.#ports
     const root = await scanner.inspect(path)
-    if (typeof root === 'string' || root.kind === 'file') return { files: [path], leftOut: [] }
-    const reasons = await this.#exclusions(path, signal)
-    const { files, leftOut }: PutCoverage = { files: [], leftOut: [] }
+    if (typeof root === 'string' || root.kind === 'file') return { files: [path], leftOut: [], warnings: [] }
+    const { reasons, warnings } = await this.#exclusions(path, signal)
+    const files: string[] = []
+    const leftOut: LeftOut[] = []
     const visit = async (folder: string, folderCid: string | undefined): Promise<void> => {
       signal.throwIfAborted()
       const links = await this.#linksOf(folderCid)
@@ -204,7 +207,7 @@ export class OriginalFiles {
       }
     }
     await visit(path, cid)
-    return { files, leftOut }
+    return { files, leftOut, warnings }
   }
 
   /** Throws if the path is in a paused share, which has no cid for its latest changes. */
@@ -219,8 +222,12 @@ export class OriginalFiles {
    * Returns the reason for each path in a folder that the scanner or a share skips, keyed by absolute path in
    * NFC.
    */
-  async #exclusions(folder: string, signal: AbortSignal): Promise<Map<string, string>> {
+  async #exclusions(
+    folder: string,
+    signal: AbortSignal
+  ): Promise<{ reasons: Map<string, string>; warnings: string[] }> {
     const reasons = new Map<string, string>()
+    const warnings: string[] = []
     const share = await this.#ports.shares.shareContaining(folder)
     if (share !== undefined)
       for (const { path, message } of share.errors)
@@ -231,7 +238,8 @@ export class OriginalFiles {
           join(folder, found.path).normalize('NFC'),
           found.kind === 'error' ? found.message : found.reason
         )
-    return reasons
+      else if (found.kind === 'remark' && found.isAboutRule) warnings.push(`${folder}: ${found.message}`)
+    return { reasons, warnings }
   }
 
   /** Returns the cids of a folder's children, by name. */

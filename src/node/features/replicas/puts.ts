@@ -38,7 +38,7 @@ export async function* put(
   const original = await originals.share(encrypt ? await encrypted.make(given, signal) : given, signal)
   if (access.isBlocked(original.cid)) throw blockedContentError(original.name)
   await access.lan.markLanInUse()
-  const { leftOut } = await originals.compareWithDisk(original, signal)
+  const { leftOut, warnings } = await originals.compareWithDisk(original, signal)
   const path = encrypt ? await originals.realPath(given) : original.path
   const isNew = orders.get(original.cid) === undefined
   const file = await orders.issue({ ...original, path, copies })
@@ -47,7 +47,7 @@ export async function* put(
       path,
       reason: `this file name was not recorded, because too many files have the same content, such as ${file.order.name}`
     })
-  const warnings = await originals.warnings(original, encrypt)
+  warnings.push(...(await originals.warnings(original, encrypt)))
   const outcome = { link: await linkOf(file), leftOut, ...(warnings.length > 0 && { warnings }) }
   let last: Replica | undefined
   for await (const _ of maintainer.ensureReplicated([file], 'put', signal)) {

@@ -35,6 +35,8 @@ export interface SendSelection {
   leftOut: ShareError[]
   /** Arguments that got a numeric suffix because an earlier argument has the same name. */
   renamed: Array<{ path: string; name: string }>
+  /** Warnings about ignore rules that exclude nothing. */
+  warnings: string[]
 }
 
 export interface SelectionPorts {
@@ -60,6 +62,7 @@ export async function selectSendItems(
   const forbidden = await realPaths(dataFolders, scanner)
   const items: InventoryItem[] = []
   const leftOut: ShareError[] = []
+  const warnings: string[] = []
   await forEachLimit(named, CONCURRENT_SCANS, async argument => {
     signal.throwIfAborted()
     const real = await resolveSendable(argument.path, scanner, forbidden)
@@ -69,7 +72,11 @@ export async function selectSendItems(
       everything: true,
       leaveOutSecrets: !secrets
     })) {
-      if (found.kind === 'remark') continue
+      if (found.kind === 'remark') {
+        if (found.isAboutRule) warnings.push(`${argument.name}: ${found.message}`)
+        continue
+      }
+
       isFound = true
       const path = found.path === '' ? argument.name : `${argument.name}/${found.path}`
       if (found.kind === 'error' || found.kind === 'ignored')
@@ -91,7 +98,7 @@ export async function selectSendItems(
     throw badInputError('paths', `cannot send ${name}: all of its files were left out${reasons}`)
   }
   const renamed = named.filter(argument => argument.name !== nameOf(argument.path))
-  return { name, root: isSingle ? first : '', items: items.sort(byPath), leftOut, renamed }
+  return { name, root: isSingle ? first : '', items: items.sort(byPath), leftOut, renamed, warnings }
 }
 
 /** Returns the paths of the empty folders. */

@@ -44,7 +44,7 @@ export async function* previewOf(
         }
         break
       case 'remark':
-        yield { type: 'remark', message: found.message }
+        yield { type: 'remark', message: found.message, ...(found.isAboutRule && { isAboutRule: true }) }
     }
   }
   yield { type: 'done', ...totals }

@@ -6,6 +6,7 @@
 import assert from 'node:assert/strict'
 import { rename, rm, symlink } from 'node:fs/promises'
 import { Scanner } from '../../../../src/adapters/files/index.ts'
+import { readIgnoreFiles, rulesDigest } from '../../../../src/adapters/files/share/ignore-rules.ts'
 import { requires } from '../../../support/platform.ts'
 import { ShareFixture } from '../../share-fixture.ts'
 import { type TemporaryFolder, temporaryFolder } from '../temporary.ts'
@@ -174,7 +175,7 @@ describe('The diagnostic report on .p2pignore rules', () => {
     await using folder = await temporaryFolder()
     for (const name of ['secret.txt', 'sub/deep/x', 'sub/a b', 'private/x', 'é']) await folder.write(name)
     const good = 'secret.txt\n/secret.txt\ndeep/\n/sub/deep/x\na b  \nprivate/x\né\nprivate/\n'
-    const boilerplate = '# none\n\n*.tmp\n.DS_Store\nThumbs.db\n**/cache\nprivate/nothing\n!open.txt\n'
+    const boilerplate = '# none\n\n*.tmp\n.DS_Store\nThumbs.db\n**/deep\nprivate/nothing\n!open.txt\n'
     const wrong = 'secrt.txt\nhome/ana/secret.txt\nsub\\x\nsecret.txt/\n'
     await folder.write('.p2pignore', good + boilerplate + wrong)
     await folder.write('sub/.p2pignore', 'a b\nsecret.txt\n')
@@ -185,6 +186,81 @@ describe('The diagnostic report on .p2pignore rules', () => {
       '.p2pignore, line 20, matches nothing: secret.txt/',
       'sub/.p2pignore, line 2, matches nothing: secret.txt'
     ])
+  })
+
+  const FILES = ['#1 Hits/a', '!Urgent/a', 'Diary/a', 'Live 2/a', 'Live [2019]/a', 'sub/Diary/a', 'tax/a.log']
+
+  async function folderWith(rules: string, path = '.p2pignore'): Promise<TemporaryFolder> {
+    const folder = await temporaryFolder()
+    for (const name of FILES) await folder.write(name)
+    await folder.write(path, rules)
+    return folder
+  }
+
+  const relative: Array<[rules: string, excluded: string, path?: string]> = [
+    ['./Diary', 'Diary/a'],
+    ['././Diary/', 'Diary/a'],
+    ['.\\sub\\Diary\\', 'sub/Diary/a'],
+    ['Diary\n!./Diary', 'sub/Diary/a'],
+    ['./Diary', 'sub/Diary/a', 'sub/.p2pignore']
+  ]
+  for (const [rules, excluded, path] of relative)
+    it(`is empty for ${JSON.stringify(rules)}, which excludes only ${excluded}`, async () => {
+      await using folder = await folderWith(rules, path)
+      assert.deepEqual(await shared(folder), FILES.filter(name => name !== excluded).sort())
+      assert.deepEqual(await remarks(folder), [])
+    })
+
+  it('changes the digest of a `./` rule, so that an upgraded share waits for its scan', async () => {
+    await using folder = await folderWith('./Diary')
+    const released = [{ path: '.p2pignore', lines: [{ texts: ['./Diary'], number: 1 }] }]
+    assert.notEqual(rulesDigest(await readIgnoreFiles(folder.path, '')), rulesDigest(released))
+  })
+
+  const mistyped = [
+    './Dairy',
+    '../Diary',
+    '..\\Diary',
+    '.\\*.log',
+    '/home/ana/.local/Diary',
+    '"Diary"',
+    ' Diary'
+  ]
+  for (const rule of [...mistyped, 'Diary\t', 'Diary/.', 'Taxes*/', 'Dairy/*', 'Dairy/**/*', '*.pdf'])
+    it(`lists ${JSON.stringify(rule)}`, async () => {
+      await using folder = await folderWith(rule)
+      const [remark = ''] = await remarks(folder)
+      assert.ok(remark.startsWith(`.p2pignore, line 1, matches nothing: ${rule}`), remark)
+    })
+
+  for (const [name, escaped] of [
+    ['Live [2019]', 'Live \\[2019]/'],
+    ['#1 Hits', '\\#1 Hits/'],
+    ['!Urgent', '\\!Urgent/']
+  ])
+    it(`shows a rule that works for the existing name ${name}`, async () => {
+      await using folder = await folderWith(`${name}/`)
+      assert.deepEqual(await remarks(folder), [
+        `.p2pignore, line 1, does not exclude ${name}; write it as: ${escaped}`
+      ])
+
+      await folder.write('.p2pignore', `${name}/\n${escaped}`)
+      assert.deepEqual(await remarks(folder), [])
+      assert.ok(!(await shared(folder)).includes(`${name}/a`))
+    })
+
+  it('omits wildcards that match, even if they overlap, and rules for what is left out anyway', async () => {
+    await using folder = await folderWith('*.log\na.l?g\n!a.log\nDia*/\nDiary/*\n*~\n._*\n.idea/*\n#2 Hits/')
+    assert.deepEqual(await remarks(folder), [])
+  })
+
+  it('lists a mistyped hidden name if hidden files are included, as in a send', async () => {
+    await using folder = await folderWith('.DS_Store\n*.tmp\n.notes')
+    const found = await Array.fromAsync(new Scanner().inventory(folder.path, { signal, everything: true }))
+    assert.deepEqual(
+      found.flatMap(item => (item.kind === 'remark' ? item.message : [])),
+      ['.p2pignore, line 3, matches nothing: .notes']
+    )
   })
 
   it('is limited in length, however many rules match nothing', async () => {
