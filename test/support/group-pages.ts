@@ -7,7 +7,7 @@ import { createRequire } from 'node:module'
 import { join } from 'node:path'
 import type { AxeResults } from 'axe-core'
 import type { Browser, BrowserContextOptions, Locator, Page } from 'playwright-core'
-import { type ProcessNode, Testnet } from '../../src/testnet/index.ts'
+import { eventually, type ProcessNode, Testnet } from '../../src/testnet/index.ts'
 import { launchChromium } from './chromium.ts'
 
 const axe = await readFile(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8')
@@ -92,11 +92,16 @@ export async function inspect(page: Page, view: string): Promise<void> {
   ] as const) {
     await page.emulateMedia({ colorScheme })
     await page.setViewportSize({ width, height: 800 })
-    const { violations } = await page.evaluate<AxeResults>('axe.run()')
     const folder = process.env.P2PNODE_SCREENSHOTS
     if (folder) await page.screenshot({ path: join(folder, `${view}-${width}.png`), fullPage: true })
-    const found = violations.flatMap(({ id, nodes }) => nodes.map(({ html }) => `${id}: ${html}`))
-    assert.deepEqual(found, [], `${view}, ${width} px`)
+
+    // The page may still be drawing itself again, so that axe sees the colours of both schemes.
+    const isAccessible = async () => {
+      const { violations } = await page.evaluate<AxeResults>('axe.run()')
+      const found = violations.flatMap(({ id, nodes }) => nodes.map(({ html }) => `${id}: ${html}`))
+      assert.deepEqual(found, [], `${view}, ${width} px`)
+    }
+    await eventually(isAccessible, { within: 30_000 })
     assert.ok(await page.evaluate(`document.documentElement.scrollWidth <= ${width}`), `${view} overflows`)
     assert.equal(await page.locator('img[src=x], bdi > i').count(), 0, 'a name became markup')
   }
