@@ -54,6 +54,16 @@ const NAMES = {
   )
 }
 
+/** Names that programs create unasked, and that nobody misses in a copy. */
+const LITTER = anyOf(
+  // The metadata of file managers and file systems.
+  /\.(?:ds_store|localized|directory|appledouble|_.*|nfs[0-9a-f]{8,}|fuse_hidden[0-9a-f]+)/,
+  // The lock, swap and backup files of editors.
+  /~\$.*|~wr.\d+\.tmp|\.~lock\..*#|\.#.*|\..*\.(?:sw[m-p]|kate-swp)|\.goutputstream-.*|.*~/,
+  // The trash, markers, ignore files and part files of p2pnode.
+  /\.p2pnode-.*|\.p2pignore(?:\.txt)?|.*\.[0-9a-f]{8,12}_[0-9a-z]+\.part/
+)
+
 /** The entries of a data folder, including those that only earlier releases wrote. */
 const STATE_NAMES = new Set([...Object.keys(STATE_FILES), 'temporary.db'])
 /**
@@ -80,6 +90,12 @@ export function unsharedReason(name: string, isFolder: boolean): string | undefi
   if (isHiddenName(name)) return 'hidden'
   if (isSystemData(name, isFolder) || NAMES.clutter.test(tested)) return SYSTEM_REASON
   return NAMES.temporary.test(tested) ? 'temporary' : undefined
+}
+
+/** Whether an excluded path is not worth reporting, because it is none of the user's work. */
+export function isLitter(path: string): boolean {
+  const name = path.slice(path.lastIndexOf('/') + 1)
+  return LITTER.test(name) || NAMES.clutter.test(name) || isSystemData(name, true)
 }
 
 /** Whether an entry of a data folder is the node's state, or a copy of it. */

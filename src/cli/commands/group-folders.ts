@@ -20,6 +20,7 @@ import { recoverableFilesText } from './shares.ts'
 
 const MAX_SHOWN_STRAYS = 10
 const MAX_SHOWN_HAND_INS = 50
+const MAX_SHOWN_LEFT_OUT = 20
 /** Applies to each member, so that a whole class stays readable. */
 const MAX_SHOWN_RECEIVED_FILES = 10
 const OUTPUT = [
@@ -183,20 +184,31 @@ function folderText(folder: GroupFolder, proc: Context['proc']): string {
   return [title, ...lines.map(line => `  ${line}`)].map(line => `${escapeForTerminal(line)}\n`).join('')
 }
 
-function handInLines({ handIns = [], creator, own }: GroupFolder, proc: Context['proc']): string[] {
-  if (own === null || handIns.length === 0) return []
+function handInLines({ handIns = [], leftOut, creator, own }: GroupFolder, proc: Context['proc']): string[] {
+  if (own === null || (handIns.length === 0 && !leftOut)) return []
   const text = ({ path, state, message = '' }: InboxSubmission): string =>
     state === 'withheld'
       ? `not handed in: ${path}: ${message.replace(/PATH$/, () => shellQuote(joinPath(own.path, path), proc))}`
       : `${state === 'received' ? 'received' : 'not yet received'}: ${path}`
   const received = handIns.filter(({ state }) => state === 'received').length
+  const omitted = leftOut ? `; ${formatCount(leftOut.total, 'item')} left out` : ''
   return [
-    `${peerName(creator)} has received ${received} of ${formatCount(handIns.length, 'file')}`,
+    `${peerName(creator)} has received ${received} of ${formatCount(handIns.length, 'file')}${omitted}`,
+    ...(leftOut ? leftOutLines(leftOut) : []),
     ...handIns.slice(0, MAX_SHOWN_HAND_INS).map(file => `  ${text(file)}`),
     ...(handIns.length > MAX_SHOWN_HAND_INS ? ['  use --json to list the rest'] : []),
     ...(handIns.length > MAX_ACKNOWLEDGED_FILES
       ? [`  delivery is confirmed for at most ${MAX_ACKNOWLEDGED_FILES} files`]
       : [])
+  ]
+}
+
+function leftOutLines({ items, total }: NonNullable<GroupFolder['leftOut']>): string[] {
+  const shown = items.slice(0, MAX_SHOWN_LEFT_OUT)
+  return [
+    ...shown.map(({ path, rule }) => `  left out: ${path} (${rule})`),
+    ...(total > shown.length ? [`  and ${total - shown.length} more; use --json for a longer list`] : []),
+    '  to hand in an item that is left out, put it in a zip file or rename it'
   ]
 }
 
@@ -219,12 +231,15 @@ function receivedLines({ received }: GroupFolder['members'][number]): string[] {
 
   const { files, total, withdrawn, lastAt, trash } = received
   const withdrawals = withdrawn === 0 ? '' : `, ${withdrawn} withdrawn by the member but kept here`
+  const count = formatCount(total, 'file')
+  const isAllWithdrawn = total > 0 && withdrawn === total
+  const summary = isAllWithdrawn ? `the member withdrew everything; ${count} kept here` : count + withdrawals
   // The Swedish locale writes ISO 8601 in local time.
   const arrival = lastAt === null ? '' : `; the last one arrived ${new Date(lastAt).toLocaleString('sv')}`
   const shown = files.slice(0, MAX_SHOWN_RECEIVED_FILES)
 
   return [
-    `  ${formatCount(total, 'file')}${withdrawals}${arrival}`,
+    `  ${summary}${arrival}`,
     ...shown.map(({ path, state }) => `    ${state}: ${path}`),
     ...(total > shown.length ? [`    and ${total - shown.length} more; use --json for a longer list`] : []),
     ...(trash ? [`  ${formatCount(trash.files, 'earlier version')} in ${trash.path}`] : [])

@@ -5,6 +5,7 @@
 import { mkdir } from 'node:fs/promises'
 import { diskError } from '../../adapters/files/common/disk-error.ts'
 import { GroupFolderFile } from '../../adapters/files/common/group-folder-file.ts'
+import { Scanner } from '../../adapters/files/index.ts'
 import { EnvelopeSigner } from '../../adapters/libp2p/announce/envelope.ts'
 import { envelopeKindOf, GROUP_SIGNER } from '../../adapters/libp2p/group/group-signer.ts'
 import type { NodeEvent } from '../../node/api/api.ts'
@@ -37,6 +38,7 @@ export function createGroupFolders(
     sign: payload => signer.sign(payload),
     store: new GroupFolderFile(context.dataPath('group-folders.json'), context),
     shares: base.shares,
+    scanner: new Scanner(),
     follows,
     recoveries,
     createDirectory: async path => {
@@ -63,6 +65,7 @@ export function createGroupFolders(
     follows,
     links: base.versions.links,
     downloadedFiles: base.downloadedFiles,
+    isConnected: peer => base.network.contacts.connectedAt(peer) !== undefined,
     sharesOfLostInboxes: () => folders.sharesOfLostInboxes(),
     onError
   })

@@ -50,6 +50,17 @@ export const groupFolderMoveSchema = z
 const deviceSchema = z.object({ peerId: z.string(), nickname: z.string().nullable() })
 const problemSchema = z.object({ message: z.string(), reason: reasonSchema.optional() })
 
+/** Limits the size of a response. `total` counts the rest. */
+export const MAX_LISTED_LEFT_OUT = 100
+
+const leftOutSchema = z.object({
+  /** The first 100 items, by their path inside this device's subfolder. A folder is one item. */
+  items: shareSchema.shape.errors,
+  /** The number of items, including those that are not listed. */
+  total: z.number()
+})
+export type LeftOutItems = z.infer<typeof leftOutSchema>
+
 const handInSchema = problemSchema.partial().extend({
   /** The file's path inside this device's subfolder. */
   path: z.string(),
@@ -113,6 +124,8 @@ export const groupFolderSchema = z
       .nullable(),
     /** The delivery state of each file in `own`, if the folder is another device's inbox. */
     handIns: z.array(handInSchema).optional(),
+    /** What the ignore rules keep out of `handIns`, apart from system litter. Absent if there is nothing. */
+    leftOut: leftOutSchema.optional(),
     /**
      * The other devices that add files to the folder, or whose files this device has kept. In an inbox, only
      * the creator sees them.

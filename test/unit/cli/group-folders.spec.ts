@@ -85,4 +85,25 @@ describe('group folder ls', () => {
     )
     assert.match(out, /withdrawn: draft.txt\n +received: essay.txt\n +and 3 more/)
   })
+
+  it('shows what a hand-in leaves out, and a member who withdrew everything', async () => {
+    const inbox = { ...(await fakeGroupFolders.join('Essays')), isInbox: true }
+    const items = [{ path: '.git\x1b', message: 'ignored (hidden)', reason: 'ignored', rule: 'hidden' }]
+    const received = { files: [], total: 2, withdrawn: 2, lastAt: null }
+    const ben = { peerId: 'peer', nickname: 'ben', state: 'left', path: '/ben', follow: null, received }
+    const list = async () => [
+      { ...inbox, handIns: [], leftOut: { items, total: 101 } },
+      { ...inbox, own: null, members: [ben] }
+    ]
+    await using cli = await startCliNode(
+      Object.assign(new FakeNode(), { groupFolders: { ...fakeGroupFolders, list } })
+    )
+
+    const { out } = await cli.command('group folder ls')
+
+    assert.match(out, /received 0 of 0 files; 101 items left out\n +left out: \.git\S+ \(hidden\)\n/)
+    assert.match(out, /and 100 more.*\n.*zip file/)
+    assert.match(out, /the member withdrew everything; 2 files kept here/)
+    assert.ok(!out.includes('\x1b'))
+  })
 })

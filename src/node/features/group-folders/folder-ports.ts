@@ -8,6 +8,7 @@ import type { DownloadedFileIndex } from '../../files/downloaded-files/downloade
 import type { Destinations } from '../../files/placement/destinations.ts'
 import type { DataFolderGuard } from '../../files/placement/guard.ts'
 import type { PartFiles } from '../../files/saving/ports.ts'
+import type { ShareScanner } from '../../files/share/share-ports.ts'
 import type { Shares } from '../../files/share/shares.ts'
 import type { GroupSigner } from '../../network/group/group-ports.ts'
 import type { Membership } from '../../network/group/membership.ts'
@@ -57,6 +58,7 @@ export interface GroupFolderPorts {
   /** The storage of the group folders. `save` is durable. */
   store: { load(): Promise<SavedGroupFolder[]>; save(folders: readonly SavedGroupFolder[]): Promise<void> }
   shares: Pick<Shares, 'share' | 'unshare' | 'retireReshare' | 'setPath' | 'hasId' | 'list' | 'content'>
+  scanner: Pick<ShareScanner, 'preview'>
   recoveries: Pick<ShareRecoveries, 'requestRecovery' | 'forgottenShares'>
   /**
    * Creates a directory. Unlike `files`, it also creates a missing root directory.

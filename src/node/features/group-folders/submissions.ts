@@ -19,6 +19,7 @@ import type { GroupFolderPorts, SavedGroupFolder } from './folder-ports.ts'
 
 const BATCH_MS = 500
 const SEND_MS = 20_000
+const RETRY_MS = 5_000
 
 export interface SubmissionShare {
   author: PeerKey
@@ -30,6 +31,7 @@ export interface ReceiptPorts {
   follows: Pick<Follows, 'memberFollows'>
   downloadedFiles: Pick<DownloadedFileIndex, 'copies' | 'rows'>
   links: VersionClient
+  isConnected(peer: PeerKey): boolean
   /**
    * Returns the members' shares in the inboxes that this device lost by restoring an older backup, until it
    * rejoins them.
@@ -71,15 +73,18 @@ export class InboxReceipts {
    */
   async withdrawStaleReceipts(peer?: PeerKey): Promise<void> {
     for (const each of await this.#ports.sharesOfLostInboxes())
-      if (peer === undefined || peer === each.author)
-        this.#schedule(`${each.author} ${each.share}`, () => this.#withdraw(each))
+      if (peer === undefined || peer === each.author) this.#scheduleWithdrawal(each, BATCH_MS)
   }
 
-  #schedule(key: string, send: () => Promise<void>): void {
+  #scheduleWithdrawal(handIn: SubmissionShare, delayMs: number): void {
+    this.#schedule(`${handIn.author} ${handIn.share}`, () => this.#withdraw(handIn), delayMs)
+  }
+
+  #schedule(key: string, send: () => Promise<void>, delayMs: number = BATCH_MS): void {
     if (this.#stopping.signal.aborted) return
     const task = this.#tasks.get(key) ?? new DelayedTask(this.#ports.clock, send, this.#ports.onError)
     this.#tasks.set(key, task)
-    task.scheduleWithin(BATCH_MS)
+    task.scheduleWithin(delayMs)
   }
 
   async #send(id: string): Promise<void> {
@@ -98,7 +103,15 @@ export class InboxReceipts {
   async #withdraw(handIn: SubmissionShare): Promise<void> {
     // The inbox may have been joined meanwhile.
     const isFollowed = this.#ports.follows.memberFollows().some(({ share }) => share === handIn.share)
-    if (!isFollowed) await this.#sendReceipt(handIn, [])
+    if (isFollowed) return
+
+    try {
+      await this.#sendReceipt(handIn, [])
+    } catch (error) {
+      // Nothing else repeats the withdrawal until the member connects again.
+      if (this.#ports.isConnected(handIn.author)) this.#scheduleWithdrawal(handIn, RETRY_MS)
+      throw error
+    }
   }
 
   async #sendReceipt({ author, share }: SubmissionShare, hashes: readonly string[]): Promise<void> {
