@@ -95,6 +95,76 @@ describe(`an inbox in the web interface${chromium === undefined ? ' [skipped: no
     await teacher.getByLabel('Select essay.txt', { exact: true }).waitFor()
   })
 
+  it('names the files that a hand-in leaves out, whether saved or uploaded', async () => {
+    const own = pages.path(BEN, 'downloads/Homework 1/ben')
+    await writeFiles(own, { '.gitignore': 'a', '.DS_Store': 'b' })
+
+    await pupil.getByText('.gitignore was left out because it is hidden.').waitFor()
+    await pupil.getByText('1 of 1. 1 item is left out.').waitFor()
+
+    await handIn('solution.tmp', 'c')
+    await pupil.getByText('solution.tmp was left out because it is a temporary file.').first().waitFor()
+    await handIn('.env', 'd')
+    await pupil.getByText('.env was left out because it is hidden.').waitFor()
+    await inspect(pupil, 'inbox-left-out')
+    await pupil.reload()
+  })
+
+  it('withdraws a file from its row, and does not count a member who withdrew everything', async () => {
+    await using teacher = await pages.open(TEACHER, { bypassCSP: true })
+    await teacher.goto(node(TEACHER).api + inbox)
+    await row(pupil, 'essay.txt').locator('.menu-button').click()
+    await button(pupil, 'Withdraw').click()
+
+    await pupil
+      .locator('.trashed')
+      .getByText(/does not take it back/)
+      .waitFor()
+    await teacher.getByText('0 of 2 have handed in').waitFor()
+    await row(teacher, 'ben').getByText('All withdrawn').waitFor()
+    await inspect(teacher, 'inbox-withdrawn')
+
+    await button(pupil, 'Undo').click()
+    await teacher.getByText('1 of 2 has handed in').waitFor()
+  })
+
+  it('shows its creator where the earlier versions are, and warns if they are large', async () => {
+    await using teacher = await pages.open(TEACHER, { bypassCSP: true })
+    await teacher.route('**/group/folders', async route => {
+      const { folders } = await (await route.fetch()).json()
+      folders[0].warning = { reason: 'inbox-trash-large', message: 'earlier versions take 11 GiB' }
+      await route.fulfill({ json: { folders } })
+    })
+    await teacher.goto(node(TEACHER).api + inbox)
+    await teacher.reload()
+
+    await row(teacher, 'ben').getByText('1 earlier version').click()
+    await row(teacher, 'ben').getByText('ben/.p2pnode-trash').waitFor()
+    await teacher.getByText(/never deleted automatically.*ben.\.p2pnode-trash/).waitFor()
+    await inspect(teacher, 'inbox-trash')
+    await teacher.unrouteAll({ behavior: 'wait' })
+  })
+
+  it('passes on every hand-in from My shares, to named devices only', async () => {
+    const path = pages.path(TEACHER, 'downloads/Homework 1')
+    await node(TEACHER).cli('share', '--wait', path, '--to', node(ABSENT).peerId)
+    await using teacher = await pages.open(TEACHER, { bypassCSP: true })
+    await teacher.goto(`${node(TEACHER).api}/#/shares`)
+    const share = row(teacher, 'Homework 1')
+
+    await share.locator('.menu-button').click()
+    await button(share, 'Pass on every hand-in').click()
+    await teacher.getByText(/will be able to read every hand-in/).waitFor()
+    await button(teacher.getByRole('dialog'), 'Pass on every hand-in').click()
+    await share.getByText(/Passes on every hand-in/).waitFor()
+    await inspect(teacher, 'inbox-share')
+
+    await share.locator('.state button').click()
+    await teacher.getByText('Hand-ins can be passed on only to named devices.').waitFor()
+    assert.equal(await teacher.getByRole('dialog').getByRole('radio').count(), 0)
+    await node(TEACHER).cli('unshare', path)
+  })
+
   for (const locale of ['en-GB', 'es-ES'])
     it(`keeps every view and its menus inside the window (${locale})`, async () => {
       const course = await writeFiles(pages.path(TEACHER, LONG), {

@@ -15,7 +15,7 @@ export interface TrashActions {
   outcome: string
   problem: ErrorText
   isBusy: boolean
-  add(items: readonly ListingItem[]): void
+  add(items: ReadonlyArray<Pick<ListingItem, 'path'>>): void
   /** Undoes the latest deletion that has not been undone. Undefined if there is none. */
   undo: (() => void) | undefined
 }

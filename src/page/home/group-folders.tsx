@@ -224,7 +224,9 @@ function FolderRow({ folder }: { folder: GroupFolder }) {
     if (isAllReceived) return w.handedIn(peerDisplayName(creator), received, received)
     return isWaitingForCreator(folder) ? w.creatorOffline(peerDisplayName(creator)) : audience
   }
-  const summary = summaryOf()
+  const summary = folder.leftOut
+    ? `${uiStrings.value.inbox.leftOut(folder.leftOut.total)} ${summaryOf()}`
+    : summaryOf()
 
   const memberDetail = () =>
     isJoined ? summary : (isInbox ? w.inboxBy : w.albumBy)(peerDisplayName(creator))

@@ -54,6 +54,8 @@ interface AudienceDialogProps {
   /** The audience of an existing share. */
   current?: Audience
   note?: string | undefined
+  /** Whether the share has hand-ins, which only named devices may receive. */
+  hasHandIns?: boolean | undefined
   /** The folder's path on the node's machine. If it has documents, the dialog offers search inside them. */
   path?: string
   /** @param text - whether to allow search inside documents; undefined if that was not offered */
@@ -72,6 +74,7 @@ export function AudienceDialog({
   holdsHome = false,
   current,
   note,
+  hasHandIns = false,
   path,
   onShare,
   onSend,
@@ -107,6 +110,7 @@ export function AudienceDialog({
   }
 
   const newShareHelp = isAdmin.value ? w.ask.help : w.ask.userHelp
+  const wide = isAdmin.value ? (['all', 'lan'] as const) : (['all'] as const)
 
   return (
     <Dialog title={w.ask.title(name)} onClose={onClose}>
@@ -116,7 +120,7 @@ export function AudienceDialog({
       <p>{current ? w.ask.changeHelp : newShareHelp}</p>
       {note && <p>{note}</p>}
       <fieldset class="choices" aria-label={w.seenBy}>
-        {(isAdmin.value ? (['all', 'lan'] as const) : (['all'] as const)).map(value => (
+        {(hasHandIns ? [] : wide).map(value => (
           <label key={value} class="choice">
             <input
               type="radio"
@@ -130,7 +134,7 @@ export function AudienceDialog({
             </span>
           </label>
         ))}
-        {people.length > 0 && <p>{w.audience.some}</p>}
+        {people.length > 0 && <p>{hasHandIns ? w.inbox.namedOnly : w.audience.some}</p>}
         {people.map(({ peerId, label }) => (
           <label key={peerId} class="choice">
             <input type="checkbox" checked={named.includes(peerId)} onChange={() => toggle(peerId)} />

@@ -4,8 +4,8 @@
 
 import { signal } from '@preact/signals'
 import { isHiddenName } from '../../base/hidden-name.ts'
-import { withoutLeftBehind } from '../../base/left-behind.ts'
-import type { AddedFile, Audience, DropEvent, SharedDrop } from '../../node/api/api.ts'
+import { isLitter, withoutLeftBehind } from '../../base/left-behind.ts'
+import type { AddedFile, Audience, DropEvent, SharedDrop, ShareError } from '../../node/api/api.ts'
 import type { GroupFolder } from '../../node/api/group-folder-shapes.ts'
 import { ApiError, callApi, streamEvents } from '../api/client.ts'
 import { groupFolders, refreshFolders } from '../api/folders.ts'
@@ -64,6 +64,9 @@ export const pendingBrowserUploads = signal<ReadonlyArray<{ id: number; files: r
  */
 export const browserUploadTarget = signal<(TargetFolder & { audience: string }) | undefined>(undefined)
 
+/** The items that the latest upload to an inbox skipped. The node never sees them. */
+export const skippedUploads = signal<{ folder: string; items: ShareError[] } | undefined>(undefined)
+
 let lastId = 0
 let queue: Promise<void> = Promise.resolve()
 let uploads = new AbortController()
@@ -100,11 +103,12 @@ export function addDroppedFiles(files: readonly DroppedFile[], { id, name, isInb
 
   runQueued(async signal => {
     // Each file is shared as it arrives, which may be before the key that identifies its data folder.
-    const { leaving } = await withoutLeftBehind(files)
+    const { leaving, leftBehind } = await withoutLeftBehind(files)
     const visible = leaving.filter(({ path }) => !path.split('/').some(isHiddenName))
 
     const answer = isInbox ? await askToReplace(id, visible) : undefined
     if (answer === 'cancel') return
+    if (isInbox) skippedUploads.value = { folder: id, items: skippedItems(leaving, leftBehind) }
 
     const replace = String(answer === 'action')
     const renamed: RenamedFile[] = []
@@ -134,6 +138,23 @@ export function addDroppedFiles(files: readonly DroppedFile[], { id, name, isInb
       hidden: files.length - visible.length
     }
   })
+}
+
+/** Returns the outermost paths that are hidden or left behind, apart from litter. */
+function skippedItems(
+  leaving: readonly DroppedFile[],
+  leftBehind: ReadonlyMap<string, string>
+): ShareError[] {
+  const rules = new Map(leftBehind)
+  for (const { path } of leaving) {
+    const names = path.split('/')
+    const hidden = names.findIndex(isHiddenName)
+    if (hidden >= 0) rules.set(names.slice(0, hidden + 1).join('/'), 'hidden')
+  }
+
+  return [...rules]
+    .filter(([path]) => !isLitter(path))
+    .map(([path, rule]) => ({ path, message: rule, reason: 'ignored', rule }))
 }
 
 /** Asks what to do with the files whose names were already handed in. Undefined if there are none. */

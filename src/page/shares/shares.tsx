@@ -22,8 +22,8 @@ import {
 import { useEffect, useState } from 'preact/hooks'
 import type { Audience, Share } from '../../node/api/api.ts'
 import { callApi, isAdmin, isViewer } from '../api/client.ts'
-import { groupSubfolders } from '../api/folders.ts'
-import { peers, replicasRevision, shares, status } from '../api/live.ts'
+import { groupFolders, groupSubfolders } from '../api/folders.ts'
+import { peerNameOf, peers, replicasRevision, shares, status } from '../api/live.ts'
 import { ActionButton } from '../ui/action-button.tsx'
 import { ifAgreed } from '../ui/ask.tsx'
 import { explainWarning } from '../ui/attempt.ts'
@@ -178,7 +178,10 @@ function ShareRow({ share }: { share: Share }) {
   const isMissing = state === 'paused' && share.pending === 0 && !share.reshared
   const isReplaced = !isMissing && share.reason === 'folder-replaced' && !share.kept?.isFetching
   const needsAttention = isMissing || isReplaced || warning !== null || share.kept !== undefined
-  const detail = [stateOf(share, w), share.reshared && w.served.reshared].filter(Boolean).join(' · ')
+  const passesOn = share.hasHandIns && share.includeReceived
+  const detail = [passesOn && w.inbox.passesOn, stateOf(share, w), share.reshared && w.served.reshared]
+    .filter(Boolean)
+    .join(' · ')
 
   const details = (
     <>
@@ -194,7 +197,7 @@ function ShareRow({ share }: { share: Share }) {
       )}
       {isAdmin.value && !(album && isMissing) && <RecoverFilesPrompt share={share} name={name} />}
       <UnpublishedFiles share={share} />
-      {share.includeReceived && <p>{w.received.included}</p>}
+      {share.includeReceived && !passesOn && <p>{w.received.included}</p>}
       {share.tags && <p>{w.tags.shared}</p>}
       {isAdmin.value && share.suggestsTags && <p>{w.tags.suggested}</p>}
       {share.documents && <ShareDocuments documents={share.documents} />}
@@ -267,10 +270,18 @@ function ShareMenu({ share, name, isMissing }: { share: Share; name: string; isM
     return ifAgreed(w.received.releaseSure(name), w.received.releaseAll, publish)
   }
 
-  const switchReceived = (): Promise<unknown> => {
+  const isInbox = isOfInbox(share)
+  const [include, exclude] = isInbox
+    ? [w.inbox.passOn, w.inbox.stopPassingOn]
+    : [w.received.include, w.received.exclude]
+  const switchReceived = async (): Promise<unknown> => {
     const includeReceived = share.includeReceived !== true
     const change = () => callApi('POST /shares', { body: { path, includeReceived } })
-    return includeReceived ? ifAgreed(w.received.includeSure(name), w.received.include, change) : change()
+    if (!includeReceived) return await change()
+    if (!isInbox) return await ifAgreed(w.received.includeSure(name), include, change)
+
+    if (!Array.isArray(share.to)) return showWarningToast(`${w.inbox.namedOnly} ${w.inbox.chooseDevices}`)
+    return await ifAgreed(w.inbox.passOnSure(name, w.f.list(share.to.map(peerNameOf))), include, change)
   }
 
   const hasReceived = share.errors.some(({ reason }) => reason === 'received-privately')
@@ -284,10 +295,10 @@ function ShareMenu({ share, name, isMissing }: { share: Share; name: string; isM
         <ActionButton icon={DatabaseBackup} label={w.copies.order} name={name} run={backUp} />
       )}
       {hasReceived && <ActionButton icon={LockOpen} label={w.received.releaseAll} run={release} />}
-      {(hasReceived || share.includeReceived) && (
+      {(hasReceived || isInbox || share.includeReceived) && (
         <ActionButton
           icon={share.includeReceived ? Lock : LockOpen}
-          label={share.includeReceived ? w.received.exclude : w.received.include}
+          label={share.includeReceived ? exclude : include}
           run={switchReceived}
         />
       )}
@@ -313,6 +324,16 @@ function ShareMenu({ share, name, isMissing }: { share: Share; name: string; isM
       )}
       <ActionButton icon={X} label={w.unshare} name={name} run={stop} />
     </>
+  )
+}
+
+/** Whether the share is an inbox of this device, or a folder in one. */
+function isOfInbox({ path, hasHandIns }: Share): boolean {
+  const contains = (inbox: string | null): boolean =>
+    inbox !== null && ['/', '\\'].some(sep => `${path}${sep}`.startsWith(inbox + sep))
+
+  return (
+    hasHandIns || groupFolders.value.some(each => each.isInbox && each.creator.isSelf && contains(each.path))
   )
 }
 
@@ -405,6 +426,7 @@ function AudienceChip({ share, name }: { share: Share; name: string }) {
         <AudienceDialog
           name={name}
           current={to}
+          hasHandIns={share.hasHandIns}
           note={hasPublicReplicas(share) ? w.copies.stayPublic : undefined}
           onShare={change}
           onClose={() => setOpen(false)}

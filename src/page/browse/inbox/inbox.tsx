@@ -15,7 +15,7 @@ import { EmptyState, Notice, Title } from '../../ui/view.tsx'
 import { uiStrings } from '../../words/ui-strings.ts'
 import { GROUP_FOLDER_PREFIX, useDropTarget } from '../group-folder.tsx'
 import { HandIns } from './hand-ins.tsx'
-import { inboxMembersOf, MemberRows } from './member-rows.tsx'
+import { hasHandedIn, inboxMembersOf, MemberRows } from './member-rows.tsx'
 
 export function Inbox({ folder }: { folder: GroupFolder }) {
   const { folders: w, inbox } = uiStrings.value
@@ -24,7 +24,7 @@ export function Inbox({ folder }: { folder: GroupFolder }) {
   if (!isJoined) return <NotJoined folder={folder} />
 
   const members = creator.isSelf ? inboxMembersOf(folder) : []
-  const handedIn = members.filter(({ member }) => member?.received?.total).length
+  const handedIn = members.filter(hasHandedIn).length
   return (
     <div class="inbox">
       <Title
@@ -54,8 +54,22 @@ export function Inbox({ folder }: { folder: GroupFolder }) {
           <bdi>{w.problems[problem.reason ?? ''] ?? explainWarning(problem)}</bdi>
         </Notice>
       )}
+      {folder.warning?.reason === 'inbox-trash-large' && <LargeTrashNotice folder={folder} />}
       {creator.isSelf ? <MemberRows folder={folder} members={members} /> : <HandIns folder={folder} />}
     </div>
+  )
+}
+
+function LargeTrashNotice({ folder }: { folder: GroupFolder }) {
+  const all = folder.members.flatMap(({ received }) => received?.trash ?? [])
+  const total = all.reduce((sum, { bytes }) => sum + bytes, 0)
+  const [largest] = all.sort((a, b) => b.bytes - a.bytes)
+  if (largest === undefined) return null
+
+  return (
+    <Notice>
+      <bdi>{uiStrings.value.inbox.trashLarge(total, largest.path)}</bdi>
+    </Notice>
   )
 }
 

@@ -26,6 +26,12 @@ interface InboxMember {
   member: GroupFolder['members'][number] | undefined
 }
 
+/** Whether the member has handed in a file and not withdrawn it. */
+export function hasHandedIn({ member }: InboxMember): boolean {
+  const { total = 0, withdrawn = 0 } = member?.received ?? {}
+  return total > withdrawn
+}
+
 /**
  * Returns the group's other devices, and former ones whose files were received. Those that have handed in
  * come first.
@@ -33,7 +39,9 @@ interface InboxMember {
 export function inboxMembersOf({ members }: GroupFolder): InboxMember[] {
   const joined = new Map(members.map(member => [member.peerId, member]))
   const present = new Map(devices.value.map(device => [device.peerId, device]))
-  const hasFiles = ({ member }: InboxMember): number => Number(Boolean(member?.received?.total))
+  const hasFiles = ({ member }: InboxMember): number =>
+    Number(Boolean(member?.received?.total || member?.received?.trash))
+  const rank = (each: InboxMember): number => hasFiles(each) + Number(hasHandedIn(each))
 
   return [...new Map<string, { peerId: string; nickname?: string | null }>([...joined, ...present])]
     .map(([peerId, named]) => ({
@@ -43,7 +51,7 @@ export function inboxMembersOf({ members }: GroupFolder): InboxMember[] {
       member: joined.get(peerId)
     }))
     .filter(each => hasFiles(each) || (each.device !== undefined && !hiddenDevices.value.has(each.peerId)))
-    .sort((a, b) => hasFiles(b) - hasFiles(a) || a.name.localeCompare(b.name))
+    .sort((a, b) => rank(b) - rank(a) || a.name.localeCompare(b.name))
 }
 
 export function MemberRows({ folder, members }: { folder: GroupFolder; members: readonly InboxMember[] }) {
@@ -63,9 +71,9 @@ export function MemberRows({ folder, members }: { folder: GroupFolder; members: 
 }
 
 function MemberRow({ place, ...person }: InboxMember & { place: string }) {
-  const { folders: w, inbox, f, files: countFiles } = uiStrings.value
+  const { folders: w, inbox, f } = uiStrings.value
   const { peerId, name, device, member } = person
-  const { files = [], total = 0, withdrawn = 0, lastAt = null } = member?.received ?? {}
+  const { files = [], total = 0, withdrawn = 0, lastAt = null, trash } = member?.received ?? {}
   const href = total > 0 ? pathToFolder(place, member?.path?.replace(/^.*[\\/]/s, '')) : undefined
   const isOnline = device?.isOnline || device?.isConnected
 
@@ -75,26 +83,35 @@ function MemberRow({ place, ...person }: InboxMember & { place: string }) {
       name={name}
       href={href}
       detail={<bdi>{detailOf(person)}</bdi>}
+      below={trash && <p>{inbox.earlier(trash.files)}</p>}
       person={lastAt !== null && f.time(lastAt)}
-      state={
-        member?.problem ? (
-          <Chip tone="bad">{inbox.problem}</Chip>
-        ) : (
-          <Chip tone={total > 0 ? 'good' : 'wait'}>{total > 0 ? countFiles(total) : inbox.nothingYet}</Chip>
-        )
-      }
+      state={<MemberState {...person} />}
       details={
-        (withdrawn > 0 || member?.problem) && (
+        (withdrawn > 0 || trash || member?.problem) && (
           <>
             {member?.problem && <p class="trouble">{explainWarning(member.problem)}</p>}
             {withdrawn > 0 && <p>{w.withdrawn(withdrawn)}</p>}
             <MessageList lines={files.filter(({ state }) => state === 'withdrawn').map(({ path }) => path)} />
+            {trash && (
+              <p>
+                <bdi>{inbox.earlierIn(trash.bytes, trash.path)}</bdi>
+              </p>
+            )}
           </>
         )
       }
       menu={href && <a href={href}>{inbox.showFiles}</a>}
     />
   )
+}
+
+function MemberState(person: InboxMember) {
+  const { inbox, files } = uiStrings.value
+  const total = person.member?.received?.total ?? 0
+
+  if (person.member?.problem) return <Chip tone="bad">{inbox.problem}</Chip>
+  if (hasHandedIn(person)) return <Chip tone="good">{files(total)}</Chip>
+  return <Chip tone="wait">{total > 0 ? inbox.allWithdrawn : inbox.nothingYet}</Chip>
 }
 
 function detailOf({ device, member }: InboxMember): string {
