@@ -499,6 +499,11 @@ describe('a group folder', function () {
       const ben = await member('ben')
       const shows = (state: string) =>
         eventually(async () => assert.equal((await folderOf(ben)).handIns?.[0]?.state, state), within)
+      // Without Ben's address in the backup, the restored node could not reach him.
+      await eventually(
+        async () => (await ana.node.group.members()).every(({ devices }) => devices.length > 0),
+        within
+      )
       const backup = join(net.folder, 'backup')
       if (age === 'older') await ana.node.group.backup(backup)
       const inbox = await ana.node.groupFolders.create('Homework', { inbox: true })

@@ -17,6 +17,11 @@ async function classroom(net: LocalNodes) {
   await teacher.node.group.create('Class')
   const { link } = await teacher.node.group.invite('pupil')
   const pupil = await net.start('pupil', [], { dial: true, join: link })
+  // The backup must have the pupil's address.
+  await eventually(
+    async () => (await teacher.node.group.members()).every(({ devices }) => devices.length > 0),
+    within
+  )
   const backup = join(net.folder, 'backup')
   await teacher.node.group.backup(backup)
 
