@@ -100,7 +100,7 @@ describe(`an inbox in the web interface${chromium === undefined ? ' [skipped: no
     await writeFiles(own, { '.gitignore': 'a', '.DS_Store': 'b' })
 
     await pupil.getByText('.gitignore was left out because it is hidden.').waitFor()
-    await pupil.getByText('1 of 1. 1 item is left out.').waitFor()
+    await pupil.getByText(/1 item is left out\. Files that .* 1 of 1/).waitFor()
 
     await handIn('solution.tmp', 'c')
     await pupil.getByText('solution.tmp was left out because it is a temporary file.').first().waitFor()

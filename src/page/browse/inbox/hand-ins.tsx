@@ -1,7 +1,7 @@
 /**
  * What a member sees in another device's inbox: whether each of its own files has arrived.
  */
-import { Trash2 } from 'lucide'
+import { Trash2, TriangleAlert } from 'lucide'
 import { useEffect, useState } from 'preact/hooks'
 import type { GroupFolder, InboxSubmission, LeftOutItems } from '../../../node/api/group-folder-shapes.ts'
 import { callApi } from '../../api/client.ts'
@@ -76,8 +76,8 @@ export function HandIns({ folder }: { folder: GroupFolder }) {
           <PaginationButtons label={folder.name} from={from} count={handIns.length} onPageChange={setPage} />
           <p class="footnote">
             <bdi role="status">
+              {leftOut.total > 0 && `${inbox.leftOut(leftOut.total)} `}
               {w.handedIn(name, received, handIns.length)}
-              {leftOut.total > 0 && ` ${inbox.leftOut(leftOut.total)}`}
             </bdi>{' '}
             <bdi>{w.staysWith(name)}</bdi>
           </p>
@@ -99,7 +99,7 @@ function leftOutOf({ id, leftOut }: GroupFolder): LeftOutItems {
 function LeftOutNotice({ items, total }: LeftOutItems) {
   const w = uiStrings.value
   return (
-    <Notice>
+    <Notice icon={TriangleAlert}>
       <p>
         <b>{w.inbox.leftOut(total)}</b> {w.inbox.leftOutHelp}
       </p>

@@ -1,6 +1,7 @@
 /**
  * The view of an inbox, and of any group folder that this device has not joined.
  */
+import { TriangleAlert } from 'lucide'
 import { useState } from 'preact/hooks'
 import type { GroupFolder } from '../../../node/api/group-folder-shapes.ts'
 import { isGroupMember } from '../../api/folders.ts'
@@ -67,7 +68,7 @@ function LargeTrashNotice({ folder }: { folder: GroupFolder }) {
   if (largest === undefined) return null
 
   return (
-    <Notice>
+    <Notice icon={TriangleAlert}>
       <bdi>{uiStrings.value.inbox.trashLarge(total, largest.path)}</bdi>
     </Notice>
   )
