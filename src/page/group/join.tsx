@@ -6,7 +6,7 @@ import { firstRunStep } from '../api/first-run.ts'
 import { status } from '../api/live.ts'
 import { ErrorMessage } from '../ui/async-value.tsx'
 import { TranslatedError, useErrorCapture } from '../ui/attempt.ts'
-import { pastedInvitation, receiveInvitation } from '../ui/invitation.ts'
+import { invitationOfSpentCode, pastedInvitation, receiveInvitation } from '../ui/invitation.ts'
 import { navigate } from '../ui/routes.ts'
 import { showErrorToast, showToast } from '../ui/toast.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
@@ -27,6 +27,7 @@ export function JoinGroupForm() {
    * group without the DHT.
    */
   const [isUnreached, setUnreached] = useState(false)
+  const [declined, setDeclined] = useState<string>()
 
   const check = async (): Promise<void> => {
     setUnreached(false)
@@ -92,13 +93,17 @@ export function JoinGroupForm() {
         <button type="submit">{w.check}</button>
       </form>
       <ErrorMessage text={problem} />
+      {declined === typed && declined === invitationOfSpentCode.value && <p role="status">{w.codeSpent}</p>}
       {preview !== undefined && (
         <NetworkSwitchDialog
           title={w.joinNamed(preview.name)}
           action={isUnreached ? w.joinAnyway : w.joinNow}
           stranded={preview.stranded}
           run={force => join(preview.link, force)}
-          onClose={() => setPreview(undefined)}
+          onClose={() => {
+            setDeclined(preview.link)
+            setPreview(undefined)
+          }}
         >
           {!status.value?.group && <p>{w.leavesOpen}</p>}
           {preview.rendezvous !== undefined && <p>{uiStrings.value.internet.notice(preview.rendezvous)}</p>}

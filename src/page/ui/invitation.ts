@@ -4,11 +4,14 @@
  */
 
 import { signal } from '@preact/signals'
+import { invitationIn, parseReceivedInvitation } from '../../typed/invitation-text.ts'
 import { parseQueryOrTarget } from '../../typed/parse-target.ts'
 import { fetchContent } from '../api/client.ts'
 import { navigate } from './routes.ts'
 
 export const pastedInvitation = signal('')
+/** The invitation that was last received with a one-time code. */
+export const invitationOfSpentCode = signal<string | undefined>(undefined)
 
 /**
  * If the text contains an invitation, opens the Group view so that the user can join.
@@ -23,11 +26,14 @@ export function openIfInvitation(typed: string): boolean {
 }
 
 /**
- * Reads the invitation that a founder sends with a code, which uses the code up. A file's code fails, and
- * stays unused.
+ * Reads the invitation that a founder sends with a code, which spends a one-time code. A file's code fails,
+ * and stays unused.
  */
 export async function receiveInvitation(code: string, signal: AbortSignal): Promise<string> {
-  return new TextDecoder().decode(
-    await fetchContent({ params: { cid: code }, query: { invitation: true }, signal })
-  )
+  const bytes = await fetchContent({ params: { cid: code }, query: { invitation: true }, signal })
+  const { link, isSpent } = parseReceivedInvitation(new TextDecoder().decode(bytes))
+
+  const invitation = invitationIn(link) ?? link
+  invitationOfSpentCode.value = isSpent ? invitation : undefined
+  return invitation
 }

@@ -190,6 +190,8 @@ export const en = {
     notHandedOver: (names: string) => `No other computer accepted ${names}.`,
     force: 'Proceed anyway, and accept that these files may be lost',
     joinTitle: 'Join a group',
+    codeSpent:
+      'The one-time code is now spent. You can still join with the invitation above; if you leave this view, ask for a new code.',
     joinHelp:
       'Enter your code, or paste your invitation link. Before you join, you can review what members will see.',
     link: 'Invitation',

@@ -185,6 +185,8 @@ export const es: UiStrings = {
     notHandedOver: names => `Ningún otro equipo aceptó ${names}.`,
     force: 'Continuar de todos modos y aceptar que estos archivos pueden perderse',
     joinTitle: 'Unirse a un grupo',
+    codeSpent:
+      'El código de un solo uso ya está gastado. Aún puedes unirte con la invitación de arriba; si sales de esta vista, pide un código nuevo.',
     joinHelp:
       'Escribe tu código o pega el enlace de invitación. Antes de unirte sabrás qué verán los miembros.',
     link: 'Invitación',
