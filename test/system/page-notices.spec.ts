@@ -2,7 +2,7 @@
  * Tests the page's notices about spent codes.
  */
 import type { Page } from 'playwright-core'
-import { findChromium, pressInHeader } from '../support/chromium.ts'
+import { findChromium } from '../support/chromium.ts'
 import { button, enter, GroupPages } from '../support/group-pages.ts'
 
 const chromium = await findChromium()
