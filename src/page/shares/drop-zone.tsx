@@ -7,6 +7,7 @@ import { useLayoutEffect, useState } from 'preact/hooks'
 import { isAdmin, isViewer } from '../api/client.ts'
 import { lazy } from '../ui/lazy.tsx'
 import { MessageList } from '../ui/lines.tsx'
+import { Remarks } from '../ui/remarks.tsx'
 import { ERROR_TOAST_MS, TOAST_MS, Toast } from '../ui/toast.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
 import {
@@ -122,7 +123,7 @@ export function BrowserUploadProgress() {
   const isClean =
     value.state === 'added'
       ? value.hidden === 0
-      : value.state === 'shared' && value.alreadyPublic.length + value.leftOut.length === 0
+      : value.state === 'shared' && !value.warnings && value.alreadyPublic.length + value.leftOut.length === 0
   const ms = value.state === 'uploading' ? undefined : isClean ? TOAST_MS : ERROR_TOAST_MS
   const close = (): void => {
     // Closing the toast of a finished upload must not cancel the next upload.
@@ -151,6 +152,7 @@ export function BrowserUploadProgress() {
       {value.state === 'shared' && (
         <>
           <p>{w.added(value.files)}</p>
+          <Remarks remarks={value.warnings} />
           <ul class="left-out">
             {[
               ...value.alreadyPublic.map(w.alreadyPublic),

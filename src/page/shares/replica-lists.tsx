@@ -14,9 +14,10 @@ import { iconKindOf, Kind } from '../ui/kind-icon.tsx'
 import { extensionLabelOf } from '../ui/kinds.ts'
 import { PaginationButtons, paginate } from '../ui/pagination.tsx'
 import { Person } from '../ui/person.tsx'
+import { Remarks } from '../ui/remarks.tsx'
 import { Row } from '../ui/row.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
-import { dropReplicas, excludedFilesByCid, replicas, watchReplicas } from './replicas.ts'
+import { dropReplicas, excludedFilesByCid, replicas, warningsByCid, watchReplicas } from './replicas.ts'
 
 const TONES: Readonly<Record<Replica['state'], Tone>> = {
   safe: 'good',
@@ -81,6 +82,7 @@ function ReplicaRow({ file }: { file: Replica }) {
   const details = (
     <>
       {w.states[state] !== '' && <p class={state === 'lost' ? 'trouble' : undefined}>{w.states[state]}</p>}
+      <Remarks remarks={warningsByCid.value[cid]} />
       {omitted.length > 0 && (
         <p class="trouble">
           <bdi>{w.leftOut(omitted.map(({ path }) => path).join(', '))}</bdi>

@@ -13,6 +13,8 @@ const REFRESH_MS = 500
 export const replicas = signal<Replicas>({ replicas: [], pledge: null })
 /** The files that were excluded from the replica orders made in this browser tab, by cid. */
 export const excludedFilesByCid = signal<Readonly<Record<string, readonly LeftOut[]>>>({})
+/** The warnings about those replica orders, by cid. */
+export const warningsByCid = signal<Readonly<Record<string, readonly string[] | undefined>>>({})
 
 let changesRead: number | undefined
 let isReading = false
@@ -48,6 +50,7 @@ async function catchUp(): Promise<void> {
 export async function requestReplicas(path: string): Promise<void> {
   for await (const { data } of streamEvents('POST /replicas', { body: { path } })) {
     excludedFilesByCid.value = { ...excludedFilesByCid.value, [data.cid]: data.leftOut ?? [] }
+    warningsByCid.value = { ...warningsByCid.value, [data.cid]: data.warnings }
     break
   }
   await refresh()

@@ -34,6 +34,7 @@ export interface SendState {
   url?: string
   otherUrls?: string[] | undefined
   leftOut?: ShareError[] | undefined
+  warnings?: string[] | undefined
   progress?: SendProgress
   isOver?: boolean
   failure?: ErrorText
@@ -122,6 +123,7 @@ async function runSend(
           code: data.code,
           command: data.command,
           leftOut: data.errors,
+          warnings: data.warnings,
           isLocalOnly: data.isLocalOnly === true,
           rendezvous: data.rendezvous
         })
