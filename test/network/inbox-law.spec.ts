@@ -32,6 +32,7 @@ async function during(
 describe('An inbox loses nothing', () => {
   const property = fc.asyncProperty(inboxHistory(20), async steps => {
     await using room = await Classroom.start()
+    await eventually(async () => (await room.member()).follow, WITHIN)
     const [own, received] = [room.net.path(HIS), room.net.path(HERS)]
     await new InboxLaw({
       own,
