@@ -160,6 +160,26 @@ describe('an inbox', function () {
     }
   })
 
+  for (const text of ['week 1', 'another essay'])
+    it(`numbers a withdrawn file again when the member uses its numbered name for "${text}"`, async () => {
+      await using room = await Classroom.start()
+      await room.handIn({ 'name.txt': 'ben', 'essay.txt': 'week 1' })
+      await room.expect({ 'name.txt': 'received ben', 'essay.txt': 'received week 1' })
+      await room.remove('essay.txt')
+      await room.expect({ 'name.txt': 'received ben', 'essay.txt': 'withdrawn week 1' })
+      await room.handIn({ 'essay.txt': 'week 2' })
+      const others = { 'name.txt': 'received ben', 'essay.txt': 'received week 2' }
+      await room.expect({ ...others, 'essay (2).txt': 'withdrawn week 1' })
+
+      await room.handIn({ 'essay (2).txt': text })
+
+      await room.expect({
+        ...others,
+        'essay (2).txt': `received ${text}`,
+        'essay (2) (2).txt': 'withdrawn week 1'
+      })
+    })
+
   it('keeps a withdrawn folder whole, although equal files exist or arrive elsewhere', async () => {
     await using room = await Classroom.start()
     await room.handIn({ '1/lib.py': 'lib', '1/data.csv': 'data', '2/lib.py': 'lib' })
@@ -248,7 +268,7 @@ describe('an inbox', function () {
     await room.expect(expected)
 
     await room.handIn({ 'lab (2)': 'no correction' })
-    await room.expect({ ...expected, 'lab (2) (2)': 'received no correction' })
+    await room.expect({ ...expected, 'lab (2)': 'received no correction', 'lab (2) (2)': 'withdrawn a file' })
   })
 
   it('lists the files of a member who has left, and marks those that the member lacks on rejoining', async () => {
