@@ -84,7 +84,10 @@ describe('An inbox that is passed on', () => {
     await net.write(`${HIS}/notes.txt`, 'notes')
     await expectOnLaptop({ 'essay.txt': 'zebras in week 1', 'notes.txt': 'notes' })
     await net.write(`${HIS}/essay.txt`, 'zebras in week 2')
+    await net.write(`${HIS}/.p2pignore`, '!id_rsa')
+    await net.write(`${HIS}/id_rsa`, 'an exercise')
     const expected = {
+      id_rsa: 'an exercise',
       'essay (2).txt': 'zebras in week 1',
       'essay.txt': 'zebras in week 2',
       'notes.txt': 'notes'

@@ -373,7 +373,8 @@ export class ShareScan {
         rules?.set(folder, digest)
         this.#entries.oldRows.onIgnoreRules(folder, digest)
       },
-      leaveOutSecrets: saved.secrets === 'left-out'
+      // The member has chosen to hand in such a file, and sees it as received.
+      leaveOutSecrets: saved.secrets === 'left-out' && !saved.hasHandIns
     }
   }
 
