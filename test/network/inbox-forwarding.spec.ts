@@ -10,7 +10,7 @@ import { type LocalNode, LocalNodes, WITHIN } from './local-nodes.ts'
 const INBOX = 'box/downloads/Homework'
 const HIS = 'ben/downloads/Homework/ben'
 
-describe('An inbox that is passed on', () => {
+describe('An inbox that is forwarded', () => {
   let net: LocalNodes
   let box: Daemon
   let laptop: LocalNode

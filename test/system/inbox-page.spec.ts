@@ -145,7 +145,7 @@ describe(`an inbox in the web interface${chromium === undefined ? ' [skipped: no
     await teacher.unrouteAll({ behavior: 'wait' })
   })
 
-  it('passes on every hand-in from My shares, to named devices only', async () => {
+  it('forwards every hand-in from My shares, to named devices only', async () => {
     const path = pages.path(TEACHER, 'downloads/Homework 1')
     await node(TEACHER).cli('share', '--wait', path, '--to', node(ABSENT).peerId)
     await using teacher = await pages.open(TEACHER, { bypassCSP: true })
@@ -153,14 +153,14 @@ describe(`an inbox in the web interface${chromium === undefined ? ' [skipped: no
     const share = row(teacher, 'Homework 1')
 
     await share.locator('.menu-button').click()
-    await button(share, 'Pass on every hand-in').click()
+    await button(share, 'Forward every hand-in').click()
     await teacher.getByText(/will be able to read every hand-in/).waitFor()
-    await button(teacher.getByRole('dialog'), 'Pass on every hand-in').click()
-    await share.getByText(/Passes on every hand-in/).waitFor()
+    await button(teacher.getByRole('dialog'), 'Forward every hand-in').click()
+    await share.getByText(/Forwards every hand-in/).waitFor()
     await inspect(teacher, 'inbox-share')
 
     await share.locator('.state button').click()
-    await teacher.getByText('Hand-ins can be passed on only to named devices.').waitFor()
+    await teacher.getByText('Hand-ins can be forwarded only to named devices.').waitFor()
     assert.equal(await teacher.getByRole('dialog').getByRole('radio').count(), 0)
     await node(TEACHER).cli('unshare', path)
   })

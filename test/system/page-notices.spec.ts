@@ -49,6 +49,6 @@ describe(`the notices of the web interface${chromium === undefined ? ' [skipped:
     await guest.getByRole('heading', { name: 'Join “Class”?' }).waitFor()
     await button(guest, 'Cancel').click()
 
-    await guest.getByText('The one-time code is now spent').waitFor({ timeout: 10_000 })
+    await guest.getByText('The one-time code is used up').waitFor({ timeout: 10_000 })
   })
 })

@@ -191,7 +191,7 @@ export const en = {
     force: 'Proceed anyway, and accept that these files may be lost',
     joinTitle: 'Join a group',
     codeSpent:
-      'The one-time code is now spent. You can still join with the invitation above; if you leave this view, ask for a new code.',
+      'The one-time code is used up. You can still join with the invitation above; if you leave this view, ask for a new code.',
     joinHelp:
       'Enter your code, or paste your invitation link. Before you join, you can review what members will see.',
     link: 'Invitation',
@@ -445,15 +445,15 @@ export const en = {
     moreLeftOut: (n: number) => `${f.number(n)} more ${n === 1 ? 'is' : 'are'} not listed.`,
     leftOutHelp: 'To hand in such an item, put it in a zip file or rename it.',
     earlier: (n: number) => (n === 1 ? '1 earlier version' : `${f.number(n)} earlier versions`),
-    earlierIn: (bytes: number, path: string) => `Earlier versions take ${f.bytes(bytes)} in ${path}`,
+    earlierIn: (bytes: number, path: string) => `Earlier versions take up ${f.bytes(bytes)} in ${path}`,
     trashLarge: (bytes: number, path: string) =>
-      `Earlier versions of the hand-ins take ${f.bytes(bytes)}, and are never deleted automatically. To free the most space, empty ${path}`,
-    passOn: 'Pass on every hand-in',
+      `Earlier versions of the hand-ins take up ${f.bytes(bytes)} and are never deleted automatically. To free the most space, empty ${path}`,
+    passOn: 'Forward every hand-in',
     passOnSure: (name: string, who: string) =>
       `${who} will be able to read every hand-in in ${name}, including those that have already arrived. Continue?`,
-    passesOn: 'Passes on every hand-in',
-    stopPassingOn: 'Stop passing on hand-ins',
-    namedOnly: 'Hand-ins can be passed on only to named devices.',
+    passesOn: 'Forwards every hand-in',
+    stopPassingOn: 'Stop forwarding hand-ins',
+    namedOnly: 'Hand-ins can be forwarded only to named devices.',
     chooseDevices: 'Change who can see this share first.',
     showFiles: 'Show the files',
     states: { received: 'Received', waiting: 'Not received yet', withheld: 'Not handed in' },

@@ -142,7 +142,7 @@ describe('the `group` command', () => {
 
     const declined = await joinWith('n')
     assert.equal(declined.out, '')
-    assert.match(declined.err, /one-time code is now spent; to join, ask for a new one/)
+    assert.match(declined.err, /one-time code is used up; to join, ask for a new one/)
 
     text = roomInvitationText('LINK')
     assert.match((await joinWith('n')).err, /nothing was changed/)

@@ -42,7 +42,7 @@ export class InboxTrash {
 
     return {
       reason: 'inbox-trash-large',
-      message: `earlier versions of the files in ${inbox.name} take ${formatBytes(total)}, and are never deleted automatically; to free ${formatBytes(largest.bytes)}, empty ${largest.path}`
+      message: `earlier versions of the files in ${inbox.name} take up ${formatBytes(total)} and are never deleted automatically; to free ${formatBytes(largest.bytes)}, empty ${largest.path}`
     }
   }
 }

@@ -10,10 +10,10 @@ import { cannotShareError } from '../share-refusals.ts'
 /** @throws NodeError `bad-input` unless the audience is a list of devices */
 export function checkHandInAudience(real: string, to: Audience): void {
   if (Array.isArray(to)) return
-  throw cannotShareError(`hand-ins can be passed on only to named devices: ${commandFor(real)}`)
+  throw cannotShareError(`hand-ins can be forwarded only to named devices: ${commandFor(real)}`)
 }
 
-/** Names the command that passes on all hand-ins, if the error is about a withheld one. */
+/** Names the command that forwards all hand-ins, if the error is about a withheld one. */
 export function withHandInAdvice<Withheld extends Pick<ShareError, 'path' | 'message' | 'reason'>>(
   error: Withheld,
   root: string,
@@ -23,7 +23,7 @@ export function withHandInAdvice<Withheld extends Pick<ShareError, 'path' | 'mes
   if (error.reason !== 'received-privately' || !destinations.isHandIn(path)) return error
 
   const inbox = destinations.inboxAround(root) ? root : (destinations.inboxAround(path) as string)
-  return { ...error, message: `it was handed in; to pass on every hand-in: ${commandFor(inbox)}` }
+  return { ...error, message: `it was handed in; to forward every hand-in: ${commandFor(inbox)}` }
 }
 
 function commandFor(inbox: string): string {
