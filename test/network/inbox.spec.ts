@@ -231,6 +231,7 @@ describe('an inbox', function () {
     })
     const isWarned = () => room.ana.node.status().warnings.some(each => each.endsWith(`empty ${trash}`))
     assert.ok(isWarned())
+    assert.equal((await room.ana.node.groupFolders.list())[0]?.warning?.reason, 'inbox-trash-large')
     await rm(trash, { recursive: true })
     await eventually(() => !isWarned(), WITHIN)
   })
