@@ -104,6 +104,10 @@ export const REASONS = [
   'existing-files',
   'own-subfolder-unshared',
   'inbox-closed',
+  'other-group',
+  'already-in-group',
+  'unknown-group-node',
+  'group-node-stopped',
   'inbox-trash-large',
   // Warnings
   'downloads-on-hold',

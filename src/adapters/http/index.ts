@@ -4,8 +4,10 @@
 
 export { Accounts } from './accounts/accounts.ts'
 export { type ApiAccess, readApiFile, removeApiFile, writeApiFile } from './api-file.ts'
+export type { ApiOptions } from './app.ts'
 export { buildApi } from './app.ts'
 export { newToken } from './guard.ts'
+export { MountedApis } from './mounted-apis.ts'
 export { Sessions } from './page/sessions.ts'
 export { SessionsFile } from './page/sessions-file.ts'
 export { type ApiServer, startApi } from './server.ts'

@@ -53,11 +53,16 @@ export interface DataFolder {
 /**
  * @param onError - receives the error if the format number cannot be stored, which is not fatal: a node must
  * start on a full disk
+ * @param isGroupNode - whether the caller knows that the folder has no privacy ledger of its own
  * @throws NodeError `conflict` for a newer format, or when another node uses the folder, naming its process;
  *   `disk` when it cannot be used
  */
-export async function openDataFolder(path: string, onError?: (error: unknown) => void): Promise<DataFolder> {
-  const hasFormat = await checkFormatVersion(path)
+export async function openDataFolder(
+  path: string,
+  onError?: (error: unknown) => void,
+  isGroupNode = false
+): Promise<DataFolder> {
+  const hasFormat = await checkFormatVersion(path, isGroupNode)
   try {
     await mkdir(path, { recursive: true, mode: 0o700 })
   } catch (cause) {

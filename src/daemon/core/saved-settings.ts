@@ -9,6 +9,7 @@ import { isDeepStrictEqual } from 'node:util'
 import * as z from 'zod'
 import { JsonFile, type StateFileOptions } from '../../adapters/files/common/state-files.ts'
 import { ensureFolderDurably } from '../../adapters/files/common/sync-folder.ts'
+import { nodeOfFolder } from '../../adapters/system/group-node-folders.ts'
 import { whyNotWritable } from '../../adapters/system/machine-check.ts'
 import { MAX_RENDEZVOUS_NODES } from '../../base/rendezvous-nodes.ts'
 import { badInputError, badValueError, conflictError } from '../../node/api/errors.ts'
@@ -48,6 +49,11 @@ export async function loadOrSaveNodeName(data: string, fallback?: string): Promi
   }
   if (!isDeepStrictEqual(texts, loaded)) await file.save(texts)
   return texts.name?.toString()
+}
+
+/** Saves the first setting of a new data folder. */
+export async function saveDownloadsFolder(data: string, downloads: string): Promise<void> {
+  await settingsFileIn(data, {}).save({ downloads })
 }
 
 export class SavedSettings {
@@ -183,7 +189,7 @@ export class SavedSettings {
     if (!isAbsolute(typed))
       throw badValueError(field, text, 'an absolute path', '~/Downloads/p2pnode', 'relative-path')
     const path = resolve(typed)
-    if (isInside(this.given.data, path))
+    if (isInside(nodeOfFolder(this.given.data).mainFolder, path))
       throw badInputError(
         field,
         `${path} is inside the data folder of this node; choose another folder`,

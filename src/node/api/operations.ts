@@ -11,6 +11,7 @@ import { batchBodySchema, batchSchema } from './batch-shapes.ts'
 import * as files from './file-shapes.ts'
 import { followParamsSchema, followSchema, resolveConflictBodySchema } from './follow-shapes.ts'
 import * as folders from './group-folder-shapes.ts'
+import { groupNodeNameSchema, groupNodeSchema } from './group-node-shapes.ts'
 import * as group from './group-shapes.ts'
 import {
   MAX_BATCH_BODY_BYTES,
@@ -159,6 +160,20 @@ export const OPERATIONS = {
       'add or remove the start-at-login entry and the application menu entry without stopping the node',
     body: z.strictObject({ on: z.boolean() }),
     output: loginStateSchema
+  },
+  'GET /groups': {
+    summary: 'list the nodes of this process, one for each group',
+    ...listOf('groups', groupNodeSchema)
+  },
+  'POST /groups': {
+    summary: 'start a node for one more group, whose page and API are below /groups/NAME/',
+    body: groupNodeNameSchema,
+    output: groupNodeSchema
+  },
+  'DELETE /groups/:name': {
+    summary: 'stop a group node that has not joined a group',
+    params: groupNodeNameSchema,
+    ...listOf('groups', groupNodeSchema)
   },
   'GET /settings': {
     summary: 'list settings and their overrides',

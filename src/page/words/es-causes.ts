@@ -109,6 +109,10 @@ const CAUSES: Readonly<Record<Reason, string>> = {
   'own-subfolder-unshared': 'Tu subcarpeta ya no se comparte',
   'inbox-trash-large':
     'Las versiones anteriores de las entregas ocupan más de 10 GiB, y nunca se borran solas',
+  'other-group': 'Ya estás en otro grupo',
+  'already-in-group': 'Este equipo ya está en ese grupo',
+  'unknown-group-node': 'Este equipo no está en ese grupo',
+  'group-node-stopped': 'Uno de tus grupos no ha podido arrancar',
   'inbox-closed': 'Quien creó este buzón lo ha dejado, así que nadie recibe tus archivos',
   'possible-secret': 'Se excluyó porque parece contener un secreto',
   'downloads-on-hold': 'Las descargas están en espera porque su carpeta no está disponible',

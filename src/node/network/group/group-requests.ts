@@ -4,6 +4,7 @@
 
 import type * as z from 'zod'
 import { preferredAddresses } from '../../../base/join-addresses.ts'
+import { nodeNameFor } from '../../../base/node-names.ts'
 import type { Clock, PeerKey } from '../../../base/ports.ts'
 import { problemOf, withReason } from '../../../base/reasons.ts'
 import { peerName } from '../../../typed/peer-name.ts'
@@ -138,7 +139,7 @@ export class GroupRequests implements GroupApi {
       const { statements, self } = this.#ports
       refuseInvitation('name', input)
       const name = checked('name', groupCreateSchema.shape.name, input)
-      this.#refuseOtherGroup(undefined)
+      this.#refuseOtherGroup(undefined, name)
       await this.#refuseLosingLastReplicas(options)
       const secret = statements.signers.newSecret()
       const id = await statements.signers.publicIdOf(secret)
@@ -231,7 +232,7 @@ export class GroupRequests implements GroupApi {
 
   async preview(text: string): Promise<GroupPreview> {
     const { group, name, rendezvous } = await this.#ports.statements.readLink(text)
-    this.#refuseOtherGroup(group)
+    this.#refuseOtherGroup(group, name)
     const node = this.#ports.node()
     return {
       id: group,
@@ -250,7 +251,7 @@ export class GroupRequests implements GroupApi {
     return this.#enqueueNetworkChange(async () => {
       const { statements, self, membership, onError } = this.#ports
       const { group: id, name, ...link } = await statements.readLink(text)
-      this.#refuseOtherGroup(id)
+      this.#refuseOtherGroup(id, name)
       if (membership === undefined) await this.#refuseLosingLastReplicas(options)
       const earlier = membership?.state ?? (await this.#ports.archivedState(id))
       const addresses = link.addresses.filter(each => this.#ports.isAddress(each) && !each.endsWith(self))
@@ -498,9 +499,14 @@ export class GroupRequests implements GroupApi {
     return requireMembership(this.#ports.membership)
   }
 
-  #refuseOtherGroup(id: PeerKey | undefined): void {
+  /** @param id - of the group that an invitation is for; undefined for a new group */
+  #refuseOtherGroup(id: PeerKey | undefined, name: string): void {
     const group = this.current()
-    if (group !== null && group.id !== id) throw leaveFirstError(group, id)
+    if (group === null || group.id === id) return
+    throw otherGroupError(
+      group,
+      `${id === undefined ? 'create NAME' : 'join LINK'} --group ${nodeNameFor(name)}`
+    )
   }
 
   async #findReplicasAtRisk(): Promise<Replica[]> {
@@ -530,12 +536,14 @@ export class GroupRequests implements GroupApi {
   }
 }
 
-/** @param invited - the id of the group that an invitation is for, if it is known */
-export function leaveFirstError({ name }: Group, invited?: PeerKey): NodeError {
-  const what =
-    invited === undefined ? 'this node is already' : 'this invitation is for another group, and this node is'
+/** @param command - the words of the refused command, with a `--group` flag */
+export function otherGroupError({ name }: Group, command: string): NodeError {
+  const what = command.startsWith('join LINK')
+    ? 'this invitation is for another group, and this node is'
+    : 'this node is already'
   return conflictError(
-    `${what} in the group ${name}; leave it first (p2pnode group leave), or use another data folder (--data)`
+    `${what} in the group ${name}; to be in both groups: p2pnode group ${command}; or leave it first (p2pnode group leave)`,
+    'other-group'
   )
 }
 

@@ -1,0 +1,7 @@
+export class SharedPrivacy {
+  readonly mainFolder: string
+
+  constructor(mainFolder: string) {
+    this.mainFolder = mainFolder
+  }
+}
