@@ -15,7 +15,11 @@ import { cidOf, onlyShare, ShareFixture } from './share-fixture.ts'
 const aKey = async () => Buffer.from(privateKeyToProtobuf(await generateKeyPair('Ed25519')))
 
 async function sent(...paths: string[]): Promise<{ files: string[]; leftOut: string[] }> {
-  const ports = { scanner: new Scanner(), dataFolders: [] }
+  const ports = {
+    scanner: new Scanner(),
+    otherGroups: { refresh: async () => {}, matcher: () => undefined },
+    dataFolders: []
+  }
   const { items, leftOut } = await selectSendItems(
     { paths, secrets: true },
     ports,

@@ -10,6 +10,7 @@ import type { NodeApi } from '../../node/api/api.ts'
 import type { EventLog } from '../../node/api/event-log.ts'
 import type { Membership } from '../../node/network/group/membership.ts'
 import type { StateName } from '../../node/stored-state.ts'
+import type { SharedPrivacy } from '../groups/shared-privacy.ts'
 import type { NotifyFeatures } from './feature.ts'
 import type { NodeLog } from './node-log.ts'
 import type { ParsedOptions, RunningNode } from './options.ts'
@@ -36,6 +37,7 @@ export interface LongLivedContext {
   clock: Clock
   folder: DataFolder
   settings: SavedSettings
+  privacy: SharedPrivacy
   events: EventLog
   /**
    * Returns the API of the node's current components, without checking whether the node is stopped or

@@ -36,7 +36,7 @@ export function createGroupFolders(
     roster: () => members?.records ?? new Roster(self),
     signers: GROUP_SIGNER,
     sign: payload => signer.sign(payload),
-    store: new GroupFolderFile(context.dataPath('group-folders.json'), context),
+    store: context.privacy.watched(new GroupFolderFile(context.dataPath('group-folders.json'), context)),
     shares: base.shares,
     scanner: new Scanner(),
     follows,

@@ -13,14 +13,17 @@ export function createPrivacyLedgerStore(
   onCorrupt: (path: string, error: unknown) => void
 ): SqlitePrivacyLedgerStore {
   const lossMarker = DataLossMarker.forFile(dataPath(data, 'private.db')) as DataLossMarker
+  const groupMarker = DataLossMarker.forFile(dataPath(data, 'private.db'), '.groups') as DataLossMarker
   let isInFormatFile = false
   const evidence: PrivacyLedgerEvidence = {
     async expectedCommits() {
       isInFormatFile = await hadStore(data, 'hasLedger')
       return Math.max(lossMarker.expectedBytes(), Number(isInFormatFile))
     },
-    async setExpectedCommits(commits) {
+    expectedGroupCommits: () => groupMarker.expectedBytes(),
+    async setExpectedCommits(commits, groupCommits) {
       await lossMarker.setExpectedBytes(commits)
+      if (groupCommits !== undefined) await groupMarker.setExpectedBytes(groupCommits)
       if (!isInFormatFile) await writeFormatVersion(data, 'hasLedger')
       isInFormatFile = true
       // Rewrite the marker file that identifies the original data folder, because earlier backups now lack a

@@ -81,6 +81,11 @@ const CAUSES: Readonly<Record<Reason, string>> = {
   'received-privately': 'Se excluyó porque se recibió en privado',
   'private-list-damaged':
     'La lista de descargas privadas se dañó; los archivos nuevos o modificados se retienen hasta que lo confirmes',
+  'other-group-folder': 'Se excluyó porque pertenece a otro de tus grupos',
+  'other-group-unreadable':
+    'La lista de carpetas de otro de tus grupos está dañada, así que los archivos nuevos se retienen hasta que los confirmes',
+  'overlaps-other-group':
+    'Esta carpeta se solapa con una carpeta de otro de tus grupos; elige una carpeta aparte',
   'restricted-folder': 'Se excluyó porque esta carpeta se compartió con menos destinatarios',
   'files-withheld': 'Algunos archivos de una carpeta compartida están retenidos',
   'unrelated-folder': 'La carpeta no contiene ninguno de los archivos compartidos',

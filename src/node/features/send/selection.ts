@@ -9,6 +9,7 @@ import type { SendRequest, ShareError } from '../../api/api.ts'
 import { badInputError, type NodeError } from '../../api/errors.ts'
 import { MAX_SENT_PATHS } from '../../api/limits.ts'
 import { excludedItemError } from '../../files/share/left-out.ts'
+import type { OtherGroups } from '../../files/share/privacy/other-groups.ts'
 import type { InventoryItem } from '../../files/share/share-ports.ts'
 import { isInside } from '../../paths.ts'
 import { forEachLimit } from '../../timing/for-each-limit.ts'
@@ -41,6 +42,7 @@ export interface SendSelection {
 
 export interface SelectionPorts {
   scanner: SendScanner
+  otherGroups: Pick<OtherGroups, 'refresh' | 'matcher'>
   /** The node's data folders, which contain keys and are never sent. */
   dataFolders: readonly string[]
 }
@@ -48,7 +50,7 @@ export interface SelectionPorts {
 /** @throws NodeError `bad-input` when an argument cannot be sent, or when every file is left out */
 export async function selectSendItems(
   { paths, secrets = false }: SendRequest,
-  { scanner, dataFolders }: SelectionPorts,
+  { scanner, otherGroups, dataFolders }: SelectionPorts,
   signal: AbortSignal
 ): Promise<SendSelection> {
   if (paths.length === 0 || paths.length > MAX_SENT_PATHS)
@@ -60,6 +62,7 @@ export async function selectSendItems(
   // The folder that wraps several arguments uses one level of depth.
   const maxDepth = MAX_PATH_DEPTH - (isSingle ? 0 : 1)
   const forbidden = await realPaths(dataFolders, scanner)
+  await otherGroups.refresh()
   const items: InventoryItem[] = []
   const leftOut: ShareError[] = []
   const warnings: string[] = []
@@ -70,6 +73,7 @@ export async function selectSendItems(
     for await (const found of scanner.inventory(real, {
       signal,
       everything: true,
+      otherGroupAt: otherGroups.matcher(),
       leaveOutSecrets: !secrets
     })) {
       if (found.kind === 'remark') {

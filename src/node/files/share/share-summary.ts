@@ -29,7 +29,8 @@ export function shareTotals(
 export const WITHHOLDING_REASONS: ReadonlySet<Reason | undefined> = new Set([
   'received-privately',
   'possible-secret',
-  'restricted-folder'
+  'restricted-folder',
+  'other-group-folder'
 ])
 
 /** Returns one warning for each share that withholds files to protect them. */

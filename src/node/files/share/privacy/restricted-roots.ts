@@ -8,11 +8,12 @@ type Directory = Pick<RootMetadata, 'inode' | 'birthtimeNs'>
 type Outer = Pick<SavedShare, 'to' | 'network' | 'keptOut'>
 
 /** Returns a directory's identity. Undefined if it has no creation time, because inode numbers are reused. */
-function identityOf({ inode, birthtimeNs }: Directory): string | undefined {
+export function identityOf({ inode, birthtimeNs }: Directory): string | undefined {
   return birthtimeNs ? `${BigInt.asUintN(64, inode)}-${birthtimeNs}` : undefined
 }
 
-function rootOf({ inode = '', born = '' }: SavedShare): string | undefined {
+/** Returns the identity of the directory that a share last found. */
+export function rootOf({ inode = '', born = '' }: Pick<SavedShare, 'inode' | 'born'>): string | undefined {
   const isKnown = /^-?\d+ \d+$/.test(`${inode} ${born}`)
   return isKnown ? identityOf({ inode: BigInt(inode), birthtimeNs: BigInt(born) }) : undefined
 }

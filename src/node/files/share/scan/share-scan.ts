@@ -4,6 +4,7 @@
  */
 
 import { relative, sep } from 'node:path'
+import { abortable } from '../../../../base/abort.ts'
 import { problemOf } from '../../../../base/reasons.ts'
 import type { Share } from '../../../api/api.ts'
 import type { CachedHash, FileRow } from '../../../network/library/ports.ts'
@@ -12,6 +13,7 @@ import { forEachLimit } from '../../../timing/for-each-limit.ts'
 import { RowReconciler } from '../entries/row-reconciler.ts'
 import type { ShareEntries } from '../entries/share-entries.ts'
 import type { ShareHashing } from '../hashing/share-hashing.ts'
+import type { OtherGroups } from '../privacy/other-groups.ts'
 import type { PrivatePath } from '../privacy/ports.ts'
 import type { PrivacyLedger } from '../privacy/privacy-ledger.ts'
 import { restrictedFolderPredicate } from '../privacy/restricted-roots.ts'
@@ -55,6 +57,7 @@ export interface ScanPorts extends RootPorts {
   /** Returns all shares, including those that are saved but not served. */
   savedShares(): Iterable<SavedShare>
   ledger: PrivacyLedger
+  otherGroups: OtherGroups
   maxFiles?: number
 }
 
@@ -190,6 +193,7 @@ export class ShareScan {
     const isSame = this.root.isSame(root)
     if (isSame && paths?.size === 0) return
     await this.#ports.ledger.refresh(root.real, this.#share.signal)
+    await abortable(this.#ports.otherGroups.refresh(), this.#share.signal)
     if (this.root.kind === undefined || this.root.isMissing)
       await this.#entries.oldRows.onRootFound(
         root.real,
@@ -249,7 +253,7 @@ export class ShareScan {
     let cleared = false
     const remarks: string[] = []
     const rules = new Map<string, string>()
-    for await (const found of this.#ports.scanner.scan(root.real, this.#scanOptions(rules))) {
+    for await (const found of this.#ports.scanner.scan(root.real, this.#scanOptions(root, rules))) {
       if (!cleared) files.clearErrors()
       cleared = true
       if (found.kind === 'remark') {
@@ -290,7 +294,7 @@ export class ShareScan {
     const scope = new Set([...changed, ...links])
     const merge = this.#beginScan(scope)
     files.clearErrors(scope)
-    const common = { ...this.#scanOptions(), batch: paths }
+    const common = { ...this.#scanOptions(root), batch: paths }
     await forEachLimit([...new Set([...paths, ...links])], CONCURRENT_PATHS, async inside => {
       for await (const found of this.#ports.scanner.scan(root.real, { ...common, inside })) {
         if (found.kind !== 'remark') this.#handleFound(found, merge)
@@ -358,7 +362,7 @@ export class ShareScan {
   }
 
   /** @param rules - receives the digests of the ignore files, by folder */
-  #scanOptions(rules?: Map<string, string>): ScanOptions {
+  #scanOptions(root: RootMetadata, rules?: Map<string, string>): ScanOptions {
     const { signal, saved, files } = this.#share
     return {
       signal,
@@ -367,6 +371,7 @@ export class ShareScan {
         this.#ports.savedShares(),
         this.#ports.onSavedShareChanged
       ),
+      otherGroupAt: this.#ports.otherGroups.matcher(root),
       isKnownNonBackup: (path, file) => this.#isVetted(path, file),
       onDeadLink: path => files.deadLinks.add(path),
       onIgnoreRules: (folder, digest) => {
