@@ -12,13 +12,13 @@ import { LevelDatastore } from 'datastore-level'
 import { Key } from 'interface-datastore'
 import type { SqlitePrivacyLedgerStore } from '../../src/adapters/sqlite/index.ts'
 import { openDataFolder } from '../../src/adapters/system/data-folder.ts'
-import { createPrivacyLedgerStore } from '../../src/daemon/features/privacy-ledger-store.ts'
+import { createPrivacyLedgerStore } from '../../src/daemon/core/privacy-ledger-store.ts'
 import type { PrivateFile } from '../../src/node/files/share/privacy/ports.ts'
 import { SmallDisk, smallDiskSkipReason } from '../network/torture-disk.ts'
 import { writeTree } from '../support/file-tree.ts'
 import { type TemporaryFolder, temporaryFolder } from './files/temporary.ts'
 
-const STORE = import.meta.resolve('../../src/daemon/features/privacy-ledger-store.ts')
+const STORE = import.meta.resolve('../../src/daemon/core/privacy-ledger-store.ts')
 const FOLDER = import.meta.resolve('../../src/adapters/system/data-folder.ts')
 const KEY = new Key('/peers/ann')
 

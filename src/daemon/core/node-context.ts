@@ -10,10 +10,10 @@ import type { NodeApi } from '../../node/api/api.ts'
 import type { EventLog } from '../../node/api/event-log.ts'
 import type { Membership } from '../../node/network/group/membership.ts'
 import type { StateName } from '../../node/stored-state.ts'
-import type { SharedPrivacy } from '../groups/shared-privacy.ts'
 import type { NotifyFeatures } from './feature.ts'
 import type { NodeLog } from './node-log.ts'
 import type { ParsedOptions, RunningNode } from './options.ts'
+import type { Privacy } from './privacy.ts'
 import type { SavedSettings } from './saved-settings.ts'
 
 /** The dependencies that are available before the network is created, and are used to create it. */
@@ -37,7 +37,7 @@ export interface LongLivedContext {
   clock: Clock
   folder: DataFolder
   settings: SavedSettings
-  privacy: SharedPrivacy
+  privacy: Privacy
   events: EventLog
   /**
    * Returns the API of the node's current components, without checking whether the node is stopped or

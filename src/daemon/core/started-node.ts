@@ -1,9 +1,9 @@
 import type { NodeApi } from '../../node/api/api.ts'
-import type { SharedPrivacy } from '../groups/shared-privacy.ts'
 import type { ApiGate } from './api-gate.ts'
 import type { Feature } from './feature.ts'
 import type { NodeLifecycle } from './node-lifecycle.ts'
 import type { RunningNode } from './options.ts'
+import type { Privacy } from './privacy.ts'
 import type { SavedSettings } from './saved-settings.ts'
 
 /** A running node, with the parts that its daemon needs. */
@@ -12,7 +12,7 @@ export interface StartedNode<Parts extends NodeParts = NodeParts> {
   runs: NodeLifecycle<Parts>
   gate: ApiGate
   settings: SavedSettings
-  privacy: SharedPrivacy
+  privacy: Privacy
   /** Adds work that runs when the node begins to stop, for any reason. */
   beforeStop(work: () => Promise<void>): void
 }

@@ -12,23 +12,18 @@ import { MAIN_NODE } from '../../base/node-names.ts'
 import type { Clock } from '../../base/ports.ts'
 import type { Problem } from '../../base/reasons.ts'
 import { realPathAllowingMissing } from '../../node/files/placement/real-path.ts'
-import { type NodeFolders, withFormerFolders } from '../../node/files/share/privacy/other-groups.ts'
+import { withFormerFolders } from '../../node/files/share/privacy/other-groups.ts'
 import type { NodeFolder } from '../../node/files/share/privacy/ports.ts'
 import { identityOf } from '../../node/files/share/privacy/restricted-roots.ts'
 import { SharedLedger } from '../../node/files/share/privacy/shared-ledger.ts'
 import type { Log } from '../core/options.ts'
-import { createPrivacyLedgerStore } from '../features/privacy-ledger-store.ts'
+import type { AttachedNode, FolderList, Privacy } from '../core/privacy.ts'
+import { createPrivacyLedgerStore } from '../core/privacy-ledger-store.ts'
 
 /** The interval between checks for changes that no scan has noticed, in ms. */
 const CHECK_MS = 5_000
 
-interface RunningNode {
-  downloads: string
-  onCorrupt(path: string, error: unknown): void
-  onFoldersChanged(): void
-}
-
-export class SharedPrivacy implements NodeFolders {
+export class SharedPrivacy implements Privacy {
   readonly store: SqlitePrivacyLedgerStore
   readonly ledger: SharedLedger
   readonly #mainFolder: string
@@ -36,7 +31,7 @@ export class SharedPrivacy implements NodeFolders {
   readonly #log: Log
   readonly #scanner = new Scanner()
   readonly #lists = new NodeFolderLists(err => this.#log.debug({ err }, "another node's folders"))
-  readonly #running = new Map<string, RunningNode>()
+  readonly #running = new Map<string, AttachedNode>()
   /** The downloads folder that each node last ran with. A flag may have set it. */
   readonly #downloads = new Map<string, string>()
   /** The next refresh, which all calls share until it starts. */
@@ -64,11 +59,7 @@ export class SharedPrivacy implements NodeFolders {
     return this.store.groups?.folders ?? []
   }
 
-  /**
-   * Opens the ledger for a node, until `signal` aborts. Call it before the node loads its shares.
-   * @throws NodeError `disk`
-   */
-  async attach(name: string, node: RunningNode, signal: AbortSignal): Promise<void> {
+  async attach(name: string, node: AttachedNode, signal: AbortSignal): Promise<void> {
     this.#running.set(name, node)
     this.#downloads.set(name, node.downloads)
     signal.addEventListener('abort', () => this.#running.delete(name))
@@ -98,18 +89,16 @@ export class SharedPrivacy implements NodeFolders {
     await recordInFolder().catch(this.#onError)
   }
 
-  async close(): Promise<void> {
+  async [Symbol.asyncDispose](): Promise<void> {
     this.#isClosed = true
     this.#stopChecking?.()
     await this.ledger.close()
   }
 
-  /** Wraps a list of folders, so that the other nodes leave out a new folder before it receives any file. */
-  watched<Item>(list: { load(): Promise<Item[]>; save(items: readonly Item[]): Promise<void> }): typeof list {
+  watched<Item>(list: FolderList<Item>): FolderList<Item> {
     return { load: () => list.load(), save: items => list.save(items).then(() => this.refresh()) }
   }
 
-  /** Explains why a node withholds new files, if another node's lists may be the cause. */
   warnings(name: string): Problem[] {
     const damaged = (this.store.groups?.damage ?? []).filter(
       ([node, file]) => node !== name && !file.startsWith('private.db')

@@ -12,7 +12,7 @@ import {
   SqlitePublishedPathStore
 } from '../../../src/adapters/sqlite/index.ts'
 import { SqliteRestrictedCidStore } from '../../../src/adapters/sqlite/restricted-cid-store.ts'
-import { createPrivacyLedgerStore } from '../../../src/daemon/features/privacy-ledger-store.ts'
+import { createPrivacyLedgerStore } from '../../../src/daemon/core/privacy-ledger-store.ts'
 import { requires } from '../../support/platform.ts'
 import { entry } from '../../unit/catalog/fixtures.ts'
 import { temporaryFolder } from '../files/temporary.ts'
