@@ -5,6 +5,7 @@
 import { useEffect, useRef } from 'preact/hooks'
 import { isViewer, sessionState } from './api/client.ts'
 import { arrivals } from './api/folders.ts'
+import { hasSeveralNodes } from './api/group-nodes.ts'
 import { peerDisplayName, status } from './api/live.ts'
 import { FindView } from './find/find.tsx'
 import { SearchField } from './find/search-field.tsx'
@@ -17,6 +18,8 @@ import { ShareActions } from './shares/share-actions.tsx'
 import { SignedOut } from './signed-out.tsx'
 import { UpdateConfirmation } from './transfers/updates.tsx'
 import { CurrentQuestion } from './ui/ask.tsx'
+import { networkName } from './ui/current-group.tsx'
+import { isAddingGroup } from './ui/invitation.ts'
 import { lazy } from './ui/lazy.tsx'
 import { currentRoute } from './ui/routes.ts'
 import { CurrentToast, showToast } from './ui/toast.tsx'
@@ -28,6 +31,7 @@ import './ui/colours.ts'
 import './transfers/rates.ts'
 
 const FolderPicker = lazy(async () => (await import('./shares/folder-picker.tsx')).FolderPicker)
+const AddGroupDialog = lazy(async () => (await import('./group/group.tsx')).AddGroupDialog)
 const Player = lazy(async () => {
   const [{ Player }, { explainUndecodableTrack }] = await Promise.all([
     import('./player/player.tsx'),
@@ -48,7 +52,8 @@ const VIEWS = {
 
 export function App() {
   const w = uiStrings.value
-  const name = status.value?.group?.name ?? status.value?.nickname
+  const name =
+    status.value && (status.value.group || hasSeveralNodes.value ? networkName.value : status.value.nickname)
   useEffect(() => {
     document.title = name === undefined ? 'p2pnode' : `${name} – p2pnode`
   }, [name])
@@ -78,6 +83,7 @@ export function App() {
       <DropZone />
       {pickerMode.value !== undefined && <FolderPicker key={pickerMode.value} />}
       <DirectoryDialogs />
+      {isAddingGroup.value && <AddGroupDialog />}
       <CurrentQuestion />
     </>
   )

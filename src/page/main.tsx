@@ -2,12 +2,15 @@
  * The entry point of the web UI.
  */
 import { render } from 'preact'
-import { BASE_URL, openSession } from './api/client.ts'
+import { MAIN_NODE } from '../base/node-names.ts'
+import { ApiError, BASE_URL, isAdmin, NODE, openSession } from './api/client.ts'
 import { checkFirstRun } from './api/first-run.ts'
-import { trackNodeState } from './api/live.ts'
+import { groupNodes, openNode, refreshGroupNodes, takeNodeNotice } from './api/group-nodes.ts'
+import { status, trackNodeState, wasNodeStopped } from './api/live.ts'
 import { App } from './app.tsx'
 import { ignoreDoubleClicks } from './ui/double-click.ts'
-import { loadLanguage } from './words/ui-strings.ts'
+import { showToast, showWarningToast } from './ui/toast.tsx'
+import { loadLanguage, uiStrings } from './words/ui-strings.ts'
 import './style/page.css'
 
 // Unregister service workers that another program left on this port, because they would intercept this page's
@@ -24,8 +27,28 @@ void navigator.serviceWorker
 
 async function start(): Promise<void> {
   await Promise.all([openSession(), loadLanguage()])
+  if (NODE !== MAIN_NODE && !isAdmin.value) return openNode(MAIN_NODE)
+
+  const notice = takeNodeNotice()
+  if (notice?.isWarning) showWarningToast(notice.text)
+  else if (notice) showToast(notice.text)
+
   render(<App />, document.getElementById('page') as HTMLElement)
-  await Promise.all([checkFirstRun(), trackNodeState()])
+  await Promise.all([checkFirstRun(), trackNodeState(onStreamError)])
+}
+
+/** Returns to the main node if this page's node is not running. An open page waits for one that may restart. */
+async function onStreamError(error: unknown): Promise<void> {
+  console.debug('the event stream failed', error)
+  if (!(error instanceof ApiError && error.reason === 'unknown-group-node') || wasNodeStopped.value) return
+
+  try {
+    await refreshGroupNodes()
+    if (status.value !== undefined && groupNodes.value.some(({ name }) => name === NODE)) return
+    openNode(MAIN_NODE, { text: uiStrings.value.groups.absent(status.value?.group?.name ?? NODE) })
+  } catch (failure) {
+    console.debug('the main node did not respond either', failure)
+  }
 }
 
 addEventListener('hashchange', () => {

@@ -20,6 +20,7 @@ import type {
 import { peerName } from '../../typed/peer-name.ts'
 import { ApiError, callApi, isAdmin, sessionState, storageKey, streamEvents } from './client.ts'
 import { DownloadHistory } from './download-history.ts'
+import { refreshGroupNodesInBackground } from './group-nodes.ts'
 import { latestResponseSetter } from './latest-response.ts'
 import { tryLock, waitForLockRetry } from './tabs.ts'
 
@@ -141,8 +142,10 @@ effect(() => {
   )
 })
 
+effect(() => status.value && refreshGroupNodesInBackground())
+
 /** Tracks the node's state while the browser tab is visible, and reconnects when the connection is lost. */
-export async function trackNodeState(): Promise<void> {
+export async function trackNodeState(onError: (error: unknown) => void): Promise<void> {
   tabs.onmessage = ({ data }) => {
     if (data !== 'opened') onEvent(data.id, data.event)
     // Events may have been missed while no tab had a stream.
@@ -180,7 +183,7 @@ export async function trackNodeState(): Promise<void> {
       await inOneTab(runAsLeader, read, signal)
     } catch (error) {
       if (error instanceof ApiError && error.code === 'not-authorised') return
-      if (!isHidden) console.debug('the event stream failed', error)
+      if (!isHidden) onError(error)
     } finally {
       controller.abort()
     }

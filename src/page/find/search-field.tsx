@@ -6,12 +6,13 @@ import { signal } from '@preact/signals'
 import { Search } from 'lucide'
 import type { ComponentChildren } from 'preact'
 import { useLayoutEffect, useRef } from 'preact/hooks'
-import { isViewer } from '../api/client.ts'
-import { peers, savedSearchMatches } from '../api/live.ts'
+import { parseQueryOrTarget } from '../../typed/parse-target.ts'
+import { isAdmin, isViewer } from '../api/client.ts'
+import { peers, savedSearchMatches, status } from '../api/live.ts'
 import * as search from '../search/search.ts'
 import { Icon } from '../ui/icon.tsx'
 import { classifyInput, queryForUrl } from '../ui/input-action.ts'
-import { openIfInvitation } from '../ui/invitation.ts'
+import { openIfInvitation, openJoinForm } from '../ui/invitation.ts'
 import { ActivityIndicator } from '../ui/parts.tsx'
 import { navigate, pathTo } from '../ui/routes.ts'
 import { uiStrings } from '../words/ui-strings.ts'
@@ -80,6 +81,8 @@ export function SearchField() {
 
 /** Shows that a code or link is being looked up, or why that has failed. */
 export function LookupStatus() {
+  // A node in a group cannot find the code of another group's founder.
+  const mayBeInvitation = isAdmin.value && status.value?.group && parseQueryOrTarget(pasted).kind === 'code'
   return (
     <>
       {search.searchPhase.value === 'fetching' && (
@@ -92,7 +95,12 @@ export function LookupStatus() {
       )}
       {search.searchError.value !== '' && (
         <p class="trouble" role="alert">
-          {search.searchError.value}
+          {search.searchError.value}{' '}
+          {mayBeInvitation && (
+            <button type="button" class="link" aria-haspopup="dialog" onClick={() => openJoinForm(pasted)}>
+              {uiStrings.value.groups.useAsInvitation}
+            </button>
+          )}
         </p>
       )}
     </>

@@ -3,10 +3,14 @@
  */
 
 import { useLayoutEffect, useRef, useState } from 'preact/hooks'
+import { MAIN_NODE } from '../../base/node-names.ts'
 import type { Group } from '../../node/api/group-shapes.ts'
-import { callApi, isAdmin } from '../api/client.ts'
+import { callApi, isAdmin, NODE } from '../api/client.ts'
+import { openNode } from '../api/group-nodes.ts'
 import { shares, status } from '../api/live.ts'
-import { pastedInvitation } from '../ui/invitation.ts'
+import { isAddingGroup } from '../ui/invitation.ts'
+import { Dialog } from '../ui/parts.tsx'
+import { pathTo } from '../ui/routes.ts'
 import { showToast, showWarningToast } from '../ui/toast.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
 import { GroupBackupPanel } from './backup.tsx'
@@ -16,6 +20,7 @@ import { InviteMember } from './invite-member.tsx'
 import { JoinGroupForm } from './join.tsx'
 import { Members } from './members.tsx'
 import { ExposedContent, NetworkSwitchDialog } from './network-switch.tsx'
+import { withNewNode } from './new-node.ts'
 import { RestoreBackupButton } from './restore.tsx'
 
 export function GroupView() {
@@ -40,7 +45,7 @@ export function GroupView() {
         {isAdmin.value && !group?.isRemoved && <ConnectPeerButton class="link" />}
       </header>
       {isMember && <Members key={group.id} group={group} />}
-      {isAdmin.value && (!isMember || pastedInvitation.value !== '') && <JoinGroupForm />}
+      {isAdmin.value && !isMember && <JoinGroupForm />}
       <div>
         {isAdmin.value && group === undefined && <Create />}
         {isAdmin.value && group === undefined && (
@@ -52,13 +57,42 @@ export function GroupView() {
         {isAdmin.value && isMember && (group.isFounder ? <InviteMember /> : <p>{w.founderOnly}</p>)}
         {isMember && <GroupInternetSettings group={group} />}
         {isAdmin.value && isMember && <GroupBackupPanel group={group} />}
+        {isAdmin.value && group !== undefined && (
+          <section>
+            <h2>{uiStrings.value.groups.another}</h2>
+            <button type="button" aria-haspopup="dialog" onClick={() => (isAddingGroup.value = true)}>
+              {uiStrings.value.groups.add}
+            </button>
+          </section>
+        )}
         {isAdmin.value && group !== undefined && <Leave group={group} />}
       </div>
     </div>
   )
 }
 
-function Create() {
+/** Joins, creates or restores a group with one more node. */
+export function AddGroupDialog() {
+  const w = uiStrings.value
+  const close = (): void => {
+    isAddingGroup.value = false
+  }
+  return (
+    <Dialog title={w.groups.add} class="group add-group" onClose={close}>
+      <h2>{w.groups.add}</h2>
+      <JoinGroupForm isAdding />
+      <Create isAdding />
+      <p class="acts">
+        <button type="button" onClick={close}>
+          {w.cancel}
+        </button>
+        <RestoreBackupButton class="link" isAdding />
+      </p>
+    </Dialog>
+  )
+}
+
+function Create({ isAdding = false }: { isAdding?: boolean }) {
   const w = uiStrings.value.group
   const [name, setName] = useState<string>()
   const [internet, setInternet] = useState(false)
@@ -66,6 +100,21 @@ function Create() {
     event.preventDefault()
     setName(String(new FormData(event.target as HTMLFormElement).get('name')).trim())
   }
+
+  const create = async (name: string, force: boolean): Promise<void> => {
+    const body = { name, force, internet }
+    if (isAdding)
+      return await withNewNode(name, async node => {
+        await callApi('POST /group', { body, node })
+        openNode(node, undefined, pathTo('group'))
+      })
+
+    await callApi('POST /group', { body }).catch(error => {
+      if (error.reason !== 'other-group') throw error
+      isAddingGroup.value = true
+    })
+  }
+
   return (
     <section>
       <h2>{w.createTitle}</h2>
@@ -89,11 +138,11 @@ function Create() {
           title={w.createNamed(name)}
           action={w.createNow}
           onClose={() => setName(undefined)}
-          run={async force => void (await callApi('POST /group', { body: { name, force, internet } }))}
+          run={force => create(name, force)}
         >
-          <p>{w.leavesOpen}</p>
+          <p>{isAdding ? uiStrings.value.groups.separate : w.leavesOpen}</p>
           {internet && <p>{uiStrings.value.internet.notice()}</p>}
-          <ExposedContent shares={shares.value} />
+          {!isAdding && <ExposedContent shares={shares.value} />}
           <p>{w.backUp}</p>
         </NetworkSwitchDialog>
       )}
@@ -102,16 +151,21 @@ function Create() {
 }
 
 function Leave({ group }: { group: Group }) {
-  const w = uiStrings.value.group
+  const { group: w, groups, notWithdrawn } = uiStrings.value
+  const isMain = NODE === MAIN_NODE
   const [isConfirming, setConfirming] = useState(false)
   const leave = async (force: boolean): Promise<void> => {
     const { isStillListed } = await callApi('POST /group/leave', { body: { force } })
-    if (isStillListed) showWarningToast(`${w.left} ${uiStrings.value.notWithdrawn}`)
-    else showToast(w.left)
+    const left = isMain ? w.left : groups.left(group.name)
+    const text = isStillListed ? `${left} ${notWithdrawn}` : left
+
+    if (!isMain) openNode(MAIN_NODE, { text, isWarning: Boolean(isStillListed) })
+    else if (isStillListed) showWarningToast(text)
+    else showToast(text)
   }
   return (
     <section>
-      <h2>{w.leaveTitle}</h2>
+      <h2>{isMain ? w.leaveTitle : groups.leaveTitle}</h2>
       <button type="button" aria-haspopup="dialog" onClick={() => setConfirming(true)}>
         {w.leave}
       </button>
@@ -122,7 +176,7 @@ function Leave({ group }: { group: Group }) {
           run={leave}
           onClose={() => setConfirming(false)}
         >
-          <p>{w.leaveHelp}</p>
+          <p>{isMain ? w.leaveHelp : groups.leaveHelp}</p>
           {group.isFounder && <p>{w.leaveFounder}</p>}
         </NetworkSwitchDialog>
       )}

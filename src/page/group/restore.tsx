@@ -2,7 +2,8 @@
  * Restores a backup, so that this node takes over the identity of the device that saved the backup.
  */
 import { useState } from 'preact/hooks'
-import { ApiError, callApi } from '../api/client.ts'
+import { ApiError, callApi, NODE } from '../api/client.ts'
+import { openNode } from '../api/group-nodes.ts'
 import { shares, status } from '../api/live.ts'
 import { PathPicker } from '../shares/folder-picker.tsx'
 import { TranslatedError } from '../ui/attempt.ts'
@@ -10,10 +11,13 @@ import { navigate } from '../ui/routes.ts'
 import { showToast } from '../ui/toast.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
 import { ExposedContent, NetworkSwitchDialog } from './network-switch.tsx'
+import { withNewNode } from './new-node.ts'
 
 interface RestoreProps {
   /** Whether to prompt for a nickname, because the node has none yet. */
   asksName?: boolean
+  /** Whether a new node restores the backup. */
+  isAdding?: boolean
   onDone?(): void
 }
 
@@ -32,7 +36,13 @@ export function RestoreBackupButton({ class: className = '', ...rest }: RestoreP
   )
 }
 
-function Confirmation({ path, asksName, onDone, onClose }: RestoreProps & { path: string; onClose(): void }) {
+function Confirmation({
+  path,
+  asksName,
+  isAdding,
+  onDone,
+  onClose
+}: RestoreProps & { path: string; onClose(): void }) {
   const { restore: w, welcome, f } = uiStrings.value
   // Older backups contain no nickname. The nickname entered here takes effect when the restore restarts the
   // node.
@@ -41,29 +51,42 @@ function Confirmation({ path, asksName, onDone, onClose }: RestoreProps & { path
     if (name.trim() !== '')
       await callApi('PUT /settings/:name', { params: { name: 'name' }, body: { value } })
   }
-  const restore = async (force: boolean): Promise<void> => {
+  const restore = async (force: boolean, node = NODE): Promise<void> => {
     await saveName(name)
     const { name: group, skippedShares } = await callApi('POST /group/restore', {
-      body: { path, force }
+      body: { path, force },
+      node
     }).catch(async error => {
       // The restore failed, so clear the nickname: a node that has one would not show the welcome screen
       // again.
       await saveName(null)
       const isInGroup =
-        error instanceof ApiError && error.code === 'conflict' && !error.field && status.value?.group
+        error instanceof ApiError &&
+        error.code === 'conflict' &&
+        !error.field &&
+        !isAdding &&
+        status.value?.group
       throw isInGroup ? new TranslatedError(w.inGroup) : error
     })
-    showToast(w.done(group) + (skippedShares.length > 0 ? ` ${w.skipped(f.list(skippedShares))}` : ''))
+
+    const text = w.done(group) + (skippedShares.length > 0 ? ` ${w.skipped(f.list(skippedShares))}` : '')
+    if (node !== NODE) return openNode(node, { text })
+
+    showToast(text)
     onDone?.()
     navigate('find')
   }
+  // A backup is named after its group.
+  const add = (force: boolean): Promise<void> =>
+    withNewNode(path.replace(/^.*[\\/]|(?:-\d+){6}\.key$/g, ''), node => restore(force, node))
+
   return (
-    <NetworkSwitchDialog title={w.start} action={w.now} run={restore} onClose={onClose}>
+    <NetworkSwitchDialog title={w.start} action={w.now} run={isAdding ? add : restore} onClose={onClose}>
       <p class="code">
         <bdi>{path}</bdi>
       </p>
       <p>{w.help}</p>
-      {shares.value.length > 0 && <ExposedContent shares={shares.value} />}
+      {!isAdding && shares.value.length > 0 && <ExposedContent shares={shares.value} />}
       {asksName && (
         <label>
           {welcome.name}

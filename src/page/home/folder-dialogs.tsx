@@ -11,6 +11,7 @@ import { peerDisplayName, status } from '../api/live.ts'
 import { PathPicker } from '../shares/folder-picker.tsx'
 import { TranslatedError } from '../ui/attempt.ts'
 import { Confirm, type ConfirmProps } from '../ui/confirm.tsx'
+import { GroupChip, showResultInGroup } from '../ui/current-group.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
 
 export function CreateFolder({ onClose }: { onClose(): void }) {
@@ -118,11 +119,13 @@ function LocationDialog({ run, fixed = null, subject = '', children, ...rest }: 
       throw new TranslatedError(w.existing)
     })
     await refreshFolders()
+    showResultInGroup(uiStrings.value.groups.folderReady)
   }
 
   return (
     <>
       <Confirm {...rest} run={submit}>
+        <GroupChip />
         {children}
         <p>
           <bdi>

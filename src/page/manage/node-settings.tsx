@@ -5,11 +5,13 @@ import { useState } from 'preact/hooks'
 import type { SettingView } from '../../node/api/setting-shapes.ts'
 import { Accounts } from '../accounts.tsx'
 import { callApi, isAdmin } from '../api/client.ts'
+import { hasSeveralNodes } from '../api/group-nodes.ts'
 import { refreshState, status, wasNodeStopped } from '../api/live.ts'
 import { PauseResumeAllButtons } from '../transfers/pause-resume-all.tsx'
 import { ifAgreed } from '../ui/ask.tsx'
 import { ErrorMessage, useAsyncValue } from '../ui/async-value.tsx'
 import { type ErrorText, explainError, explainWarning, useErrorCapture } from '../ui/attempt.ts'
+import { GroupChip } from '../ui/current-group.tsx'
 import { UntranslatedMessage } from '../ui/message-parts.tsx'
 import { ActivityIndicator } from '../ui/parts.tsx'
 import { pathTo } from '../ui/routes.ts'
@@ -28,6 +30,11 @@ export function NodeSettingsView() {
   return (
     <div class="manage">
       <h1>{w.manage.title}</h1>
+      {hasSeveralNodes.value && (
+        <p class="scope">
+          <GroupChip /> {w.groups.settings}
+        </p>
+      )}
       {isAdmin.value && <Values />}
       <div>
         {isAdmin.value && <Doctor />}
@@ -218,7 +225,8 @@ function Control() {
     wasNodeStopped.value = true
     showToast(w.manage.stopping)
   }
-  const stop = (): void => attempt(ifAgreed(w.manage.stopSure, w.manage.stop, leave))
+  const question = hasSeveralNodes.value ? `${w.manage.stopSure} ${w.groups.stopsAll}` : w.manage.stopSure
+  const stop = (): void => attempt(ifAgreed(question, w.manage.stop, leave))
   return (
     <details>
       <summary>{w.manage.control}</summary>

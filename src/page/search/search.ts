@@ -8,7 +8,7 @@ import { ApiError, callApi, streamEvents } from '../api/client.ts'
 import { download } from '../api/live.ts'
 import { type ErrorText, explainError } from '../ui/attempt.ts'
 import type { FetchAction } from '../ui/input-action.ts'
-import { openIfInvitation, receiveInvitation } from '../ui/invitation.ts'
+import { openIfInvitation, openJoinForm, receiveInvitation } from '../ui/invitation.ts'
 import { mentionResharingOf } from '../ui/reshare-notice.tsx'
 import { navigate } from '../ui/routes.ts'
 import { filteredQuery, NO_FILTER, type ResultFilter } from './filter.ts'
@@ -247,6 +247,7 @@ export async function fetchTarget({ target, isCode, bootstrap, rendezvous }: Fet
   }
   await start()
     .catch(join)
+    .catch(error => (error.reason === 'other-group' ? openJoinForm(target) : Promise.reject(error)))
     .catch(error => {
       const isNotFound = error instanceof ApiError && error.code === 'no-source'
       if (!signal.aborted)

@@ -7,6 +7,7 @@ import { isAdmin, streamEvents } from '../api/client.ts'
 import { devices, invitedNameOf, peerNameOf, peers, status } from '../api/live.ts'
 import { useAsyncValue } from '../ui/async-value.tsx'
 import { useErrorCapture } from '../ui/attempt.ts'
+import { GroupChip } from '../ui/current-group.tsx'
 import { Dialog } from '../ui/parts.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
 import { textStrings } from './text-words.ts'
@@ -117,6 +118,7 @@ export function AudienceDialog({
       <h2>
         <bdi>{w.ask.title(name)}</bdi>
       </h2>
+      <GroupChip />
       <p>{current ? w.ask.changeHelp : newShareHelp}</p>
       {note && <p>{note}</p>}
       <fieldset class="choices" aria-label={w.seenBy}>

@@ -4,7 +4,10 @@
  */
 
 import { useLayoutEffect, useState } from 'preact/hooks'
+import { MAX_INVITATION_BYTES } from '../../typed/invitation-text.ts'
 import { isAdmin, isViewer } from '../api/client.ts'
+import { GroupChip } from '../ui/current-group.tsx'
+import { openIfInvitation } from '../ui/invitation.ts'
 import { lazy } from '../ui/lazy.tsx'
 import { MessageList } from '../ui/lines.tsx'
 import { Remarks } from '../ui/remarks.tsx'
@@ -66,7 +69,7 @@ export function DropZone() {
         if (files.length === 0) showBrowserUploadErrorText(uiStrings.value.dropRefused.empty)
         else if (purpose === 'send') void sendDroppedFiles(files, device)
         else if (folder !== undefined) addDroppedFiles(files, folder)
-        else promptForAudience(files)
+        else joinOrShare(files).catch(showBrowserUploadError)
       }
 
       pickerMode.value = undefined
@@ -95,7 +98,9 @@ export function DropZone() {
     <>
       {hovered !== undefined && (
         <div class={`drop to-${hovered}`}>
-          <p>{target ? `${w.dropInto(target.name)} ${target.audience}` : w.dropHere[hovered]}</p>
+          <p>
+            {target ? `${w.dropInto(target.name)} ${target.audience}` : w.dropHere[hovered]} <GroupChip />
+          </p>
         </div>
       )}
       {pending !== undefined && (
@@ -109,6 +114,13 @@ export function DropZone() {
       )}
     </>
   )
+}
+
+/** A file that holds nothing but an invitation is a secret, and is not offered for sharing. */
+async function joinOrShare(files: readonly DroppedFile[]): Promise<void> {
+  const file = files.length === 1 && isAdmin.value ? files[0]?.file : undefined
+  const text = file && file.size <= MAX_INVITATION_BYTES ? await file.text() : ''
+  if (!(/^\s*p2pnode-group:/.test(text) && openIfInvitation(text))) promptForAudience(files)
 }
 
 function purposeOf({ target }: DragEvent): Purpose {
@@ -132,6 +144,7 @@ export function BrowserUploadProgress() {
   }
   return (
     <Toast about={value} ms={ms} onClose={close}>
+      <GroupChip />
       {value.state === 'uploading' && (
         <p>
           <bdi>

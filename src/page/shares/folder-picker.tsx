@@ -10,6 +10,7 @@ import type { Folder } from '../../node/api/file-shapes.ts'
 import { callApi } from '../api/client.ts'
 import { peerDisplayName } from '../api/live.ts'
 import { type ErrorText, explainError } from '../ui/attempt.ts'
+import { GroupChip, showResultInGroup } from '../ui/current-group.tsx'
 import { iconKindOf, Kind } from '../ui/kind-icon.tsx'
 import { Dialog } from '../ui/parts.tsx'
 import { navigate } from '../ui/routes.ts'
@@ -47,6 +48,7 @@ export function FolderPicker() {
   if (chosen !== undefined) {
     const share = async (to: Audience, text?: boolean): Promise<void> => {
       await callApi('POST /shares', { body: { path: chosen.path, to, text, yes: chosen.holdsHome } })
+      showResultInGroup(w.groups.shared(chosen.name))
       finish()
     }
     return (
@@ -75,6 +77,7 @@ export function FolderPicker() {
       onFile={isSend ? sendPath : undefined}
       onClose={close}
     >
+      <GroupChip />
       <div class="acts">
         <FileButton
           class="link"

@@ -8,6 +8,7 @@ import type { EventOf } from '../../node/api/operations.ts'
 import { ApiError, streamEvents } from '../api/client.ts'
 import { ifAgreed } from '../ui/ask.tsx'
 import { type ErrorText, explainError, explainWarning } from '../ui/attempt.ts'
+import { GroupChip } from '../ui/current-group.tsx'
 import { ActivityIndicator, Dialog, ProgressBar } from '../ui/parts.tsx'
 import { Qr } from '../ui/qr.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
@@ -101,6 +102,7 @@ export function ReceiveDialog({
       <h2>
         <bdi>{title}</bdi>
       </h2>
+      <GroupChip />
       {audience !== undefined && (
         <p>
           <bdi>{audience}</bdi>

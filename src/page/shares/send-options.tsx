@@ -4,6 +4,7 @@
 
 import { useId } from 'preact/hooks'
 import { status } from '../api/live.ts'
+import { GroupChip } from '../ui/current-group.tsx'
 import { Dialog } from '../ui/parts.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
 import { sendDroppedFiles } from './dropped.ts'
@@ -48,6 +49,7 @@ export function TextDialog({ device, onClose }: { device: TargetDevice | undefin
   return (
     <Dialog title={w.sendText} onClose={onClose}>
       <h2>{w.sendText}</h2>
+      <GroupChip />
       <form onSubmit={submit}>
         <label>
           {w.textHelp(w.textFile)}

@@ -29,6 +29,7 @@ import { ifAgreed } from '../ui/ask.tsx'
 import { explainWarning } from '../ui/attempt.ts'
 import { Chip } from '../ui/chip.tsx'
 import { copyText } from '../ui/copy.tsx'
+import { showResultInGroup } from '../ui/current-group.tsx'
 import { Icon, type IconNode } from '../ui/icon.tsx'
 import { iconKindOf, Kind } from '../ui/kind-icon.tsx'
 import { extensionLabelOf } from '../ui/kinds.ts'
@@ -286,7 +287,9 @@ function ShareMenu({ share, name, isMissing }: { share: Share; name: string; isM
 
   const hasReceived = share.errors.some(({ reason }) => reason === 'received-privately')
   const backUp = (): Promise<unknown> =>
-    ifAgreed(w.copies.ownHelp, w.copies.order, () => requestReplicas(path))
+    ifAgreed(w.copies.ownHelp, w.copies.order, () =>
+      requestReplicas(path).then(() => showResultInGroup(w.groups.backingUp(name)))
+    )
 
   return (
     <>
@@ -392,6 +395,7 @@ function AudienceChip({ share, name }: { share: Share; name: string }) {
   const change = async (next: Audience): Promise<void> => {
     await callApi('PATCH /shares/:id', { params: { id }, body: { to: next } })
     setOpen(false)
+    showResultInGroup(w.groups.shared(name))
   }
 
   const label = (

@@ -3,6 +3,7 @@
  */
 import { signal } from '@preact/signals'
 import { Confirm } from './confirm.tsx'
+import { GroupChip } from './current-group.tsx'
 
 interface Question {
   title: string
@@ -56,6 +57,7 @@ export function CurrentQuestion() {
       }
       onClose={() => end('cancel')}
     >
+      <GroupChip />
       <p class="asked">
         <bdi>{value.text}</bdi>
       </p>

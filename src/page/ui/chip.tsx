@@ -16,14 +16,16 @@ export const TONE_ICONS: Readonly<Record<Tone, IconNode>> = {
 export function Chip({
   tone,
   icon = TONE_ICONS[tone],
+  hue,
   children
 }: {
   tone: Tone
   icon?: IconNode | undefined
+  hue?: number | undefined
   children: ComponentChildren
 }) {
   return (
-    <span class={`chip ${tone}`}>
+    <span class={`chip ${tone}`} style={{ '--h': hue }}>
       <Icon of={icon} />
       <span class="cut">{children}</span>
     </span>

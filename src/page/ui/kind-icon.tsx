@@ -55,10 +55,10 @@ export function iconKindOf(name: string, isFolder = false): IconKind {
   return BY_EXTENSION.get(/\.(\w+)$/.exec(name)?.[1]?.toLowerCase() ?? '') ?? 'file'
 }
 
-export function Kind({ of }: { of: IconKind }) {
-  const [icon, hue] = KINDS[of]
+export function Kind({ of, hue }: { of: IconKind; hue?: number | undefined }) {
+  const [icon, ownHue] = KINDS[of]
   return (
-    <span class="kind" data-kind={of} style={{ '--h': hue }} aria-hidden="true">
+    <span class="kind" data-kind={of} style={{ '--h': hue ?? ownHue }} aria-hidden="true">
       <Icon of={icon} />
     </span>
   )

@@ -410,6 +410,30 @@ export const en = {
     nameHelp: 'It appears next to the files you share. You can change it in the settings.'
   },
 
+  groups: {
+    members: 'Members and invitations',
+    another: 'Another group',
+    add: 'Add a group',
+    addThis: 'Add this group',
+    fromFile: 'Open an invitation file',
+    useAsInvitation: 'Use it as an invitation to another group',
+    separate:
+      'This group gets its own shares and downloads folder. Its members see nothing until you share it with them. Your other groups are not affected.',
+    alreadyIn: (name: string) => `You are already in “${name}”.`,
+    full: 'This computer cannot be in more groups. Leave one first.',
+    notRunning: 'Not running',
+    absent: (name: string) => `The group “${name}” is not running on this computer.`,
+    leaveTitle: 'Remove this group from this computer',
+    leaveHelp:
+      'This computer stops sharing with this group, and its unfinished downloads and automatic updates stop. Your files stay on disk, and your other groups are not affected. To rejoin, you need an invitation link.',
+    left: (name: string) => `You left “${name}”.`,
+    shared: (name: string) => `${name} is shared.`,
+    backingUp: (name: string) => `Backups of ${name} are requested.`,
+    folderReady: 'The group folder is ready.',
+    settings:
+      'Each group has its own settings. Accounts, starting at login and stopping apply to all groups.',
+    stopsAll: 'All groups on this computer stop.'
+  },
   frame: {
     sidebar: 'Sidebar',
     openNetwork: 'Open network',

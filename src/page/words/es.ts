@@ -399,6 +399,30 @@ export const es: UiStrings = {
     nameHelp: 'Los demás verán este nombre junto a lo que compartas. Puedes cambiarlo en los ajustes.'
   },
 
+  groups: {
+    members: 'Miembros e invitaciones',
+    another: 'Otro grupo',
+    add: 'Añadir un grupo',
+    addThis: 'Añadir este grupo',
+    fromFile: 'Abrir un archivo de invitación',
+    useAsInvitation: 'Usarlo como invitación a otro grupo',
+    separate:
+      'Este grupo tendrá sus propias carpetas compartidas y de descargas. Sus miembros no ven nada hasta que lo compartas con ellos. Tus otros grupos no cambian.',
+    alreadyIn: name => `Ya estás en «${name}».`,
+    full: 'Este equipo no puede estar en más grupos. Sal primero de uno.',
+    notRunning: 'Detenido',
+    absent: name => `El grupo «${name}» no está en marcha en este equipo.`,
+    leaveTitle: 'Quitar este grupo de este equipo',
+    leaveHelp:
+      'Este equipo deja de compartir con este grupo, y se detienen sus descargas sin terminar y sus actualizaciones automáticas. Tus archivos siguen en el disco y tus otros grupos no cambian. Para volver necesitas un enlace de invitación.',
+    left: name => `Has salido de «${name}».`,
+    shared: name => `Se comparte ${name}.`,
+    backingUp: name => `Se han pedido copias de seguridad de ${name}.`,
+    folderReady: 'La carpeta del grupo está lista.',
+    settings:
+      'Cada grupo tiene sus propios ajustes. Las cuentas, el inicio automático y la parada afectan a todos.',
+    stopsAll: 'Se detendrán todos los grupos de este equipo.'
+  },
   frame: {
     sidebar: 'Barra lateral',
     openNetwork: 'Red abierta',

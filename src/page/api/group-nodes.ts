@@ -1,0 +1,59 @@
+/**
+ * The nodes that this computer runs, one for each group. Only an administrator sees them.
+ */
+import { computed, signal } from '@preact/signals'
+import { MAIN_NODE } from '../../base/node-names.ts'
+import type { GroupNode } from '../../node/api/group-node-shapes.ts'
+import { callApi, isAdmin, NODE, storageKey, urlOfNode } from './client.ts'
+
+/** One hue for each possible node, the most distinct first. */
+const HUES = [235, 150, 25, 305, 80, 190, 345, 115, 270]
+const HUES_KEY = storageKey('hues', MAIN_NODE)
+const NOTICE_KEY = storageKey('notice', MAIN_NODE)
+
+/** Leaves out the nodes that have not joined their group yet. */
+export const groupNodes = signal<readonly GroupNode[]>([])
+export const hasSeveralNodes = computed(
+  () => isAdmin.value && (NODE !== MAIN_NODE || groupNodes.value.length > 1)
+)
+/** The name of the node that has each hue. It is stored, so that no hue changes when a group is added. */
+const hueOwners = signal<readonly string[]>(localStorage.getItem(HUES_KEY)?.split(' ') ?? [MAIN_NODE])
+
+export async function refreshGroupNodes(): Promise<void> {
+  if (!isAdmin.peek()) return
+
+  const { groups } = await callApi('GET /groups', { node: MAIN_NODE })
+  groupNodes.value = groups.filter(({ name, group, problem }) => name === MAIN_NODE || group || problem)
+
+  const names = groupNodes.value.map(({ name }) => name)
+  const added = names.filter(name => !hueOwners.value.includes(name))
+  hueOwners.value = HUES.map((_, i) => names.find(name => name === hueOwners.value[i]) ?? added.shift() ?? '')
+  localStorage.setItem(HUES_KEY, hueOwners.value.join(' '))
+}
+
+export function refreshGroupNodesInBackground(): void {
+  refreshGroupNodes().catch(error => console.debug('the group nodes could not be read', error))
+}
+
+export function hueOfNode(name: string): number | undefined {
+  return HUES[hueOwners.value.indexOf(name)]
+}
+
+export interface NodeNotice {
+  text: string
+  isWarning?: boolean
+}
+
+/** Replaces this page with a node's, which shows the notice. The first of several notices wins. */
+export function openNode(name: string, notice?: NodeNotice, path = ''): void {
+  if (notice && !sessionStorage.getItem(NOTICE_KEY))
+    sessionStorage.setItem(NOTICE_KEY, JSON.stringify(notice))
+  location.replace(urlOfNode(name) + path)
+}
+
+/** Returns the notice that the previous page has left, once. */
+export function takeNodeNotice(): NodeNotice | null {
+  const notice = JSON.parse(sessionStorage.getItem(NOTICE_KEY) ?? 'null')
+  sessionStorage.removeItem(NOTICE_KEY)
+  return notice
+}
