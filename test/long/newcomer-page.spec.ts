@@ -156,7 +156,7 @@ describe(`a newcomer on the page${chromium === undefined ? ' [skipped: no chromi
       await ben.reload()
       await ben.locator('.news :is(.name, h3)').nth(3).waitFor({ timeout: 3_000 })
     }, SOON)
-    assert.equal(await ben.locator('.sidebar .company li').count(), 3)
+    await eventually(async () => assert.equal(await ben.locator('.sidebar .company li').count(), 3), SOON)
     assert.equal(await ben.evaluate('document.documentElement.scrollHeight'), SCREEN.height)
     await inspect(ben, 'home')
   })
