@@ -2,6 +2,7 @@
  * Implements the `join` and `join-file` settings: the data folder enters a group before its node starts, so
  * the node never joins the open network.
  */
+
 import { existsSync } from 'node:fs'
 import { peerIdFromPrivateKey } from '@libp2p/peer-id'
 import { diskError } from '../../adapters/files/common/disk-error.ts'
@@ -9,6 +10,7 @@ import { readText } from '../../adapters/files/common/text-file.ts'
 import { JsonReplicaStore } from '../../adapters/files/index.ts'
 import { GROUP_SIGNER } from '../../adapters/libp2p/group/group-signer.ts'
 import type { DataFolder } from '../../adapters/system/data-folder.ts'
+import { nodeNameFor } from '../../base/node-names.ts'
 import { conflictError } from '../../node/api/errors.ts'
 import { stateAfterInvitation } from '../../node/network/group/internet-option.ts'
 import { GroupStatements } from '../../node/network/group/statements.ts'
@@ -39,7 +41,7 @@ export async function joinGroupAtStartup(data: DataFolder, options: ParsedOption
   const { privateKey, group } = await openIdentity(data, options.shares ?? [], log)
   if (group !== undefined && group.state.id !== id)
     throw conflictError(
-      `the invitation is for the group ${name}, but this node is in another group, ${group.state.name}; start without --join or --join-file, or use another data folder (--data)`
+      `the invitation is for the group ${name}, but this node is in another group, ${group.state.name}; start without --join or --join-file, then add the group: p2pnode group join LINK --group ${nodeNameFor(name)}`
     )
   if (group?.view().isRemoved === false) return
   if (group === undefined) await checkNoReplicas(data.path, log)
