@@ -11,7 +11,7 @@ import { type ApiClient, openClient } from '../../src/client/client.ts'
 import type { Audience, Share } from '../../src/node/api/api.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { type Daemon, startDaemon } from '../support/running-daemon.ts'
-import { type LocalNode, LocalNodes, WITHIN } from './local-nodes.ts'
+import { HOLDER, type LocalNode, LocalNodes, WITHIN } from './local-nodes.ts'
 
 const PROGRAM = join(import.meta.dirname, '../../bin/p2pnode')
 const LOOPBACK = ['--no-lan', '--no-port-mapping', '--listen', '/ip4/127.0.0.1/tcp/0', '--api', '127.0.0.1:0']
@@ -114,7 +114,7 @@ export class SeveralGroups implements AsyncDisposable {
 
   /** Adds a group. Its node is called `main` if it is the first. */
   async add(title: string): Promise<Membership> {
-    const founder = await this.net.join(`${title}-founder`, { dial: true }, [])
+    const founder = await this.net.join(`${title}-founder`, { ...HOLDER, dial: true }, [])
     await founder.group.create(title)
 
     const [main] = this.groups
