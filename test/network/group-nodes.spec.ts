@@ -99,15 +99,17 @@ describe('A computer in several groups', () => {
   })
 
   it('starts the same node again, on its port and with its downloads folder, until it leaves', async () => {
-    await joinClass()
+    // The port derives from the name, so no concurrent test may use this one.
+    const name = `class-${process.pid}`
+    await ana.command('group', 'join', invitation, '--group', name)
     const statusOfClass = async () => {
       const { peerId, addresses, downloads, nickname } = JSON.parse(
-        (await ana.command('status', '--json', '--group', 'class')).out
+        (await ana.command('status', '--json', '--group', name)).out
       )
       return { peerId, addresses, downloads, nickname }
     }
     const before = await statusOfClass()
-    assert.deepEqual([before.downloads, before.nickname], [net.path('ana/downloads-class'), 'ana'])
+    assert.deepEqual([before.downloads, before.nickname], [net.path(`ana/downloads-${name}`), 'ana'])
     assert.notEqual(before.peerId, ana.peerId)
 
     await ana.stop()
@@ -118,12 +120,12 @@ describe('A computer in several groups', () => {
     })
     assert.deepEqual(await statusOfClass(), before)
 
-    assert.equal((await ana.command('group', 'leave', '--group', 'class')).code, 0)
+    assert.equal((await ana.command('group', 'leave', '--group', name)).code, 0)
     await expectNodes('main')
     await ana.stop()
     ana = await startAna()
     await expectNodes('main')
-    assert.ok(existsSync(net.path('ana/data/groups/class/key')))
+    assert.ok(existsSync(net.path(`ana/data/groups/${name}/key`)))
   })
 
   it('stops a node whose join fails, and shares nothing from one that has not joined', async () => {
@@ -150,6 +152,16 @@ describe('A computer in several groups', () => {
     )
     await expectNodes('main', 'class')
 
+    const backup = net.path('class.backup')
+    await ana.command('group', 'backup', backup, '--group', 'class')
+    const restored = await ana.command('group', 'restore', backup, '--group', 'again', '--json')
+    assert.equal(JSON.parse(restored.err).reason, 'already-in-group')
+    await expectNodes('main', 'class')
+
+    await assert.rejects(ana.node.group.join(invitation), { reason: 'other-group' })
+    const absent = await fetchAt('/groups/again/api/v1/status', await ownToken())
+    assert.equal(((await absent.json()) as { error: { reason: string } }).error.reason, 'unknown-group-node')
+
     const add = (name: string) => ana.client.request('POST /groups', { body: { name } })
     const results = await Promise.allSettled([...'abcdefgh'].map(add))
     assert.equal(results.filter(({ status }) => status === 'rejected').length, 1)
@@ -172,6 +184,8 @@ describe('A computer in several groups', () => {
     )
     assert.match((await ana.command('status')).out, /the group node class is not running: .*group\.json/)
     assert.match((await ana.command('shares', '--group', 'class')).err, /not running/)
+    const { warningDetails } = await ana.client.request('GET /status')
+    assert.equal(warningDetails.at(-1)?.reason, 'group-node-stopped')
 
     await rm(path, { recursive: true })
     await writeFile(path, intact)

@@ -232,12 +232,12 @@ describe('the source code', () => {
     }
   })
 
-  it('does not import daemon/features from daemon/core', () => {
+  it('does not import daemon/features from daemon/core or daemon/groups', () => {
     const isIn = (part: string, path = '') => path.startsWith(join('daemon', part, sep))
     const files = all.filter(({ path }) => isIn('', path) && !isIn('features', path))
     assert.ok(files.length > 0)
     for (const file of files) {
-      assert.ok(isIn('core', file.path), `${file.path} is neither core nor a feature`)
+      assert.ok(isIn('core', file.path) || isIn('groups', file.path), `${file.path} is in no known part`)
       for (const name of file.imports)
         assert.ok(!isIn('features', inside(file, name)), `${file.path} must not import ${name}`)
     }

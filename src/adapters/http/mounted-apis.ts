@@ -9,6 +9,12 @@ const GROUP_NODE_URL = /^\/groups\/([a-z\d-]{1,32})(\/.*)?$/
 
 export class MountedApis {
   readonly #apps = new Map<string, Api>()
+  #isClosed = false
+
+  /** From now on, a missing node is reported as `stopping`, because it has not left its group. */
+  close(): void {
+    this.#isClosed = true
+  }
 
   pathOf(name: string): string {
     return `/groups/${name}`
@@ -38,7 +44,7 @@ export class MountedApis {
     request: FastifyRequest,
     reply: FastifyReply,
     isOpen: (path: string) => boolean
-  ): 'forwarded' | 'absent' | undefined {
+  ): 'forwarded' | 'absent' | 'stopping' | undefined {
     const [, name, rest] = GROUP_NODE_URL.exec(request.url) ?? []
     if (name === undefined) return undefined
     if (rest === undefined) {
@@ -47,7 +53,7 @@ export class MountedApis {
     }
 
     const app = isOpen(rest.split('?', 1)[0] as string) ? request.server : this.#apps.get(name)
-    if (app === undefined) return 'absent'
+    if (app === undefined) return this.#isClosed ? 'stopping' : 'absent'
 
     reply.hijack()
     request.raw.url = rest

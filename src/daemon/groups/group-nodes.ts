@@ -2,6 +2,8 @@
  * Runs one more node for each group, in the main node's process. Each has its own identity, data folder and
  * network, and is served below `/groups/NAME/` by the main node's server.
  */
+
+import { readBackup } from '../../adapters/files/common/backup-file.ts'
 import {
   type ApiAccess,
   type ApiOptions,
@@ -84,6 +86,7 @@ export class GroupNodes implements GroupNodesApi {
 
   /** Safe to call twice. */
   async stop(): Promise<void> {
+    this.#server?.mounted.close()
     this.#server = undefined
     await this.#queue.whenIdle()
     await Promise.all([...this.#running.keys()].map(name => this.#stop(name)))
@@ -130,6 +133,10 @@ export class GroupNodes implements GroupNodesApi {
         // The node stops in the background, so that it still sends this response.
         if (name !== MAIN_NODE) this.abandon(name).catch(err => logOf(name).warn({ err }, 'stopping'))
       })
+    const checkLink = (link: string): Promise<void> =>
+      this.#refuseSecondNode(name, async () => (await groupStatements.readLink(link)).group)
+    const checkBackup = (path: string): Promise<void> =>
+      this.#refuseSecondNode(name, async () => (await readBackup(path)).group.id)
 
     return {
       ...node,
@@ -142,11 +149,10 @@ export class GroupNodes implements GroupNodesApi {
       },
       group: {
         ...group,
-        preview: link => this.#refuseSecondNode(name, link).then(() => group.preview(link)),
-        join: (link, options) =>
-          abandonAfter(this.#refuseSecondNode(name, link).then(() => group.join(link, options))),
+        preview: link => checkLink(link).then(() => group.preview(link)),
+        join: (link, options) => abandonAfter(checkLink(link).then(() => group.join(link, options))),
         create: (...request) => abandonAfter(group.create(...request)),
-        restore: (...request) => abandonAfter(group.restore(...request)),
+        restore: (path, options) => abandonAfter(checkBackup(path).then(() => group.restore(path, options))),
         leave: (...request) => abandonAfter(group.leave(...request))
       }
     }
@@ -264,12 +270,14 @@ export class GroupNodes implements GroupNodesApi {
   }
 
   /** A second node in one group would download and show everything twice. */
-  async #refuseSecondNode(name: string, link: string): Promise<void> {
+  async #refuseSecondNode(name: string, readGroupId: () => Promise<string>): Promise<void> {
     if (this.#running.size === 0) return
 
-    const { group: id } = await groupStatements.readLink(link)
+    const id = await readGroupId()
     const other = this.list().find(each => each.name !== name && each.group?.id === id)
     if (other === undefined) return
+
+    // The page reads the node's name from the end of this message.
     throw conflictError(
       `this computer is already in the group ${other.group?.name}; to use it, add: --group ${other.name}`,
       'already-in-group'
