@@ -91,6 +91,23 @@ describe('The groups of one computer', () => {
       await school.expect('Notes', ['chosen.txt', 'new.txt'])
     })
 
+    it("lets an inbox pass on its hand-ins, but not the other group's private download", async () => {
+      const { id } = await school.client.request('POST /group/folders', {
+        body: { name: 'Essays', inbox: true }
+      })
+      const [{ founder }, inbox] = [school, join(school.downloads, 'Essays')]
+      await eventually(() => founder.groupFolders.join(id), WITHIN)
+      await write('class-founder/downloads/Essays/class-founder/essay.txt')
+      await school.share(inbox, { to: [founder.peerId], includeReceived: true })
+      await eventually(() => existsSync(join(inbox, 'class-founder/essay.txt')), WITHIN)
+
+      renameSync(await receivePrivately(family, 'secret.txt'), join(inbox, 'class-founder/secret.txt'))
+      await eventually(async () => {
+        const { errors = [], files } = (await school.scan()).find(({ hasHandIns }) => hasHandIns) ?? {}
+        assert.deepEqual([files, errors.map(({ path }) => path)], [1, ['class-founder/secret.txt']])
+      }, WITHIN)
+    })
+
     it('each node confirms alone after it is lost', async () => {
       await shareOneFolderEach()
       await world.restart(() => rmSync(ledger()))

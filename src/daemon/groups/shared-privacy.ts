@@ -157,6 +157,9 @@ export class SharedPrivacy implements Privacy {
 
   /** Returns a folder with its real path and identity, and also the directory that its share last found. */
   async #locate(folder: NodeFolder): Promise<NodeFolder[]> {
+    // A share's saved path is real. There may be thousands, and no share leaves out a public one.
+    if (folder.use === 'public') return [folder]
+
     const found = await this.#scanner.inspect(folder.path)
     const isMissing = typeof found === 'string'
     const path = isMissing ? await realPathAllowingMissing(folder.path, this.#scanner) : found.real
