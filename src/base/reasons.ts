@@ -111,6 +111,7 @@ export const REASONS = [
   'already-in-group',
   'unknown-group-node',
   'group-node-stopped',
+  'group-node-used',
   'inbox-trash-large',
   // Warnings
   'downloads-on-hold',

@@ -160,12 +160,33 @@ describe('A computer in several groups', () => {
 
     await assert.rejects(ana.node.group.join(invitation), { reason: 'other-group' })
     const absent = await fetchAt('/groups/again/api/v1/status', await ownToken())
-    assert.equal(((await absent.json()) as { error: { reason: string } }).error.reason, 'unknown-group-node')
+    assert.equal(((await absent.json()) as { reason: string }).reason, 'unknown-group-node')
 
     const add = (name: string) => ana.client.request('POST /groups', { body: { name } })
     const results = await Promise.allSettled([...'abcdefgh'].map(add))
     assert.equal(results.filter(({ status }) => status === 'rejected').length, 1)
     for (const name of ['main', '../x', 'Class']) await assert.rejects(add(name), { code: 'bad-input' })
+  })
+
+  it('gives the node of a group that was left to that group only', async () => {
+    await joinClass()
+    await ana.command('group', 'leave', '--group', 'class')
+    await expectNodes('main')
+    const other = await net.start('other', [], { dial: true })
+    await other.node.group.create('Class 3B')
+    const { link } = await other.node.group.invite('ana')
+
+    for (const words of [
+      ['join', link],
+      ['create', 'Club']
+    ]) {
+      const { err } = await ana.command('group', ...words, '--group', 'class', '--json')
+      assert.equal(JSON.parse(err).reason, 'group-node-used')
+    }
+
+    await joinClass()
+    await ana.command('group', 'join', link, '--group', 'other')
+    assert.match((await ana.command('shares', '--group', 'Class 3B')).err, /several groups.*: class, other/)
   })
 
   it('runs the others when one node cannot start, names it, and tries it again at a restart', async () => {

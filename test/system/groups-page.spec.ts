@@ -172,14 +172,21 @@ describe(`the web interface in several groups${chromium === undefined ? ' [skipp
     await switcher('Family').waitFor()
   })
 
-  it('creates one more group', async () => {
-    await switcher().click()
-    await button(page, 'Add a group').click()
-    await enter(page.getByRole('textbox', { name: 'Name of the group' }), 'Chess club')
-    await button(page, 'Create the group').click()
+  it('creates groups with the name of one that was left, on new nodes, and tells them apart', async () => {
+    for (const label of [MATHS, `${MATHS} (i-maths-3)`]) {
+      await switcher().click()
+      await button(page, 'Add a group').first().click()
+      await enter(page.getByRole('textbox', { name: 'Name of the group' }), MATHS)
+      await button(page, 'Create the group').click()
 
-    await switcher('Chess club').waitFor()
-    await button(page, 'Invite a room').waitFor()
+      await switcher(label).waitFor()
+      await button(page, 'Invite a room').waitFor()
+    }
+
+    await eventually(
+      async () => assert.deepEqual(await runningNodes(), ['fisica', 'i-maths-2', 'i-maths-3']),
+      SOON
+    )
   })
 
   it('shows other accounts only the main node', async () => {

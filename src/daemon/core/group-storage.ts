@@ -89,13 +89,21 @@ export class GroupStorage {
    * and the founder's key.
    */
   async archivedState(group: PeerKey, log: Log): Promise<GroupState | undefined> {
+    return (await this.archivedStates(log)).find(state => state?.id === group)
+  }
+
+  /** Returns the state of each group that the node has left, the latest first; undefined if it is damaged. */
+  async archivedStates(log: Log): Promise<Array<GroupState | undefined>> {
     const names = existsSync(this.#pathOf(ARCHIVE)) ? await readdir(this.#pathOf(ARCHIVE)) : []
-    for (const name of names.sort().reverse()) {
-      const file = new GroupFile(join(this.#pathOf(ARCHIVE), name, 'group.json'))
-      const state = await file.load().catch(err => void log.debug({ err }, 'archived group'))
-      if (state?.id === group) return state
-    }
-    return undefined
+    const paths = names
+      .sort()
+      .reverse()
+      .map(name => join(this.#pathOf(ARCHIVE), name, 'group.json'))
+
+    return await Array.fromAsync(
+      paths.filter(path => existsSync(path)),
+      path => new GroupFile(path).load().catch(err => void log.debug({ err }, 'archived group'))
+    )
   }
 
   /**

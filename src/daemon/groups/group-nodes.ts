@@ -134,9 +134,9 @@ export class GroupNodes implements GroupNodesApi {
         if (name !== MAIN_NODE) this.abandon(name).catch(err => logOf(name).warn({ err }, 'stopping'))
       })
     const checkLink = (link: string): Promise<void> =>
-      this.#refuseSecondNode(name, async () => (await groupStatements.readLink(link)).group)
+      this.#checkEntry(name, async () => (await groupStatements.readLink(link)).group)
     const checkBackup = (path: string): Promise<void> =>
-      this.#refuseSecondNode(name, async () => (await readBackup(path)).group.id)
+      this.#checkEntry(name, async () => (await readBackup(path)).group.id)
 
     return {
       ...node,
@@ -151,7 +151,8 @@ export class GroupNodes implements GroupNodesApi {
         ...group,
         preview: link => checkLink(link).then(() => group.preview(link)),
         join: (link, options) => abandonAfter(checkLink(link).then(() => group.join(link, options))),
-        create: (...request) => abandonAfter(group.create(...request)),
+        create: (...request) =>
+          abandonAfter(this.#checkEntry(name, async () => undefined).then(() => group.create(...request))),
         restore: (path, options) => abandonAfter(checkBackup(path).then(() => group.restore(path, options))),
         leave: (...request) => abandonAfter(group.leave(...request))
       }
@@ -269,18 +270,31 @@ export class GroupNodes implements GroupNodesApi {
     return { ...status, warnings, warningDetails: [...status.warningDetails, ...details] }
   }
 
-  /** A second node in one group would download and show everything twice. */
-  async #refuseSecondNode(name: string, readGroupId: () => Promise<string>): Promise<void> {
+  /**
+   * Keeps one node for one group.
+   *
+   * @param readGroupId - returns undefined for a new group
+   */
+  async #checkEntry(name: string, readGroupId: () => Promise<string | undefined>): Promise<void> {
     if (this.#running.size === 0) return
-
     const id = await readGroupId()
-    const other = this.list().find(each => each.name !== name && each.group?.id === id)
-    if (other === undefined) return
 
+    const other = this.list().find(each => each.name !== name && each.group !== null && each.group.id === id)
     // The page reads the node's name from the end of this message.
-    throw conflictError(
-      `this computer is already in the group ${other.group?.name}; to use it, add: --group ${other.name}`,
-      'already-in-group'
-    )
+    if (other !== undefined)
+      throw conflictError(
+        `this computer is already in the group ${other.group?.name}; to use it, add: --group ${other.name}`,
+        'already-in-group'
+      )
+
+    // A node keeps its identity and downloads after it leaves, and another group must get neither.
+    if (name === MAIN_NODE || this.#viewOf(name).group !== null) return
+    const storage = new GroupStorage(folderOfNode(this.#mainFolder, name))
+    const left = await storage.archivedStates(this.#ports.logOf(name))
+    if (left.some(state => state === undefined || state.id !== id))
+      throw conflictError(
+        `the node ${name} keeps the identity and downloads of a group that you have left; choose another name for --group`,
+        'group-node-used'
+      )
   }
 }

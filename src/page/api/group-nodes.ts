@@ -35,6 +35,12 @@ export function refreshGroupNodesInBackground(): void {
   refreshGroupNodes().catch(error => console.debug('the group nodes could not be read', error))
 }
 
+/** Adds the node's name to a group's if another node's group has the same name. */
+export function distinctGroupName(groupName: string, node = NODE): string {
+  const hasNamesake = groupNodes.value.some(({ name, group }) => name !== node && group?.name === groupName)
+  return hasNamesake ? `${groupName} (${node})` : groupName
+}
+
 export function hueOfNode(name: string): number | undefined {
   return HUES[hueOwners.value.indexOf(name)]
 }

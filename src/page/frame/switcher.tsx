@@ -7,7 +7,12 @@ import { useEffect } from 'preact/hooks'
 import { MAIN_NODE } from '../../base/node-names.ts'
 import type { GroupNode } from '../../node/api/group-node-shapes.ts'
 import { callApi, NODE, urlOfNode } from '../api/client.ts'
-import { groupNodes, hueOfNode, refreshGroupNodesInBackground } from '../api/group-nodes.ts'
+import {
+  distinctGroupName,
+  groupNodes,
+  hueOfNode,
+  refreshGroupNodesInBackground
+} from '../api/group-nodes.ts'
 import { status } from '../api/live.ts'
 import { networkName } from '../ui/current-group.tsx'
 import { Icon } from '../ui/icon.tsx'
@@ -81,7 +86,10 @@ function Choice({ node: { name, group, peers, problem } }: { node: GroupNode }) 
 
   return (
     <a class="net" href={urlOfNode(name) + pathTo('find')} aria-current={isCurrent || undefined}>
-      {label(group?.name ?? w.frame.openNetwork, online > 0 ? w.home.online(online) : w.frame.nobody)}
+      {label(
+        group ? distinctGroupName(group.name, name) : w.frame.openNetwork,
+        online > 0 ? w.home.online(online) : w.frame.nobody
+      )}
       {isCurrent && <Icon of={Check} />}
     </a>
   )

@@ -6,7 +6,7 @@ import { useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { MAIN_NODE } from '../../base/node-names.ts'
 import type { Group } from '../../node/api/group-shapes.ts'
 import { callApi, isAdmin, NODE } from '../api/client.ts'
-import { openNode } from '../api/group-nodes.ts'
+import { distinctGroupName, openNode } from '../api/group-nodes.ts'
 import { shares, status } from '../api/live.ts'
 import { isAddingGroup } from '../ui/invitation.ts'
 import { Dialog } from '../ui/parts.tsx'
@@ -171,7 +171,7 @@ function Leave({ group }: { group: Group }) {
       </button>
       {isConfirming && (
         <NetworkSwitchDialog
-          title={w.leaveNamed(group.name)}
+          title={w.leaveNamed(distinctGroupName(group.name))}
           action={w.leaveNow}
           run={leave}
           onClose={() => setConfirming(false)}

@@ -5,13 +5,21 @@ import { computed } from '@preact/signals'
 import { Users } from 'lucide'
 import { useEffect } from 'preact/hooks'
 import { NODE } from '../api/client.ts'
-import { hasSeveralNodes, hueOfNode, refreshGroupNodesInBackground } from '../api/group-nodes.ts'
+import {
+  distinctGroupName,
+  hasSeveralNodes,
+  hueOfNode,
+  refreshGroupNodesInBackground
+} from '../api/group-nodes.ts'
 import { status } from '../api/live.ts'
 import { uiStrings } from '../words/ui-strings.ts'
 import { Chip } from './chip.tsx'
 import { showToast } from './toast.tsx'
 
-export const networkName = computed(() => status.value?.group?.name ?? uiStrings.value.frame.openNetwork)
+export const networkName = computed(() => {
+  const group = status.value?.group
+  return group ? distinctGroupName(group.name) : uiStrings.value.frame.openNetwork
+})
 
 export function GroupChip() {
   // No event reports a group that was added elsewhere.

@@ -115,6 +115,7 @@ const CAUSES: Readonly<Record<Reason, string>> = {
   'inbox-trash-large':
     'Las versiones anteriores de las entregas ocupan más de 10 GiB, y nunca se borran solas',
   'other-group': 'Ya estás en otro grupo',
+  'group-node-used': 'Ese nombre pertenece a un grupo del que has salido',
   'already-in-group': 'Este equipo ya está en ese grupo',
   'unknown-group-node': 'Este equipo no está en ese grupo',
   'group-node-stopped': 'Uno de tus grupos no ha podido arrancar',
