@@ -48,7 +48,7 @@ describe('a room code', () => {
     await ben.cli('group', 'join', (await teacher.node.group.invite('ben')).link)
 
     const refused = await ben.cli('group', 'join', '4821-apricot-fox-violin')
-    assert.match(refused.err, /already in the group class; leave it first/)
+    assert.match(refused.err, /already in the group class; to be in both groups/)
 
     await teacher.node.group.remove('ben')
     await eventually(async () => (await ben.status()).group?.isRemoved === true)

@@ -107,7 +107,7 @@ export class SharedPrivacy implements Privacy {
 
     return [...new Set(damaged.map(([node]) => node))].map(node => ({
       reason: 'other-group-unreadable',
-      message: `the list of folders in ${folderOfNode(this.#mainFolder, node)} is damaged or unreadable, so new files are withheld; check that none belongs to that group, then run: p2pnode shares --confirm`
+      message: `the list of folders in ${folderOfNode(this.#mainFolder, node)} is damaged or unreadable, so new files are withheld; check that none of them belongs to that node's group, then run: p2pnode shares --confirm`
     }))
   }
 

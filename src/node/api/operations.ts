@@ -166,7 +166,7 @@ export const OPERATIONS = {
     ...listOf('groups', groupNodeSchema)
   },
   'POST /groups': {
-    summary: 'start a node for one more group, whose page and API are below /groups/NAME/',
+    summary: 'start a node for another group, with its page and API under /groups/NAME/',
     body: groupNodeNameSchema,
     output: groupNodeSchema
   },

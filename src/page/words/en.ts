@@ -420,7 +420,7 @@ export const en = {
     separate:
       'This group gets its own shares and downloads folder. Its members see nothing until you share it with them. Your other groups are not affected.',
     alreadyIn: (name: string) => `You are already in “${name}”.`,
-    full: 'This computer cannot be in more groups. Leave one first.',
+    full: 'This computer is already in the maximum number of groups. Leave one first.',
     notRunning: 'Not running',
     absent: (name: string) => `The group “${name}” is not running on this computer.`,
     leaveTitle: 'Remove this group from this computer',
@@ -428,11 +428,11 @@ export const en = {
       'This computer stops sharing with this group, and its unfinished downloads and automatic updates stop. Your files stay on disk, and your other groups are not affected. To rejoin, you need an invitation link.',
     left: (name: string) => `You left “${name}”.`,
     shared: (name: string) => `${name} is shared.`,
-    backingUp: (name: string) => `Backups of ${name} are requested.`,
+    backingUp: (name: string) => `Backups of ${name} have been requested.`,
     folderReady: 'The group folder is ready.',
     settings:
-      'Each group has its own settings. Accounts, starting at login and stopping apply to all groups.',
-    stopsAll: 'All groups on this computer stop.'
+      'Each group has its own settings. Accounts, starting at login and stopping the node apply to all groups.',
+    stopsAll: 'This stops all groups on this computer.'
   },
   frame: {
     sidebar: 'Sidebar',

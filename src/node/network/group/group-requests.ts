@@ -542,7 +542,7 @@ export function otherGroupError({ name }: Group, command: string): NodeError {
     ? 'this invitation is for another group, and this node is'
     : 'this node is already'
   return conflictError(
-    `${what} in the group ${name}; to be in both groups: p2pnode group ${command}; or leave it first (p2pnode group leave)`,
+    `${what} in the group ${name}; to be in both groups, run: p2pnode group ${command}; or leave the current group first (p2pnode group leave)`,
     'other-group'
   )
 }

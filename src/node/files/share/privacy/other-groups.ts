@@ -88,7 +88,7 @@ export class OtherGroups {
     const around = kind === 'folder' ? this.#around(real, joining) : undefined
     return (
       around &&
-      `${around.path} receives the files of ${around.group}; copy the files that you want to share to another folder`
+      `${around.path} receives files from ${around.group}; copy the files that you want to share to another folder`
     )
   }
 
