@@ -159,7 +159,10 @@ describe('a group founder on a new machine', function () {
     await assert.rejects(node.group.restore(nodes.folder), /not a group backup/)
     await assert.rejects(node.group.restore(`${file}.missing`), { code: 'not-found' })
     await node.group.create('others')
-    await assert.rejects(node.group.restore(file), /another group, others; to be in both groups, run: .* --group /)
+    await assert.rejects(
+      node.group.restore(file),
+      /another group, others; to be in both groups, run: .* --group /
+    )
     assert.equal(node.status().peerId, peerId)
     await node.group.leave()
     await node.group.restore(await nodes.write('crlf', text.replaceAll('\n', '\r\n')))

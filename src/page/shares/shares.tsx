@@ -120,17 +120,19 @@ export function MyShares() {
                       {w.received.release}
                     </button>
                   )}
-                  {isAdmin.value && error.reason !== 'received-privately' && (
-                    <button
-                      type="button"
-                      class="link"
-                      onClick={() =>
-                        void callApi('POST /shares/scan', { body: { id } }).catch(showErrorToast)
-                      }
-                    >
-                      {w.tryNow}
-                    </button>
-                  )}
+                  {isAdmin.value &&
+                    error.reason !== 'received-privately' &&
+                    error.reason !== 'other-group-folder' && (
+                      <button
+                        type="button"
+                        class="link"
+                        onClick={() =>
+                          void callApi('POST /shares/scan', { body: { id } }).catch(showErrorToast)
+                        }
+                      >
+                        {w.tryNow}
+                      </button>
+                    )}
                 </li>
               ))}
             </ul>
