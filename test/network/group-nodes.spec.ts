@@ -166,6 +166,10 @@ describe('A computer in several groups', () => {
     const results = await Promise.allSettled([...'abcdefgh'].map(add))
     assert.equal(results.filter(({ status }) => status === 'rejected').length, 1)
     for (const name of ['main', '../x', 'Class']) await assert.rejects(add(name), { code: 'bad-input' })
+
+    await ana.command('group', 'leave')
+    await ana.stop()
+    assert.match((await ana.command('group', 'restore', backup)).err, /already in the group Class 3B/)
   })
 
   it('gives the node of a group that was left to that group only', async () => {

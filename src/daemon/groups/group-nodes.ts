@@ -23,6 +23,7 @@ import { GroupStorage } from '../core/group-storage.ts'
 import { groupStatements } from '../core/identity.ts'
 import type { Log, ParsedOptions } from '../core/options.ts'
 import { saveDownloadsFolder } from '../core/saved-settings.ts'
+import { refuseSecondNode } from '../core/second-node.ts'
 import type { StartedNode } from '../core/started-node.ts'
 import { inheritedOptions } from './inherited-options.ts'
 
@@ -276,21 +277,14 @@ export class GroupNodes implements GroupNodesApi {
    * @param readGroupId - returns undefined for a new group
    */
   async #checkEntry(name: string, readGroupId: () => Promise<string | undefined>): Promise<void> {
-    if (this.#running.size === 0) return
+    if (this.list().length === 1) return
+    const [folder, log] = [folderOfNode(this.#mainFolder, name), this.#ports.logOf(name)]
     const id = await readGroupId()
-
-    const other = this.list().find(each => each.name !== name && each.group !== null && each.group.id === id)
-    // The page reads the node's name from the end of this message.
-    if (other !== undefined)
-      throw conflictError(
-        `this computer is already in the group ${other.group?.name}; to use it, add: --group ${other.name}`,
-        'already-in-group'
-      )
+    if (id !== undefined) await refuseSecondNode(folder, id, log)
 
     // A node keeps its identity and downloads after it leaves, and another group must get neither.
     if (name === MAIN_NODE || this.#viewOf(name).group !== null) return
-    const storage = new GroupStorage(folderOfNode(this.#mainFolder, name))
-    const left = await storage.archivedStates(this.#ports.logOf(name))
+    const left = await new GroupStorage(folder).archivedStates(log)
     if (left.some(state => state === undefined || state.id !== id))
       throw conflictError(
         `the node ${name} keeps the identity and downloads of a group that you have left; choose another name for --group`,
