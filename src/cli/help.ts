@@ -12,8 +12,7 @@ const COMMON_COMMANDS: ReadonlyArray<[usage: string, summary: string]> = [
   ['send PATH', 'send files with a code, or to a group member with --to NAME'],
   ['follow TARGET', 'keep a copy of a folder up to date (one-way sync)'],
   ['group', 'create a private network, invite people, share an album'],
-  ['peers', 'list the connected nodes'],
-  ['status', 'show a summary of this node; "doctor" checks for problems'],
+  ['status', 'show a summary; "peers" lists nodes, "doctor" finds problems'],
   ['stop', 'stop this node'],
   ['demo', 'see how it works; "testnet" runs a local network of nodes']
 ]
