@@ -39,7 +39,7 @@ describe('the invitations of a room', () => {
     const { room, clock, last } = openRoom()
 
     await clock.advance(30 * 60_000 - 1_000)
-    assert.equal(await room.fileFor('peer1', 'ana'), 'ana~eer1')
+    assert.equal(await room.fileFor('peer1', 'ana'), 'ana~eer1\n(room code)\n')
     await clock.advance(2_000)
 
     assert.partialDeepStrictEqual(await last, { reason: 'expired' })
