@@ -9,6 +9,7 @@ import { groupNodes, openNode, refreshGroupNodes, takeNodeNotice } from './api/g
 import { status, trackNodeState, wasNodeStopped } from './api/live.ts'
 import { App } from './app.tsx'
 import { ignoreDoubleClicks } from './ui/double-click.ts'
+import { recoverLostFocus } from './ui/lost-focus.ts'
 import { showToast, showWarningToast } from './ui/toast.tsx'
 import { loadLanguage, uiStrings } from './words/ui-strings.ts'
 import './style/page.css'
@@ -57,4 +58,5 @@ addEventListener('hashchange', () => {
 })
 
 ignoreDoubleClicks()
+recoverLostFocus()
 void start()
