@@ -9,6 +9,7 @@ import type { GuestPorts } from '../../node/features/guests/guest-ports.ts'
 import { NodeSummary } from '../../node/features/node-summary.ts'
 import { batchPorts } from '../core/batch-ports.ts'
 import type { Feature } from '../core/feature.ts'
+import { discoversLan } from '../core/options.ts'
 import type { FeatureBase } from './downloads.ts'
 
 /** @param features - all other features, whose statistics and warnings the summary reports */
@@ -28,6 +29,7 @@ export function createNodeSummaryFeature(
       host: network.view,
       catalog: catalog.sync,
       rates: transfer.rates,
+      lanDiscovery: discoversLan(options),
       machine: localDoctorChecks({ data, downloads: options.downloads }, path => disks.checkMounted(path)),
       reporters: features,
       shares: () => node().shares(),

@@ -20,7 +20,8 @@ export interface StatsReporter {
   warnings?(): Warning[]
 }
 
-export interface SummaryPorts extends Pick<Status, 'nickname' | 'version' | 'data' | 'rates'> {
+export interface SummaryPorts
+  extends Pick<Status, 'nickname' | 'version' | 'data' | 'rates' | 'lanDiscovery'> {
   self: PeerKey
   downloadsFolder: string
   clock: Clock
@@ -72,6 +73,7 @@ export class NodeSummary {
       dht: host.dht(),
       reachability,
       reach,
+      lanDiscovery: this.#ports.lanDiscovery,
       rates: this.#ports.rates,
       warnings: warningDetails.map(({ message }) => message),
       warningDetails

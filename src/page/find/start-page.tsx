@@ -12,7 +12,7 @@ import { hasAskedForNews, NewFolders, useNewFolders } from '../home/news.tsx'
 import { openSharePicker } from '../shares/picking.ts'
 import { Icon } from '../ui/icon.tsx'
 import { lazy } from '../ui/lazy.tsx'
-import { PeopleList, people } from '../ui/people.tsx'
+import { nobodyText, PeopleList, people } from '../ui/people.tsx'
 import { pathTo } from '../ui/routes.ts'
 import { EmptyState, Title } from '../ui/view.tsx'
 import { isWideViewport } from '../ui/wide.ts'
@@ -68,7 +68,7 @@ function NothingNew({ onConnect }: { onConnect(): void }) {
     <EmptyState
       kind={isAlone ? 'group' : 'folder'}
       title={isAlone ? w.frame.nobody : w.start.nothing}
-      text={isAlone && !status.value?.group ? w.nobodyYet : w.start.nothingHelp}
+      text={isAlone && !status.value?.group ? nobodyText() : w.start.nothingHelp}
     >
       {isAdmin.value && (
         <button type="button" class="main" aria-haspopup="dialog" onClick={openSharePicker}>

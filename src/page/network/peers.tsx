@@ -8,6 +8,7 @@ import { peerDisplayName, peers } from '../api/live.ts'
 import { ConnectPeerButton } from '../group/connect-peer-dialog.tsx'
 import { BrowseLink } from '../ui/browse-link.tsx'
 import { PaginationButtons, paginate } from '../ui/pagination.tsx'
+import { nobodyText } from '../ui/people.tsx'
 import { Avatar } from '../ui/person.tsx'
 import { showErrorToast } from '../ui/toast.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
@@ -23,7 +24,7 @@ export function Peers() {
   return (
     <section class="peers">
       <header>
-        <h2>{all.length === 0 ? w.nobodyYet : w.computers(all.length)}</h2>
+        <h2>{all.length === 0 ? nobodyText() : w.computers(all.length)}</h2>
         {isAdmin.value && <ConnectPeerButton class={all.length === 0 ? 'main' : ''} />}
       </header>
       {all.length > 0 && (

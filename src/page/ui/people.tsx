@@ -2,7 +2,7 @@
  * The people of this network, online ones first.
  */
 import { computed } from '@preact/signals'
-import { devices, peerDisplayName, peers } from '../api/live.ts'
+import { devices, peerDisplayName, peers, status } from '../api/live.ts'
 import { uiStrings } from '../words/ui-strings.ts'
 import { BrowseLink } from './browse-link.tsx'
 import { Avatar, CutName } from './person.tsx'
@@ -29,6 +29,11 @@ export const people = computed(() => {
 })
 
 export const onlineCount = computed(() => people.value.filter(({ absence }) => absence === undefined).length)
+
+/** Tells a user who is alone how other people appear. */
+export function nobodyText(): string {
+  return uiStrings.value[status.value?.lanDiscovery === false ? 'nobodyWithoutLan' : 'nobodyYet']
+}
 
 /** A column in the sidebar, and a strip on a phone's Home. */
 export function PeopleList() {

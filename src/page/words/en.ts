@@ -145,8 +145,7 @@ export const en = {
     removedFrom: (name: string) => `Removed from ${name}`,
     openHelp:
       'You are not in a group, so anyone can connect to you and find what you share with everyone. In a group, only invited members can.',
-    memberHelp:
-      'You are in a private group. Only members can connect to you, so “everyone” means all members.',
+    memberHelp: 'Only members can connect to you, so “everyone” means all members.',
     removedHelp:
       'The founder has removed this node from the group, so the node cannot connect to any member. Your files are kept. Join with a new invitation, or leave the group.',
     alone: 'No other member is online.',
@@ -218,8 +217,10 @@ export const en = {
     you: 'You',
     founder: 'Founder',
     member: 'Member',
-    noDevices: 'No device seen yet.',
-    thisDevice: 'this device',
+    invitedAs: (label: string) => `Invited as ${label}`,
+    invited: 'Invited',
+    noDevices: 'not seen yet',
+    options: 'This group',
     allMembers: 'All members',
     online: 'online',
     offline: 'offline',
@@ -239,7 +240,7 @@ export const en = {
       `The removed member held the last copy of ${name}. Do not delete your original.`,
     lastCopyStranded: (name: string) =>
       `The removed member holds the last copy of ${name}. To get it back, invite that device again.`,
-    leaveTitle: 'Return to the open network',
+    leaveHint: 'Your files stay on this computer.',
     leave: 'Leave the group',
     leaveNamed: (name: string) => `Leave “${name}”?`,
     leaveNow: 'Leave',
@@ -261,6 +262,7 @@ export const en = {
     founderOnly: 'Only the founder can turn on the Internet option.',
     turnOn: 'Turn on',
     turnOff: 'Turn off',
+    turnOnTitle: 'Turn the Internet option on?',
     turnOffTitle: 'Turn the Internet option off?',
     turnOffHelp:
       'Members on other networks may be disconnected, and may need a new invitation if you turn the option on again. Members that are offline keep using the DHT until they connect to another member.',
@@ -269,7 +271,6 @@ export const en = {
       'The founder has turned on the Internet option. An administrator of this node can allow it.',
     allow: 'Allow',
     decline: 'Decline',
-    withdraw: 'Stop using it on this node',
     askFounder:
       'If the members are on another network, ask the founder to turn on the Internet option and send a new invitation.',
     linkWorks: 'This link works from anywhere.',
@@ -377,6 +378,7 @@ export const en = {
 
   restore: {
     title: 'Replacing a computer?',
+    hint: 'A backup lets this computer take the place of the old one.',
     start: 'Restore a backup',
     choose: 'Choose the backup file (.key)',
     help: 'This computer replaces the old one in its group and shares the same folders. No files are deleted. Do not run p2pnode on the old computer again.',
@@ -412,7 +414,6 @@ export const en = {
 
   groups: {
     members: 'Members and invitations',
-    another: 'Another group',
     add: 'Add a group',
     addThis: 'Add this group',
     fromFile: 'Open an invitation file',
@@ -423,7 +424,6 @@ export const en = {
     full: 'This computer is already in the maximum number of groups. Leave one first.',
     notRunning: 'Not running',
     absent: (name: string) => `The group “${name}” is not running on this computer.`,
-    leaveTitle: 'Remove this group from this computer',
     leaveHelp:
       'This computer stops sharing with this group, and its unfinished downloads and automatic updates stop. Your files stay on disk, and your other groups are not affected. To rejoin, you need an invitation link.',
     left: (name: string) => `You left “${name}”.`,
@@ -556,6 +556,8 @@ export const en = {
 
   findHint: 'Search, or enter a code',
   nobodyYet: 'People on your network appear as soon as they start p2pnode.',
+  nobodyWithoutLan:
+    'This node does not look for people on the local network. Connect by address to reach someone.',
   invite: 'Connect by address',
   inviteHelp: 'Ask the other person to choose “Connect by address” and paste this address:',
   inviteUnreachable:
@@ -867,7 +869,16 @@ export const en = {
   },
 
   manage: {
-    passed: (n: number): string => (n === 1 ? '1 check passed' : `${n} checks passed`),
+    computer: 'This computer',
+    speed: 'Speed',
+    session: 'Your login',
+    hints: {
+      checks: 'Network, disks and shares',
+      advanced: 'Port mapping, resharing and space for others',
+      access: 'Who can reach this computer and this page',
+      control: 'Start at login, pause all downloads, or stop the node',
+      about: 'Version and addresses'
+    },
     choose: 'Choose',
     advanced: 'Advanced settings',
     access: 'Networks, blocks and accounts',
@@ -895,11 +906,10 @@ export const en = {
         'The private DHT’s bootstrap nodes as HOST:PORT, one per line. If empty, Internet codes and groups use the public DHT.'
       ]
     } as Readonly<Record<string, readonly [label: string, hint: string]>>,
-    on: 'On',
-    off: 'Off',
     unlimited: 'Unlimited',
     none: 'None',
     save: 'Save',
+    unsaved: 'You have unsaved changes.',
     saved: 'Saved.',
     savedPartly: 'Saved, except for the fields with an error.',
     reset: 'Restore the default',
@@ -924,9 +934,17 @@ export const en = {
       ],
       bootstrap: ['A bootstrap node does not respond', 'The bootstrap node could not be reached']
     } as Readonly<Record<string, readonly [passed: string, failed: string]>>,
-    checkNames: {} as Readonly<Record<string, string>>,
-    problems: (n: number): string =>
-      n === 0 ? 'No problems found.' : n === 1 ? '1 problem found.' : `${n} problems found.`,
+    checkNames: {
+      'data folder': 'Data folder',
+      downloads: 'Downloads folder',
+      bootstrap: 'Bootstrap nodes',
+      listening: 'Listening addresses',
+      neighbours: 'Neighbours',
+      reachable: 'Reachability',
+      adapters: 'Network adapters',
+      warning: 'Warning'
+    } as Readonly<Record<string, string>>,
+    problems: (n: number): string => (n === 0 ? 'No problems' : n === 1 ? '1 problem' : `${n} problems`),
     ok: 'OK',
     problem: 'Problem',
     networks: 'Trusted networks',

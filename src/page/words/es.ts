@@ -121,7 +121,7 @@ export const es: UiStrings = {
 
   group: {
     room: {
-      title: 'Invitar a toda la sala',
+      title: 'Invitar a la sala',
       help: 'Cualquiera en esta red local puede unirse escribiendo este código en su campo de búsqueda. Cada dispositivo recibe su propia invitación. El código sirve durante 30 minutos, mientras esta ventana siga abierta.',
       joined: n => `Dispositivos que se han unido: ${f.number(n)}`,
       ended: {
@@ -140,8 +140,7 @@ export const es: UiStrings = {
     removedFrom: name => `Expulsado de ${name}`,
     openHelp:
       'No estás en ningún grupo, así que cualquiera puede conectarse y encontrar lo que compartes con todos. En un grupo, solo pueden los miembros invitados.',
-    memberHelp:
-      'Estás en un grupo privado. Solo los miembros pueden conectarse, así que «todos» significa todos los miembros.',
+    memberHelp: 'Solo los miembros pueden conectarse, así que «todos» significa todos los miembros.',
     removedHelp:
       'Quien fundó el grupo ha expulsado a este nodo, que ya no puede conectarse a ningún miembro. Conservas tus archivos. Únete con una invitación nueva o sal del grupo.',
     alone: 'Ningún otro miembro está en línea.',
@@ -213,8 +212,10 @@ export const es: UiStrings = {
     you: 'Tú',
     founder: 'Fundador',
     member: 'Miembro',
-    noDevices: 'Aún no se ha visto ningún dispositivo.',
-    thisDevice: 'este dispositivo',
+    invitedAs: label => `Invitado como ${label}`,
+    invited: 'Invitado',
+    noDevices: 'aún no se ha conectado',
+    options: 'Este grupo',
     allMembers: 'Todos los miembros',
     online: 'en línea',
     offline: 'sin conexión',
@@ -234,7 +235,7 @@ export const es: UiStrings = {
       `El miembro expulsado tenía la última copia de ${name}. Conserva el original.`,
     lastCopyStranded: (name: string) =>
       `El miembro expulsado tiene la última copia de ${name}. Para recuperarla, vuelve a invitar a ese dispositivo.`,
-    leaveTitle: 'Volver a la red abierta',
+    leaveHint: 'Tus archivos se quedan en este equipo.',
     leave: 'Salir del grupo',
     leaveNamed: name => `¿Salir de «${name}»?`,
     leaveNow: 'Salir',
@@ -256,6 +257,7 @@ export const es: UiStrings = {
     founderOnly: 'Solo quien fundó el grupo puede activarla.',
     turnOn: 'Activar',
     turnOff: 'Desactivar',
+    turnOnTitle: '¿Activar la opción de Internet?',
     turnOffTitle: '¿Desactivar la opción de Internet?',
     turnOffHelp:
       'Los miembros de otras redes pueden perder la conexión y necesitar una invitación nueva si vuelves a activarla. Los que ahora están desconectados seguirán usando la DHT hasta que encuentren a otro miembro.',
@@ -264,7 +266,6 @@ export const es: UiStrings = {
       'Quien fundó el grupo ha activado la opción de Internet. Un administrador de este nodo puede permitirla.',
     allow: 'Permitir',
     decline: 'Rechazar',
-    withdraw: 'Dejar de usarla en este nodo',
     askFounder:
       'Si los miembros están en otra red, pide a quien fundó el grupo que active la opción de Internet y te envíe una invitación nueva.',
     linkWorks: 'Este enlace funciona desde cualquier lugar.',
@@ -368,6 +369,7 @@ export const es: UiStrings = {
 
   restore: {
     title: '¿Cambias de equipo?',
+    hint: 'Con una copia de seguridad, este equipo sustituye al anterior.',
     start: 'Restaurar una copia de seguridad',
     choose: 'Elige el archivo de la copia (.key)',
     help: 'Este equipo sustituye al anterior en su grupo y comparte las mismas carpetas. No se elimina ningún archivo. No vuelvas a usar p2pnode en el equipo anterior.',
@@ -401,7 +403,6 @@ export const es: UiStrings = {
 
   groups: {
     members: 'Miembros e invitaciones',
-    another: 'Otro grupo',
     add: 'Añadir un grupo',
     addThis: 'Añadir este grupo',
     fromFile: 'Abrir un archivo de invitación',
@@ -412,7 +413,6 @@ export const es: UiStrings = {
     full: 'Este equipo no puede estar en más grupos. Sal primero de uno.',
     notRunning: 'Detenido',
     absent: name => `El grupo «${name}» no está en marcha en este equipo.`,
-    leaveTitle: 'Quitar este grupo de este equipo',
     leaveHelp:
       'Este equipo deja de compartir con este grupo, y se detienen sus descargas sin terminar y sus actualizaciones automáticas. Tus archivos siguen en el disco y tus otros grupos no cambian. Para volver necesitas un enlace de invitación.',
     left: name => `Has salido de «${name}».`,
@@ -545,6 +545,8 @@ export const es: UiStrings = {
 
   findHint: 'Texto o código',
   nobodyYet: 'Las personas de tu red aparecen en cuanto inician p2pnode.',
+  nobodyWithoutLan:
+    'Este nodo no busca personas en la red local. Conecta por dirección para llegar a alguien.',
   invite: 'Conectar por dirección',
   inviteHelp: 'Pide a la otra persona que elija «Conectar por dirección» y pegue esta dirección:',
   inviteUnreachable:
@@ -870,7 +872,16 @@ export const es: UiStrings = {
   },
 
   manage: {
-    passed: n => (n === 1 ? '1 comprobación correcta' : `${n} comprobaciones correctas`),
+    computer: 'Este equipo',
+    speed: 'Velocidad',
+    session: 'Tu sesión',
+    hints: {
+      checks: 'Red, discos y carpetas compartidas',
+      advanced: 'Apertura de puertos, descargas compartidas y espacio para otros',
+      access: 'Quién puede acceder a este equipo y a esta página',
+      control: 'Iniciar con la sesión, pausar las descargas o detener el nodo',
+      about: 'Versión y direcciones'
+    },
     choose: 'Elegir',
     advanced: 'Ajustes avanzados',
     access: 'Redes, bloqueos y cuentas',
@@ -900,11 +911,10 @@ export const es: UiStrings = {
         'Sus nodos de arranque como HOST:PUERTO, uno por línea. Si está vacío, los códigos y grupos de Internet usan la DHT pública.'
       ]
     },
-    on: 'Sí',
-    off: 'No',
     unlimited: 'Sin límite',
     none: 'Nada',
     save: 'Guardar',
+    unsaved: 'Hay cambios sin guardar.',
     saved: 'Guardado.',
     savedPartly: 'Guardado, excepto los campos con un error.',
     reset: 'Restablecer',
@@ -933,20 +943,16 @@ export const es: UiStrings = {
       ]
     },
     checkNames: {
-      'data folder': 'carpeta de datos',
-      downloads: 'descargas',
-      bootstrap: 'arranque',
-      listening: 'escucha',
-      neighbours: 'vecinos',
-      reachable: 'accesible',
-      warning: 'aviso'
+      'data folder': 'Carpeta de datos',
+      downloads: 'Carpeta de descargas',
+      bootstrap: 'Nodos de arranque',
+      listening: 'Direcciones de escucha',
+      neighbours: 'Vecinos',
+      reachable: 'Accesibilidad',
+      adapters: 'Adaptadores de red',
+      warning: 'Aviso'
     },
-    problems: n =>
-      n === 0
-        ? 'No se encontró ningún problema.'
-        : n === 1
-          ? 'Se encontró 1 problema.'
-          : `Se encontraron ${n} problemas.`,
+    problems: n => (n === 0 ? 'Sin problemas' : n === 1 ? '1 problema' : `${n} problemas`),
     ok: 'Correcto',
     problem: 'Problema',
     networks: 'Redes de confianza',
