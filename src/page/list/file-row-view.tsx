@@ -3,10 +3,9 @@
  */
 
 import { ChevronRight, Play } from 'lucide'
-import { Fragment } from 'preact'
 import { formatDurationAndBitrate, formatTags } from '../../base/format-tags.ts'
 import { folderOf } from '../../base/hit-folders.ts'
-import { peerNameOf } from '../api/live.ts'
+import { peerDisplayName, peerNameOf } from '../api/live.ts'
 import { FolderCover } from '../files/cover.tsx'
 import { type FileListRow, isOffline, isPlayable, type RowHolder, type VisibleRow } from '../files/rows.ts'
 import { currentTrack, play } from '../player/playback.ts'
@@ -202,12 +201,10 @@ function ParentFolders({ row, marked }: Pick<Props, 'row' | 'marked'>) {
   return (
     <a class="in-folder" href={minorLink(place, folderOf(path))} title={folderOf(path)}>
       {parentNames.map((name, i) => (
-        <Fragment key={i}>
-          {i > 0 && ' / '}
-          <span>
-            <Marked text={name} words={marked} />
-          </span>
-        </Fragment>
+        <span key={i} class="cut" style={{ order: -i }}>
+          <Marked text={name} words={marked} />
+          {i < parentNames.length - 1 && ' / '}
+        </span>
       ))}
     </a>
   )
@@ -259,14 +256,17 @@ export function Holders({ row: { holders, have, origin, owner } }: { row: FileLi
       nickname: nickname || peerNameOf(peerId),
       role,
       isAway: state === 'away',
-      name: `${nickname || peerNameOf(peerId)}${state === 'away' ? ` (${w.group.offline})` : ''}`
+      name: nickname ? peerDisplayName({ peerId, nickname }) : peerNameOf(peerId)
     }))
   if (named.length === 0)
     return <span class="col-holders">{have || holders.length === 0 ? w.onThisComputer : w.goneHit}</span>
   if (origin?.place === 'shares' && !owner)
     named.unshift({ place: origin.place, role: origin.role, name: w.list.you, nickname: '', isAway: false })
 
-  const described = named.map(({ name, role }) => (role ? `${name}: ${w.list.roles[role]}` : name))
+  const described = named.map(({ name, role, isAway }) => {
+    const who = isAway ? `${name} (${w.group.offline})` : name
+    return role ? `${who}: ${w.list.roles[role]}` : who
+  })
   return (
     <span class="col-holders" title={described.join(', ')}>
       {named.slice(0, 1).map(({ place, name, nickname, role, isAway }) => (
@@ -274,7 +274,10 @@ export function Holders({ row: { holders, have, origin, owner } }: { row: FileLi
           {place !== 'shares' && (
             <Avatar peerId={place} name={nickname} presence={isAway ? 'offline' : undefined} />
           )}
-          <bdi class="cut">{name}</bdi>
+          <span class="droppable">
+            <bdi class="cut">{name}</bdi>
+            {isAway && <span> ({w.group.offline})</span>}
+          </span>
         </a>
       ))}
       {named.length > 1 && !owner && `+${named.length - 1}`}

@@ -56,12 +56,13 @@ function labelsOf(namesakes: readonly FileListRow[]): Array<[FileListRow, Labels
 }
 
 /**
- * Omits the words that all rows have in common from a long path, so that truncation cannot hide the
- * difference.
+ * Returns a path as one part, without the words that all rows have in common if it is long, so that truncation
+ * cannot hide the difference.
  */
 function shortened(names: string[], common: ReadonlySet<string>): string[] {
   const words = names.flatMap(wordsIn)
-  if (names.join(' / ').length <= PARENT_CHARS || words.every(word => common.has(word))) return names
+  const path = names.join(' / ')
+  if (path.length <= PARENT_CHARS || words.every(word => common.has(word))) return [path]
 
   const kept = words.map(word => (common.has(word) ? '…' : word))
   return [kept.filter((word, i) => word !== '…' || kept[i - 1] !== '…').join(' ')]

@@ -119,7 +119,7 @@ describe('similar search results', () => {
     ]
     assert.deepEqual(
       withLabels(shownRows(results, NO_FILTER, 0)).map(row => `${row.parentNames} ${row.datePrecision}`),
-      ['2026,CS,Labs minute', '2027,CS,Labs minute', 'CS,Labs undefined']
+      ['2026 / CS / Labs minute', '2027 / CS / Labs minute', 'CS,Labs undefined']
     )
   })
 })
