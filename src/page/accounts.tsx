@@ -9,6 +9,7 @@ import { callApi } from './api/client.ts'
 import { latestResponseSetter } from './api/latest-response.ts'
 import { ifAgreed } from './ui/ask.tsx'
 import { useErrorCapture } from './ui/attempt.ts'
+import { Option, Options } from './ui/option.tsx'
 import { uiStrings } from './words/ui-strings.ts'
 
 export function Accounts() {
@@ -48,53 +49,46 @@ export function Accounts() {
   }
 
   return (
-    <section class="accounts">
-      <h2>{w.accounts.title}</h2>
+    <Options title={w.accounts.title}>
       <p>{w.accounts.help}</p>
-      <ul>
-        {users.map(user => (
-          <li key={user.name}>
-            <b>
-              <bdi>{user.name}</bdi>
-            </b>
-            <span>{w.accounts.roles[user.role]}</span>
-            <button
-              type="button"
-              class="link"
-              aria-label={w.accounts.remove(user.name)}
-              onClick={() => remove(user.name)}
-            >
-              {w.removeShort}
-            </button>
-          </li>
-        ))}
-      </ul>
+      {users.map(user => (
+        <Option key={user.name} label={user.name} hint={w.accounts.roles[user.role]}>
+          <button type="button" aria-label={w.accounts.remove(user.name)} onClick={() => remove(user.name)}>
+            {w.removeShort}
+          </button>
+        </Option>
+      ))}
       <form onSubmit={event => attempt(save(event))}>
-        <label>
-          {w.user}
+        <Option label={w.user} field="account">
           <input
+            id="account"
             value={name}
             onInput={({ currentTarget }) => setName(currentTarget.value)}
             autocomplete="off"
             autocapitalize="off"
             required
           />
-        </label>
-        <label>
-          {w.password}
-          <input name="password" type="password" autocomplete="new-password" minLength={8} required />
-        </label>
+        </Option>
+        <Option label={w.password} field="password">
+          <input
+            id="password"
+            name="password"
+            type="password"
+            autocomplete="new-password"
+            minLength={8}
+            required
+          />
+        </Option>
         {!isKnown && (
-          <label>
-            {w.accounts.role}
-            <select name="role">
+          <Option label={w.accounts.role} field="role">
+            <select id="role" name="role">
               {Object.entries(w.accounts.roles).map(([role, label]) => (
                 <option key={role} value={role}>
                   {label}
                 </option>
               ))}
             </select>
-          </label>
+          </Option>
         )}
         <button type="submit">{isKnown ? w.accounts.setPassword : w.accounts.add}</button>
         {notice !== '' && <p role="status">{notice}</p>}
@@ -104,6 +98,6 @@ export function Accounts() {
           </p>
         )}
       </form>
-    </section>
+    </Options>
   )
 }

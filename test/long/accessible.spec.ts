@@ -150,7 +150,7 @@ describe('the web UI, used by keyboard', () => {
     await audit(page, 'folded settings')
     await press(page, 'Advanced settings')
     await tabTo(page, 'Reshare downloads')
-    await page.keyboard.press('ArrowDown')
+    await page.keyboard.press('Space')
     await press(page, 'Save')
     await page.getByRole('button', { name: 'Restart now' }).waitFor()
     await press(page, 'Networks, blocks and accounts')
@@ -203,7 +203,7 @@ async function tabTo(page: Page, name: string | RegExp): Promise<void> {
 async function focused(page: Page): Promise<string> {
   return await page.evaluate(`(() => {
     const { activeElement: at } = document
-    return (at.ariaLabel ?? at.labels?.[0]?.textContent ?? at.textContent).trim().slice(0, 40)
+    return (at.ariaLabel ?? (at.labels?.[0] ?? at.querySelector('summary b') ?? at).textContent).trim().slice(0, 40)
   })()`)
 }
 

@@ -13,7 +13,7 @@ import { es } from '../../src/page/words/es.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { ifDht, useDht } from '../network/internet-nodes.ts'
 import { agree, findChromium, launchChromium, PHONE } from '../support/chromium.ts'
-import { button, enter, GroupPages, inspect, SOON } from '../support/group-pages.ts'
+import { button, enter, GroupPages, inspect, invite, SOON } from '../support/group-pages.ts'
 import { picture, writeFiles } from '../support/page-samples.ts'
 import { startDaemon } from '../support/running-daemon.ts'
 import { listRow, openDetails, pressInMenu } from '../support/transfers-page.ts'
@@ -105,10 +105,10 @@ describe(`the web UI for group folders${chromium === undefined ? ' [skipped: no 
       await ana.page.keyboard.press('Escape')
       return link
     }
-    await enter(ana.page.getByLabel(en.group.label), 'Ben')
+    await invite(ana.page, 'Ben')
     const lost = await takeLink()
     for (const { name, page, w } of [ben, cy]) {
-      await enter(ana.page.getByLabel(en.group.label), name)
+      await invite(ana.page, name)
       if (name === 'Ben') await press(ana.page, en.newLink)
       const link = await takeLink()
       assert.notEqual(link, lost)
@@ -256,6 +256,7 @@ describe(`the web UI for group folders${chromium === undefined ? ' [skipped: no 
       route => route.continue({ postData: { ...route.request().postDataJSON(), expiresInMs: 1 } }),
       { times: 1 }
     )
+    await press(ben, `${en.moreActions}: Essays`)
     await press(ben, `${en.folders.fromPhone}: Essays`)
     await see(ben, en.receive.expired)
     await press(ben, en.newLink)
@@ -278,7 +279,7 @@ describe(`the web UI for group folders${chromium === undefined ? ' [skipped: no 
 
     await ben.goto(ben.url().replace(/shares$/, 'settings'))
     await ben.setViewportSize({ width: 390, height: 500 })
-    await see(ben, en.manage.checkAgain)
+    await see(ben, en.manage.hints.checks)
     await ben.getByText(en.manage.control).click()
     await button(ben, en.manage.stop).click()
     await agree(ben)

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { findChromium } from '../support/chromium.ts'
-import { button, enter, GroupPages } from '../support/group-pages.ts'
+import { button, enter, GroupPages, invite } from '../support/group-pages.ts'
 import { picture, writeFiles } from '../support/page-samples.ts'
 import { listRow } from '../support/transfers-page.ts'
 
@@ -21,7 +21,7 @@ describe(`the web UI of a new group${chromium === undefined ? ' [skipped: no chr
     await enter(ana.getByLabel('Name of the group'), '<b>Family')
     await ana.getByRole('dialog').getByText(photos).waitFor()
     await button(ana, 'Create the group').press('Enter')
-    await enter(ana.getByLabel('Name of the person'), 'Ben')
+    await invite(ana, 'Ben')
     await enter(
       ben.getByRole('searchbox'),
       await ana.getByRole('textbox', { name: 'Invitation' }).inputValue()

@@ -11,7 +11,7 @@ import { en } from '../../src/page/words/en.ts'
 import { es } from '../../src/page/words/es.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { agree, findChromium } from '../support/chromium.ts'
-import { button, enter, GroupPages, inspect, SOON } from '../support/group-pages.ts'
+import { button, enter, GroupPages, inspect, invite, SOON } from '../support/group-pages.ts'
 import { writeFiles } from '../support/page-samples.ts'
 import { finishedDownloads, listRow, openDetails, pressInMenu } from '../support/transfers-page.ts'
 
@@ -116,7 +116,7 @@ describe(`the web UI for groups and followed folders${chromium === undefined ? '
       await checkView(ana, 'open')
       await enter(ana.getByLabel(w.group.name), GROUP)
       await press(ana, w.group.createNow)
-      await enter(ana.getByLabel(w.group.label), LABEL)
+      await invite(ana, LABEL, w)
       const link = await ana.getByRole('dialog').getByRole('textbox').inputValue()
       await checkView(ana, 'invitation')
       await ana.keyboard.press('Escape')
@@ -132,7 +132,7 @@ describe(`the web UI for groups and followed folders${chromium === undefined ? '
       await ben.getByLabel(w.group.force).press('Space')
       await press(ben, w.group.joinNow)
       await ben.getByText(w.group.joined(GROUP)).waitFor()
-      await listRow(ana, 'node1').getByText(`${LABEL} · ${w.group.online}`).waitFor()
+      await listRow(ana, 'node1').getByText(w.group.invitedAs(LABEL)).waitFor()
       await checkView(ana, 'members')
 
       await eventually(async () => (await member.search('lake')).hits.length > 0, SOON)

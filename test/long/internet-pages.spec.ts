@@ -9,7 +9,7 @@ import { es } from '../../src/page/words/es.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { ifDht, useDht } from '../network/internet-nodes.ts'
 import { findChromium, pressInHeader } from '../support/chromium.ts'
-import { button, enter, GroupPages, inspect, SOON } from '../support/group-pages.ts'
+import { button, enter, GroupPages, inspect, invite, SOON } from '../support/group-pages.ts'
 import { writeFiles } from '../support/page-samples.ts'
 
 const chromium = await findChromium()
@@ -50,7 +50,7 @@ describe(`the web UI for Internet features${chromium === undefined ? ' [skipped:
     await enter(ana.getByLabel(en.group.name), 'family')
     await button(ana, en.group.createNow).click()
     await see(ana, en.internet.on)
-    await enter(ana.getByLabel(en.group.label), 'Ben')
+    await invite(ana, 'Ben')
     await see(ana, en.internet.linkWorks)
     const invitation = await link(ana)
     await ana.keyboard.press('Escape')
@@ -134,7 +134,7 @@ describe(`the web UI for Internet features${chromium === undefined ? ' [skipped:
     await button(ana, `${en.copyLink}: notes.txt`).click()
     await see(ana, en.internet.linkLocal)
     await visit(ana, 'family')
-    await enter(ana.getByLabel(en.group.label), 'Dee')
+    await invite(ana, 'Dee')
     const local = await link(ana)
     await inspect(ana, 'invitation-local')
     await button(ana, en.internet.replace).click()
@@ -157,11 +157,12 @@ describe(`the web UI for Internet features${chromium === undefined ? ' [skipped:
     await hasState('declined')
     await visit(ben, 'family')
     await see(ben, en.internet.declined)
-    await button(ben, en.internet.allow).click()
+    await ben.getByRole('switch', { name: en.internet.title }).click()
+    await button(ben, en.internet.turnOn).click()
     await hasState('on')
-    await button(ben, en.internet.withdraw).waitFor()
+    await ben.getByRole('switch', { checked: true }).waitFor()
 
-    await button(ana, en.internet.turnOff).click()
+    await ana.getByRole('switch', { name: en.internet.title }).click()
     await button(ana.getByRole('dialog'), en.internet.turnOff).click()
     await see(ben, en.internet.founderOnly)
     await hasState(undefined)

@@ -6,7 +6,7 @@ import { readdir, readFile, rename, rm } from 'node:fs/promises'
 import type { Locator, Page } from 'playwright-core'
 import { eventually, type ProcessNode } from '../../src/testnet/index.ts'
 import { findChromium, PHONE, pressInHeader } from '../support/chromium.ts'
-import { button, enter, GroupPages, inspect, SOON } from '../support/group-pages.ts'
+import { button, enter, GroupPages, inspect, invite, SOON } from '../support/group-pages.ts'
 import { picture, writeFiles } from '../support/page-samples.ts'
 import { listRow, openDetails } from '../support/transfers-page.ts'
 
@@ -92,7 +92,7 @@ describe(`a newcomer on the page${chromium === undefined ? ' [skipped: no chromi
       ['ben', ben],
       ['cleo', await pages.open(CLEO)]
     ] as const) {
-      await enter(ana.getByLabel('Name of the person'), name)
+      await invite(ana, name)
       await enter(page.getByRole('searchbox'), await ana.locator('.spoken[data-code]').innerText())
       await page.getByRole('heading', { name: 'Join “Class”?' }).waitFor()
       await button(page, 'Join the group').click()

@@ -76,9 +76,9 @@ describe(`the Spanish web UI${chromium === undefined ? ' [skipped: no chromium i
 
   it('explains invalid settings and the results of diagnostic checks', async () => {
     await page.goto(`${own.api}/#/settings`)
-    await page.getByText(/comprobaciones correctas/).click()
-    await shows(/data: .*GB free/, /^carpeta de datos (Se puede escribir|Queda poco espacio)/)
-    await shows(/^\/ip4\//, /^escucha Este equipo acepta/)
+    await page.getByText('Red, discos y carpetas').click()
+    await shows(/data: .*GB free/, /^(Se puede escribir|Queda poco espacio)/)
+    await shows(/^\/ip4\//, /^Este equipo acepta/)
     await page.getByPlaceholder('Sin límite').first().fill('1')
     await page.keyboard.press('Enter')
     await shows(/must be a rate/, /^La velocidad debe ser de al menos 8 KiB\/s/)

@@ -7,6 +7,7 @@ import { createRequire } from 'node:module'
 import { join } from 'node:path'
 import type { AxeResults } from 'axe-core'
 import type { Browser, BrowserContextOptions, Locator, Page } from 'playwright-core'
+import { en } from '../../src/page/words/en.ts'
 import { eventually, type ProcessNode, Testnet } from '../../src/testnet/index.ts'
 import { launchChromium } from './chromium.ts'
 
@@ -78,6 +79,13 @@ export function button(scope: Page | Locator, name: string): Locator {
 export async function enter(field: Locator, text: string): Promise<void> {
   await field.fill(text)
   await field.press('Enter')
+}
+
+/** Submits the invitation dialog of the group's page. @param w - the page's strings */
+export async function invite(page: Page, name: string, w = en): Promise<void> {
+  await button(page.locator('.title'), w.group.invite).click()
+  await enter(page.getByLabel(w.group.label), name)
+  await page.getByLabel(w.group.label).waitFor({ state: 'detached' })
 }
 
 /**

@@ -188,7 +188,7 @@ describe(`an inbox in the web interface${chromium === undefined ? ' [skipped: no
         '/#/shares': 'main .row',
         '/#/network': 'main svg',
         '/#/group': '.members li',
-        '/#/settings': '.setting'
+        '/#/settings': '.option'
       }
 
       for (const [path, content] of Object.entries(views)) {

@@ -3,7 +3,7 @@
  */
 import type { Page } from 'playwright-core'
 import { findChromium, pressInHeader } from '../support/chromium.ts'
-import { button, enter, GroupPages } from '../support/group-pages.ts'
+import { button, enter, GroupPages, invite } from '../support/group-pages.ts'
 
 const chromium = await findChromium()
 const REMARK = 'Papers: .p2pignore, line 1, matches nothing: Dairy/'
@@ -42,7 +42,7 @@ describe(`the notices of the web interface${chromium === undefined ? ' [skipped:
     await ana.getByRole('link', { name: 'Create or join a group' }).first().click()
     await enter(ana.getByLabel('Name of the group'), 'Class')
     await button(ana, 'Create the group').click()
-    await enter(ana.getByLabel('Name of the person'), 'ben')
+    await invite(ana, 'ben')
 
     const guest = await pages.open(0)
     await enter(guest.getByRole('searchbox'), await ana.locator('.spoken[data-code]').innerText())

@@ -415,9 +415,13 @@ export function peerNameOf(peer: string): string {
 
 /** Returns the name under which the founder invited a device. Only the founder knows it. */
 export function invitedNameOf(peer: string): string | undefined {
-  return (
-    members.value.find(member => member.devices.some(({ peerId }) => peerId === peer))?.label ?? undefined
-  )
+  const label = members.value.find(member => member.devices.some(({ peerId }) => peerId === peer))?.label
+  return label ? withoutSuffix(label, peer) : undefined
+}
+
+/** Removes the end of a PeerId, which a room code appends to the label of each invitation. */
+export function withoutSuffix(label: string, peerId: string): string {
+  return label.replace(new RegExp(`(?<=.)${peerName({ peerId })}(?: \\(\\d+\\))?$`), '')
 }
 
 export function isOnline(peer: string): boolean {

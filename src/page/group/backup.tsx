@@ -1,10 +1,13 @@
+import { Download } from 'lucide'
 import { useState } from 'preact/hooks'
 import type { Group } from '../../node/api/group-shapes.ts'
 import { callApi } from '../api/client.ts'
 import { PathPicker } from '../shares/folder-picker.tsx'
+import { Icon } from '../ui/icon.tsx'
+import { Option } from '../ui/option.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
 
-export function GroupBackupPanel({ group }: { group: Group }) {
+export function BackupOption({ group }: { group: Group }) {
   const w = uiStrings.value.group
   const [isPicking, setPicking] = useState(false)
   const [saved, setSaved] = useState<string>()
@@ -16,13 +19,15 @@ export function GroupBackupPanel({ group }: { group: Group }) {
     setPicking(false)
   }
   return (
-    <section>
-      <h2>{w.backupTitle}</h2>
-      <p>{group.isFounder ? w.backupHelp : w.backupMember}</p>
+    <Option
+      label={w.backupTitle}
+      hint={group.isFounder ? w.backupHelp : w.backupMember}
+      below={<p role="status">{saved !== undefined && <bdi>{w.backupSaved(saved)}</bdi>}</p>}
+    >
       <button type="button" aria-haspopup="dialog" onClick={() => setPicking(true)}>
+        <Icon of={Download} />
         {w.backup}
       </button>
-      <p role="status">{saved !== undefined && <bdi>{w.backupSaved(saved)}</bdi>}</p>
       {isPicking && (
         <PathPicker
           title={w.backupWhere}
@@ -31,6 +36,6 @@ export function GroupBackupPanel({ group }: { group: Group }) {
           onClose={() => setPicking(false)}
         />
       )}
-    </section>
+    </Option>
   )
 }

@@ -2,20 +2,25 @@
  * The Group view, which shows this node's network and its other members.
  */
 
+import { LogOut, Plug, Plus } from 'lucide'
 import { useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { MAIN_NODE } from '../../base/node-names.ts'
 import type { Group } from '../../node/api/group-shapes.ts'
 import { callApi, isAdmin, NODE } from '../api/client.ts'
 import { distinctGroupName, openNode } from '../api/group-nodes.ts'
 import { shares, status } from '../api/live.ts'
+import { Icon } from '../ui/icon.tsx'
 import { isAddingGroup } from '../ui/invitation.ts'
+import { Menu } from '../ui/menu.tsx'
+import { Option, Options } from '../ui/option.tsx'
 import { Dialog } from '../ui/parts.tsx'
 import { pathTo } from '../ui/routes.ts'
 import { showToast, showWarningToast } from '../ui/toast.tsx'
+import { Notice, Title } from '../ui/view.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
-import { GroupBackupPanel } from './backup.tsx'
-import { ConnectPeerButton } from './connect-peer-dialog.tsx'
-import { GroupInternetSettings } from './internet.tsx'
+import { BackupOption } from './backup.tsx'
+import { ConnectPeerButton, ConnectPeerDialog } from './connect-peer-dialog.tsx'
+import { InternetOption } from './internet.tsx'
 import { InviteMember } from './invite-member.tsx'
 import { JoinGroupForm } from './join.tsx'
 import { Members } from './members.tsx'
@@ -24,49 +29,70 @@ import { withNewNode } from './new-node.ts'
 import { RestoreBackupButton } from './restore.tsx'
 
 export function GroupView() {
-  const w = uiStrings.value.group
+  const { group: w, restore } = uiStrings.value
   const group = status.value?.group ?? undefined
-  const heading = useRef<HTMLHeadingElement>(null)
+  const view = useRef<HTMLDivElement>(null)
   // Focus the heading, because the focused control that changed the network has been removed.
-  useLayoutEffect(() => heading.current?.focus({ preventScroll: true }), [group?.id, group?.isRemoved])
+  useLayoutEffect(
+    () => view.current?.querySelector('h1')?.focus({ preventScroll: true }),
+    [group?.id, group?.isRemoved]
+  )
   if (status.value === undefined) return null
+
   const isMember = group?.isRemoved === false
+  const detail = [
+    group === undefined && w.openHelp,
+    isMember && w.memberHelp,
+    isMember && status.value.neighbours === 0 && !group.isFounder && w.alone,
+    isAdmin.value ? isMember && !group.isFounder && w.founderOnly : w.adminOnly
+  ]
+
   return (
-    <div class="manage group">
-      <header>
-        <h1 ref={heading} tabIndex={-1}>
-          <bdi>{group?.name ?? w.open}</bdi>
-        </h1>
-        <p class={group?.isRemoved ? 'trouble' : ''}>
-          {group === undefined ? w.openHelp : isMember ? w.memberHelp : w.removedHelp}
-        </p>
-        {isMember && status.value.neighbours === 0 && !group.isFounder && <p>{w.alone}</p>}
-        {!isAdmin.value && <p>{w.adminOnly}</p>}
-        {isAdmin.value && !group?.isRemoved && <ConnectPeerButton class="link" />}
-      </header>
+    <div ref={view} class={isMember ? 'group' : 'group narrow'}>
+      <Title text={group?.name ?? w.open} detail={detail.filter(Boolean).join(' ')}>
+        {isAdmin.value && (group === undefined ? <ConnectPeerButton /> : <Actions group={group} />)}
+      </Title>
+      {group?.isRemoved && <Notice tone="bad">{w.removedHelp}</Notice>}
       {isMember && <Members key={group.id} group={group} />}
       {isAdmin.value && !isMember && <JoinGroupForm />}
-      <div>
-        {isAdmin.value && group === undefined && <Create />}
-        {isAdmin.value && group === undefined && (
-          <section>
-            <h2>{uiStrings.value.restore.title}</h2>
+      {isAdmin.value && group === undefined && (
+        <>
+          <Create />
+          <Option label={restore.title} hint={restore.hint}>
             <RestoreBackupButton />
-          </section>
+          </Option>
+        </>
+      )}
+      {group !== undefined && (isMember || isAdmin.value) && (
+        <Options title={w.options}>
+          {isMember && <InternetOption group={group} />}
+          {isAdmin.value && isMember && <BackupOption group={group} />}
+          {isAdmin.value && <Leave group={group} />}
+        </Options>
+      )}
+    </div>
+  )
+}
+
+function Actions({ group }: { group: Group }) {
+  const w = uiStrings.value
+  const [isConnecting, setConnecting] = useState(false)
+  return (
+    <div class="acts">
+      {group.isFounder && !group.isRemoved && <InviteMember />}
+      <Menu about={group.name}>
+        {!group.isRemoved && (
+          <button type="button" aria-haspopup="dialog" onClick={() => setConnecting(true)}>
+            <Icon of={Plug} />
+            {w.invite}
+          </button>
         )}
-        {isAdmin.value && isMember && (group.isFounder ? <InviteMember /> : <p>{w.founderOnly}</p>)}
-        {isMember && <GroupInternetSettings group={group} />}
-        {isAdmin.value && isMember && <GroupBackupPanel group={group} />}
-        {isAdmin.value && group !== undefined && (
-          <section>
-            <h2>{uiStrings.value.groups.another}</h2>
-            <button type="button" aria-haspopup="dialog" onClick={() => (isAddingGroup.value = true)}>
-              {uiStrings.value.groups.add}
-            </button>
-          </section>
-        )}
-        {isAdmin.value && group !== undefined && <Leave group={group} />}
-      </div>
+        <button type="button" aria-haspopup="dialog" onClick={() => (isAddingGroup.value = true)}>
+          <Icon of={Plus} />
+          {w.groups.add}
+        </button>
+      </Menu>
+      {isConnecting && <ConnectPeerDialog onClose={() => setConnecting(false)} />}
     </div>
   )
 }
@@ -78,7 +104,7 @@ export function AddGroupDialog() {
     isAddingGroup.value = false
   }
   return (
-    <Dialog title={w.groups.add} class="group add-group" onClose={close}>
+    <Dialog title={w.groups.add} class="group" onClose={close}>
       <h2>{w.groups.add}</h2>
       <JoinGroupForm isAdding />
       <Create isAdding />
@@ -164,10 +190,10 @@ function Leave({ group }: { group: Group }) {
     else showToast(text)
   }
   return (
-    <section>
-      <h2>{isMain ? w.leaveTitle : groups.leaveTitle}</h2>
-      <button type="button" aria-haspopup="dialog" onClick={() => setConfirming(true)}>
-        {w.leave}
+    <Option label={w.leave} hint={w.leaveHint}>
+      <button type="button" aria-haspopup="dialog" aria-label={w.leave} onClick={() => setConfirming(true)}>
+        <Icon of={LogOut} />
+        {w.leaveNow}
       </button>
       {isConfirming && (
         <NetworkSwitchDialog
@@ -180,6 +206,6 @@ function Leave({ group }: { group: Group }) {
           {group.isFounder && <p>{w.leaveFounder}</p>}
         </NetworkSwitchDialog>
       )}
-    </section>
+    </Option>
   )
 }

@@ -2,57 +2,61 @@
  * The setting that lets a group connect over the Internet. The group's founder toggles it, and every other
  * member gives or refuses consent for their own node.
  */
-import { useState } from 'preact/hooks'
+import { useId, useState } from 'preact/hooks'
 import type { Group } from '../../node/api/group-shapes.ts'
 import { isAdmin } from '../api/client.ts'
 import { setGroupInternetAccess } from '../api/live.ts'
 import { ErrorMessage } from '../ui/async-value.tsx'
 import { useAction } from '../ui/attempt.ts'
 import { Confirm } from '../ui/confirm.tsx'
+import { Option, Switch } from '../ui/option.tsx'
 import { ActivityIndicator } from '../ui/parts.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
 import { DhtConsentPrompt } from './consent.tsx'
 
-export function GroupInternetSettings({ group: { internet, isFounder } }: { group: Group }) {
-  const w = uiStrings.value.internet
+export function InternetOption({ group: { internet, isFounder } }: { group: Group }) {
+  const { internet: w, details } = uiStrings.value
+  const id = useId()
   const { problem, isBusy, run } = useAction()
-  const [isEnding, setEnding] = useState(false)
+  const [question, setQuestion] = useState<'on' | 'off'>()
+  const [showsDetails, setShowsDetails] = useState(false)
+  if (internet?.state === 'asking') return <DhtConsentPrompt nodes={internet.rendezvous} />
+
   const state = internet?.state ?? 'off'
-  const isOn = state === 'on'
-  const change = (): void => (isFounder && isOn ? setEnding(true) : run(() => setGroupInternetAccess(!isOn)))
-  const labels = isFounder ? [w.turnOn, w.turnOff] : [w.allow, w.withdraw]
+  const isDecidable = internet !== undefined || isFounder
+  const notice = w.notice(internet?.rendezvous)
+  const change = (isOn: boolean): void =>
+    isOn || isFounder ? setQuestion(isOn ? 'on' : 'off') : run(() => setGroupInternetAccess(false))
+
+  const hint = (
+    <>
+      <span role="status">{w[state]}</span> {!isDecidable && w.founderOnly}{' '}
+      <button
+        type="button"
+        class="link"
+        aria-expanded={showsDetails}
+        onClick={() => setShowsDetails(!showsDetails)}
+      >
+        {details}
+      </button>{' '}
+      {showsDetails && notice}
+    </>
+  )
+
   return (
-    <section>
-      <h2>{w.title}</h2>
-      {internet?.state === 'asking' ? (
-        <DhtConsentPrompt nodes={internet.rendezvous} />
-      ) : (
-        <>
-          <p role="status">
-            {state === 'off' ? w.off : isOn ? w.on : w.declined}{' '}
-            {internet !== undefined || isFounder ? w.notice(internet?.rendezvous) : w.founderOnly}
-          </p>
-          {isAdmin.value && (internet !== undefined || isFounder) && (
-            <div class="acts">
-              <button type="button" aria-disabled={isBusy} onClick={change}>
-                {labels[Number(isOn)]}
-              </button>
-              {isBusy && <ActivityIndicator />}
-            </div>
-          )}
-          <ErrorMessage text={problem} />
-        </>
-      )}
-      {isEnding && (
+    <Option label={w.title} field={id} hint={hint} below={<ErrorMessage text={problem} />}>
+      {isBusy && <ActivityIndicator />}
+      <Switch id={id} isOn={state === 'on'} disabled={!isAdmin.value || !isDecidable} onChange={change} />
+      {question !== undefined && (
         <Confirm
-          title={w.turnOffTitle}
-          action={w.turnOff}
-          run={() => setGroupInternetAccess(false)}
-          onClose={() => setEnding(false)}
+          title={question === 'on' ? w.turnOnTitle : w.turnOffTitle}
+          action={question === 'on' ? w.turnOn : w.turnOff}
+          run={() => setGroupInternetAccess(question === 'on')}
+          onClose={() => setQuestion(undefined)}
         >
-          <p>{w.turnOffHelp}</p>
+          <p>{question === 'on' ? notice : w.turnOffHelp}</p>
         </Confirm>
       )}
-    </section>
+    </Option>
   )
 }

@@ -1,12 +1,15 @@
-import { useState } from 'preact/hooks'
+import { Presentation, UserPlus } from 'lucide'
+import { useRef, useState } from 'preact/hooks'
 import type { GroupMember, Invitation } from '../../node/api/group-shapes.ts'
 import { callApi } from '../api/client.ts'
 import { groupRevision, setGroupInternetAccess } from '../api/live.ts'
 import { ErrorMessage } from '../ui/async-value.tsx'
-import { TranslatedError, useAction, useErrorCapture } from '../ui/attempt.ts'
+import { TranslatedError, useAction } from '../ui/attempt.ts'
 import { Confirm } from '../ui/confirm.tsx'
 import { CopyButton } from '../ui/copy.tsx'
+import { Icon } from '../ui/icon.tsx'
 import { ActivityIndicator, Dialog } from '../ui/parts.tsx'
+import { showErrorToast } from '../ui/toast.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
 import { InvitationCode } from './invitation-code.tsx'
 import { InviteRoom } from './invite-room.tsx'
@@ -14,8 +17,8 @@ import { InviteRoom } from './invite-room.tsx'
 export function InviteMember() {
   const { group: w, internet, copyLink, close, newLink } = uiStrings.value
   const [invitation, setInvitation] = useState<Invitation>()
-  const [isRoomOpen, setRoomOpen] = useState(false)
-  const [problem, attempt] = useErrorCapture()
+  const [dialog, setDialog] = useState<'name' | 'room'>()
+  const name = useRef<HTMLInputElement>(null)
   /** The existing invitation with the label that the user entered. */
   const [existing, setExisting] = useState<GroupMember & { label: string }>()
 
@@ -24,12 +27,11 @@ export function InviteMember() {
     groupRevision.value++
   }
 
-  const invite = async (form: HTMLFormElement): Promise<void> => {
-    const label = String(new FormData(form).get('label')).trim()
+  const invite = async (): Promise<void> => {
+    const label = name.current?.value.trim() ?? ''
     const old = await invitationOf(label)
     if (old === undefined) show(await callApi('POST /group/invitations', { body: { label } }))
     else setExisting({ ...old, label })
-    form.reset()
   }
 
   /**
@@ -66,35 +68,29 @@ export function InviteMember() {
 
     // Hide the revoked invitation link now, in case creating the new one fails.
     setInvitation(undefined)
-    attempt(callApi('POST /group/invitations', { body: { label } }).then(show))
+    await callApi('POST /group/invitations', { body: { label } }).then(show, showErrorToast)
   }
 
   return (
-    <section>
-      <h2>{w.inviteTitle}</h2>
-      <form
-        class="one-line"
-        onSubmit={event => {
-          event.preventDefault()
-          attempt(invite(event.currentTarget))
-        }}
-      >
-        <label>
-          {w.label}
-          <input name="label" required maxLength={64} autocomplete="off" />
-        </label>
-        <button type="submit" class="main">
-          {w.invite}
-        </button>
-      </form>
-      <ErrorMessage text={problem} />
-      <div class="acts">
-        <button type="button" aria-haspopup="dialog" onClick={() => setRoomOpen(true)}>
-          {w.room.title}
-        </button>
-      </div>
-      {isRoomOpen && <InviteRoom onClose={() => setRoomOpen(false)} />}
-      {existing !== undefined && invitation === undefined && (
+    <>
+      <button type="button" aria-haspopup="dialog" onClick={() => setDialog('name')}>
+        <Icon of={UserPlus} />
+        {w.invite}
+      </button>
+      <button type="button" class="main" aria-haspopup="dialog" onClick={() => setDialog('room')}>
+        <Icon of={Presentation} />
+        {w.room.title}
+      </button>
+      {dialog === 'name' && (
+        <Confirm title={w.inviteTitle} action={w.invite} run={invite} onClose={() => setDialog(undefined)}>
+          <label>
+            {w.label}
+            <input ref={name} required pattern=".*\S.*" maxLength={64} autocomplete="off" />
+          </label>
+        </Confirm>
+      )}
+      {dialog === 'room' && <InviteRoom onClose={() => setDialog(undefined)} />}
+      {dialog === undefined && existing !== undefined && invitation === undefined && (
         <Confirm
           title={w.alreadyInvited(existing.label)}
           action={newLink}
@@ -104,7 +100,7 @@ export function InviteMember() {
           <p>{existing.devices.length === 0 ? w.renewUnused : w.renewUsed}</p>
         </Confirm>
       )}
-      {invitation !== undefined && (
+      {dialog === undefined && invitation !== undefined && (
         <Dialog
           title={w.invitationFor(invitation.label)}
           class="invitation"
@@ -136,7 +132,7 @@ export function InviteMember() {
           {invitation.isLocalOnly && <LocalOnly onReplace={() => replace(invitation)} />}
         </Dialog>
       )}
-    </section>
+    </>
   )
 }
 

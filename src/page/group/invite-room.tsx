@@ -4,6 +4,7 @@
 import { useEffect, useState } from 'preact/hooks'
 import type { RoomEnding, RoomProgress } from '../../node/api/group-shapes.ts'
 import { streamEvents } from '../api/client.ts'
+import { peerDisplayName, withoutSuffix } from '../api/live.ts'
 import { ErrorMessage } from '../ui/async-value.tsx'
 import { type ErrorText, explainError } from '../ui/attempt.ts'
 import { ActivityIndicator, Dialog } from '../ui/parts.tsx'
@@ -53,7 +54,7 @@ export function InviteRoom({ onClose }: { onClose(): void }) {
       <ul>
         {joined.map(({ peerId, label }) => (
           <li key={peerId}>
-            <bdi>{label}</bdi>
+            <bdi>{peerDisplayName({ peerId, nickname: withoutSuffix(label, peerId) })}</bdi>
           </li>
         ))}
       </ul>

@@ -1,9 +1,16 @@
 import type { ComponentChild } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
 import type { Group, GroupMember } from '../../node/api/group-shapes.ts'
-import { peerName } from '../../typed/peer-name.ts'
 import { ApiError, callApi, isAdmin } from '../api/client.ts'
-import { groupRevision, type MemberDevice, peerDisplayName, peerNameOf, peers, status } from '../api/live.ts'
+import {
+  groupRevision,
+  type MemberDevice,
+  peerDisplayName,
+  peerNameOf,
+  peers,
+  status,
+  withoutSuffix
+} from '../api/live.ts'
 import { ErrorMessage, useAsyncValue } from '../ui/async-value.tsx'
 import { Chip } from '../ui/chip.tsx'
 import { Confirm } from '../ui/confirm.tsx'
@@ -12,6 +19,7 @@ import { Avatar } from '../ui/person.tsx'
 import { presenceText } from '../ui/presence.ts'
 import { pathToFolder } from '../ui/routes.ts'
 import { Row } from '../ui/row.tsx'
+import { isWideViewport } from '../ui/wide.ts'
 import { uiStrings } from '../words/ui-strings.ts'
 import { LastReplicaActions } from './last-replica-actions.tsx'
 import { AskAgain, isAlwaysAccepted, SendToDevice } from './offers.tsx'
@@ -35,10 +43,6 @@ export function Members({ group }: { group: Group }) {
 
   const self = status.value?.peerId
   const isOwn = ({ devices }: GroupMember): boolean => devices.some(({ peerId }) => peerId === self)
-  const titleOf = (member: GroupMember): string => {
-    if (isOwn(member)) return w.you
-    return member.id === group.id ? w.founder : (member.label ?? w.member)
-  }
 
   const [lastCopies, setLastCopies] = useState<GroupMember['lastCopies']>()
   const remove = async ({ id }: GroupMember, force: boolean): Promise<void> => {
@@ -49,7 +53,7 @@ export function Members({ group }: { group: Group }) {
 
   return (
     <section>
-      <h2>{w.members}</h2>
+      <h2 class="unseen">{w.members}</h2>
       <ErrorMessage text={problem} />
       {lastCopies?.map(({ cid, name, hasOriginal }) => (
         <p key={cid} class="trouble" role="alert">
@@ -65,7 +69,7 @@ export function Members({ group }: { group: Group }) {
               key={`${member.id} ${device?.peerId}`}
               member={member}
               device={device}
-              title={titleOf(member)}
+              isFounder={member.id === group.id}
               showsConfirmations={group.isFounder}
               attempt={trackAction}
               onHide={() => setHiding(device?.peerId)}
@@ -87,7 +91,7 @@ export function Members({ group }: { group: Group }) {
       )}
       {removing !== undefined && (
         <Removal
-          name={titleOf(removing)}
+          name={nameOf(removing)}
           devices={removing.devices}
           run={force => remove(removing, force)}
           onClose={() => setRemoving(undefined)}
@@ -101,29 +105,45 @@ interface MemberRowProps {
   member: GroupMember
   /** Undefined for a member without a device that is shown. */
   device: MemberDevice | undefined
-  title: string
+  isFounder: boolean
   showsConfirmations: boolean
   attempt(work: Promise<unknown>): void
   onHide(): void
   onRemove: (() => void) | undefined
 }
 
-function MemberRow({ member, device, title, showsConfirmations, attempt, onHide, onRemove }: MemberRowProps) {
+function MemberRow({
+  member,
+  device,
+  isFounder,
+  showsConfirmations,
+  attempt,
+  onHide,
+  onRemove
+}: MemberRowProps) {
   const w = uiStrings.value
   const isSelf = device?.peerId === status.value?.peerId
-  const isAvailable = !member.isRemoved && (device?.isConnected || device?.isOnline)
-  const name = device === undefined ? title : peerDisplayName(device)
+  const isAvailable = isSelf || (!member.isRemoved && (device?.isConnected || device?.isOnline))
+  const name = device === undefined ? nameOf(member) : peerDisplayName(device)
   const recipient = isAdmin.value && !member.isRemoved && !isSelf ? device : undefined
   const mayHide = isAdmin.value && device !== undefined && !isAvailable
 
-  const facts =
-    device === undefined
-      ? [member.devices.length === 0 ? w.group.noDevices : w.group.hidden]
-      : [
-          title !== name && title,
-          isSelf ? w.group.thisDevice : presenceText(device, w),
-          isAvailable && device.files !== undefined && w.entries(device.files)
-        ]
+  const absence = member.devices.length === 0 ? w.group.noDevices : w.group.hidden
+  const presence = device === undefined ? absence : presenceText({ ...device, isOnline: isAvailable }, w)
+  const isRenamed = nameOf(member).toLowerCase() !== name.toLowerCase()
+  const facts = [
+    isSelf && w.group.you,
+    member.devices.length === 0 && w.group.invited,
+    isFounder && w.group.founder,
+    !isFounder && member.label && isRenamed && w.group.invitedAs(nameOf(member)),
+    isAvailable && device?.files !== undefined && w.entries(device.files),
+    !isWideViewport.value && !member.isRemoved && presence
+  ]
+  const stateOf = (): ComponentChild => {
+    if (member.isRemoved) return <Chip tone="plain">{w.group.removed}</Chip>
+    return isWideViewport.value && (isAvailable ? <Chip tone="good">{presence}</Chip> : presence)
+  }
+
   const opener = (label: string, about: string, open: () => void): ComponentChild => (
     <button key={label} type="button" aria-haspopup="dialog" aria-label={`${label}: ${about}`} onClick={open}>
       {label}
@@ -132,7 +152,7 @@ function MemberRow({ member, device, title, showsConfirmations, attempt, onHide,
   const actions = [
     recipient && isAlwaysAccepted(recipient) && <AskAgain key="ask" device={recipient} attempt={attempt} />,
     mayHide && opener(w.group.hide, name, onHide),
-    onRemove && opener(w.removeShort, title, onRemove)
+    onRemove && opener(w.removeShort, nameOf(member), onRemove)
   ].filter(Boolean)
 
   return (
@@ -141,18 +161,27 @@ function MemberRow({ member, device, title, showsConfirmations, attempt, onHide,
         <Avatar
           peerId={device?.peerId ?? member.id}
           name={name}
-          presence={isAvailable || isSelf ? undefined : 'offline'}
+          presence={isAvailable ? undefined : 'offline'}
         />
       }
       name={name}
       href={device && !member.isRemoved ? pathToFolder(device.peerId) : undefined}
-      detail={<bdi>{facts.filter(Boolean).join(' · ')}</bdi>}
+      detail={<bdi>{facts.filter(Boolean).join(' · ') || w.group.member}</bdi>}
       below={showsConfirmations && <Confirmations of={member} />}
-      state={member.isRemoved && <Chip tone="plain">{w.group.removed}</Chip>}
+      state={stateOf()}
       action={recipient && <SendToDevice device={recipient} />}
       menu={actions.length > 0 && actions}
     />
   )
+}
+
+/** Returns the name under which a member was invited. Only the founder knows it. */
+function nameOf({ label, devices: [device] }: GroupMember): string {
+  if (device === undefined) return label ?? uiStrings.value.group.member
+  return peerDisplayName({
+    ...device,
+    nickname: label ? withoutSuffix(label, device.peerId) : device.nickname
+  })
 }
 
 /**
@@ -207,7 +236,7 @@ function Removal({
       <p>{w.removeHelp}</p>
       {devices.length > 1 && (
         <p class="trouble">
-          <bdi>{w.removesAll(devices.map(peerName).join(', '))}</bdi>
+          <bdi>{w.removesAll(devices.map(peerDisplayName).join(', '))}</bdi>
         </p>
       )}
       {isRefused && (

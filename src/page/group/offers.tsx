@@ -2,8 +2,8 @@
  * Controls for sending files to a device in the group, and for accepting or declining incoming transfer
  * offers.
  */
+import { Send } from 'lucide'
 import type { Offer, OfferSender } from '../../node/api/api.ts'
-import { peerName } from '../../typed/peer-name.ts'
 import { callApi, isLocalhost } from '../api/client.ts'
 import { offerList } from '../api/folders.ts'
 import { peerDisplayName } from '../api/live.ts'
@@ -11,6 +11,7 @@ import { sendDroppedFiles } from '../shares/dropped.ts'
 import { FileButton } from '../shares/file-button.tsx'
 import { openSendPickerFor } from '../shares/picking.ts'
 import { useErrorCapture } from '../ui/attempt.ts'
+import { Icon } from '../ui/icon.tsx'
 import { navigate } from '../ui/routes.ts'
 import { Notice } from '../ui/view.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
@@ -19,10 +20,13 @@ export function SendToDevice({ device }: { device: OfferSender }) {
   const w = uiStrings.value.offers
   const name = `${w.send}: ${peerDisplayName(device)}`
   if (!isLocalhost)
-    return <FileButton label={w.send} name={name} onFiles={files => sendDroppedFiles(files, device)} />
+    return (
+      <FileButton icon={Send} label={w.send} name={name} onFiles={files => sendDroppedFiles(files, device)} />
+    )
 
   return (
     <button type="button" aria-label={name} aria-haspopup="dialog" onClick={() => openSendPickerFor(device)}>
+      <Icon of={Send} />
       {w.send}
     </button>
   )
@@ -97,7 +101,7 @@ function OfferPrompt({ offer, attempt }: { offer: Offer; attempt(work: Promise<u
       }
     >
       <b>
-        <bdi>{peerName(from)}</bdi> {w.wantsToSend} <bdi>{name}</bdi> ({f.bytes(size)}).
+        <bdi>{peerDisplayName(from)}</bdi> {w.wantsToSend} <bdi>{name}</bdi> ({f.bytes(size)}).
       </b>{' '}
       {(files > 1 || names[0] !== name) && <bdi>{names.join(', ')}</bdi>}{' '}
       {files > names.length && w.more(files - names.length)} {isOverLimit && w.overLimit}

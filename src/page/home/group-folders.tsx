@@ -2,6 +2,7 @@
  * Lists the group folders, to which all members of the group can add files.
  */
 
+import { LogOut, Plus } from 'lucide'
 import { useEffect, useState } from 'preact/hooks'
 import type { Follow } from '../../node/api/api.ts'
 import type { GroupFolder } from '../../node/api/group-folder-shapes.ts'
@@ -23,12 +24,19 @@ import {
   shares
 } from '../api/live.ts'
 import { FollowProblems, followStateText } from '../follow/followed-folders.tsx'
-import { AddToFolder, audienceOf } from '../shares/add-to-folder.tsx'
+import {
+  AddFilesButton,
+  audienceOf,
+  canAddTo,
+  FromPhoneButton,
+  FromPhoneDialog
+} from '../shares/add-to-folder.tsx'
 import { MissingGroupFolder, RecoverFilesPrompt } from '../shares/moved.tsx'
 import { ErrorMessage } from '../ui/async-value.tsx'
 import { explainWarning, useAction } from '../ui/attempt.ts'
 import { Chip } from '../ui/chip.tsx'
 import { Confirm } from '../ui/confirm.tsx'
+import { Icon, type IconNode } from '../ui/icon.tsx'
 import { Kind } from '../ui/kind-icon.tsx'
 import { MessageList } from '../ui/lines.tsx'
 import { ShowInFolder } from '../ui/local-actions.tsx'
@@ -78,8 +86,14 @@ export function GroupFolders() {
       <div class="list-title">
         <h2>{w.title}</h2>
         {isGroupMember.value && !isWideViewport.value && (
-          <button type="button" aria-haspopup="dialog" onClick={() => setCreating(true)}>
-            {w.create}
+          <button
+            type="button"
+            class="plain"
+            aria-haspopup="dialog"
+            aria-label={w.create}
+            onClick={() => setCreating(true)}
+          >
+            <Icon of={Plus} />
           </button>
         )}
       </div>
@@ -113,8 +127,8 @@ export function FolderAlerts() {
         )
       })}
       {urgent.length > 0 && (
-        <section class="group-folders attention wait">
-          <h2 class="unseen">{w.start.attention}</h2>
+        <section class="group-folders attention">
+          <h2>{w.start.attention}</h2>
           <FolderList folders={urgent} />
         </section>
       )}
@@ -127,10 +141,12 @@ function needsAttention(folder: GroupFolder): boolean {
 }
 
 function hasProblem({ problem, strays, members }: GroupFolder): boolean {
-  const isStuck = (follow: Follow | null): boolean =>
-    follow !== null && (needsUserDecision(follow) || follow.reason === 'path-missing')
+  return problem !== undefined || strays.length > 0 || members.some(isStuck)
+}
 
-  return problem !== undefined || strays.length > 0 || members.map(currentFollowOf).some(isStuck)
+function isStuck(member: Member): boolean {
+  const follow = currentFollowOf(member)
+  return follow !== null && (needsUserDecision(follow) || follow.reason === 'path-missing')
 }
 
 function FolderList({ folders }: { folders: readonly GroupFolder[] }) {
@@ -147,7 +163,7 @@ function FolderRow({ folder }: { folder: GroupFolder }) {
   const { folders: w, home, f } = uiStrings.value
   const { id, name, isInbox, isJoined, creator, own, members, problem } = folder
 
-  const [openDialog, setOpenDialog] = useState<'join' | 'leave'>()
+  const [openDialog, setOpenDialog] = useState<'join' | 'leave' | 'phone'>()
   const close = (): void => setOpenDialog(undefined)
   const audience = audienceOf(folder)
 
@@ -156,21 +172,21 @@ function FolderRow({ folder }: { folder: GroupFolder }) {
     await refreshFolders()
   }
 
-  const opener = (dialog: typeof openDialog, label: string, className = '') => (
+  const opener = (dialog: typeof openDialog, label: string, icon?: IconNode) => (
     <button
       type="button"
-      class={className}
       aria-haspopup="dialog"
       aria-label={`${label}: ${name}`}
       onClick={() => setOpenDialog(dialog)}
     >
+      {icon && <Icon of={icon} />}
       {label}
     </button>
   )
 
   const paths = [own, ...members].map(part => part?.path)
   const latest = arrivals.value?.find(({ path, author }) => author !== undefined && paths.includes(path))
-  const canAdd = own?.share != null && problem === undefined && isGroupMember.value
+  const canAdd = canAddTo(folder)
 
   // The creator of an inbox has no subfolder, so only the follows notice that it is gone.
   const isMissing =
@@ -181,8 +197,12 @@ function FolderRow({ folder }: { folder: GroupFolder }) {
   const share = shares.value.find(share => share.id === own?.share)
   const leftOut = isMissing ? 0 : (share?.errors.length ?? 0)
 
-  const details = (
-    <>
+  const { stuck = [], others = [] } = Object.groupBy(isJoined && !isMissing ? members : [], member =>
+    isStuck(member) ? 'stuck' : 'others'
+  )
+
+  const problems = (
+    <div class="details">
       {problem !== undefined && isGroupMember.value && !isMissing && (
         <div class="problem">
           <p class="trouble">
@@ -199,16 +219,16 @@ function FolderRow({ folder }: { folder: GroupFolder }) {
         </p>
       )}
       <Strays folder={folder} />
+      <MemberList members={stuck} label={`${uiStrings.value.start.problem}: ${name}`} />
+    </div>
+  )
+
+  const details = (
+    <>
       {isJoined && isGroupMember.value && members.length === 0 && (!isInbox || creator.isSelf) && (
         <p>{w.nobody}</p>
       )}
-      {isJoined && !isMissing && (
-        <ul class="contributors" aria-label={`${uiStrings.value.group.members}: ${name}`}>
-          {members.map(member => (
-            <MemberLine key={member.peerId} member={member} />
-          ))}
-        </ul>
-      )}
+      <MemberList members={others} label={`${uiStrings.value.group.members}: ${name}`} />
       {folder.path !== null && (
         <p>
           <bdi>{own === null ? uiStrings.value.home.savedIn(folder.path) : w.own(own.path)}</bdi>
@@ -232,8 +252,11 @@ function FolderRow({ folder }: { folder: GroupFolder }) {
     isJoined ? summary : (isInbox ? w.inboxBy : w.albumBy)(peerDisplayName(creator))
   const detail = isGroupMember.value ? memberDetail() : w.frozen
 
+  const conflicts = stuck.flatMap(member => currentFollowOf(member)?.conflicts ?? []).length
   const state = hasProblem(folder) ? (
-    <Chip tone="bad">{uiStrings.value.start.problem}</Chip>
+    <Chip tone="bad">
+      {conflicts > 0 ? uiStrings.value.saved.conflicts(conflicts) : uiStrings.value.start.problem}
+    </Chip>
   ) : (
     latest?.author && (
       <bdi>
@@ -251,19 +274,23 @@ function FolderRow({ folder }: { folder: GroupFolder }) {
       below={canAdd && share !== undefined && <RecoverFilesPrompt share={share} name={name} />}
       state={state}
       action={
-        isJoined ? <AddToFolder folder={folder} /> : isGroupMember.value && opener('join', w.join, 'main')
+        isJoined
+          ? canAdd && <AddFilesButton folder={folder} />
+          : isGroupMember.value && opener('join', w.join)
       }
       menu={
         isJoined && (
           <>
+            {canAdd && <FromPhoneButton folder={folder} onClick={() => setOpenDialog('phone')} />}
             {!isMissing && <ShowInFolder id={id} name={name} />}
-            {opener('leave', w.leave)}
+            {opener('leave', w.leave, LogOut)}
           </>
         )
       }
       details={isJoined && details}
-      isOpenAtFirst={hasProblem(folder) || leftOut > 0}
     >
+      {isJoined && problems}
+      {openDialog === 'phone' && <FromPhoneDialog folder={folder} onClose={close} />}
       {openDialog === 'join' && <JoinFolder folder={folder} audience={audience} onClose={close} />}
       {openDialog === 'leave' && (
         <Confirm title={w.leaveNamed(name)} action={w.leaveNow} run={leave} onClose={close}>
@@ -317,6 +344,17 @@ function currentFollowOf({ follow }: Member): Member['follow'] {
   return follows.value.find(({ id }) => id === follow?.id) ?? follow
 }
 
+function MemberList({ members, label }: { members: readonly Member[]; label: string }) {
+  if (members.length === 0) return null
+  return (
+    <ul class="contributors" aria-label={label}>
+      {members.map(member => (
+        <MemberLine key={member.peerId} member={member} />
+      ))}
+    </ul>
+  )
+}
+
 function MemberLine({ member }: { member: Member }) {
   const { peerId, state, problem } = member
   const follow = currentFollowOf(member)
@@ -340,6 +378,8 @@ function progressText(follow: Follow | null): string {
   const { folders, follow: w } = uiStrings.value
   if (!isGroupMember.value) return follow?.asOf ? w.last(uiStrings.value.f.time(follow.asOf)) : ''
   if (follow === null) return w.states.waiting
+  if (follow.state === 'up-to-date' && follow.conflicts.length > 0) return ''
+
   const { obstacle, asOf } = follow
   if (obstacle === 'unavailable' && asOf === null) return folders.states.empty
   if (obstacle === 'author-unreachable')

@@ -6,6 +6,7 @@ import { useState } from 'preact/hooks'
 import { callApi } from '../api/client.ts'
 import { ifAgreed } from '../ui/ask.tsx'
 import { ErrorMessage, useAsyncValue } from '../ui/async-value.tsx'
+import { Option, Options } from '../ui/option.tsx'
 import { PaginationButtons, paginate } from '../ui/pagination.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
 
@@ -17,34 +18,28 @@ export function LanTrustList() {
     trackAction(verb === 'forget' ? send() : ifAgreed(w.manage.trustSure(subnet), w.manage.trust, send))
   }
   return (
-    <section>
-      <h2>{w.manage.networks}</h2>
+    <Options title={w.manage.networks}>
       <p>{value?.networks.length === 0 ? w.manage.noNetworks : w.manage.networksHelp}</p>
-      <ul class="entries">
-        {value?.networks.map(({ subnet, gateway, isPresent, isTrusted, since }) => {
-          const verb = isTrusted ? 'forget' : 'trust'
-          return (
-            <li key={`${subnet} ${gateway}`}>
-              <p>
-                <b>{subnet}</b> {w.manage.network(isTrusted, isPresent)}
-              </p>
-              {isTrusted && since === undefined ? (
-                <span>{w.manage.fixedBy('--trust-lan')}</span>
-              ) : (
-                <button
-                  type="button"
-                  aria-label={`${w.manage[verb]}: ${subnet}`}
-                  onClick={() => change(verb, subnet)}
-                >
-                  {w.manage[verb]}
-                </button>
-              )}
-            </li>
-          )
-        })}
-      </ul>
+      {value?.networks.map(({ subnet, gateway, isPresent, isTrusted, since }) => {
+        const verb = isTrusted ? 'forget' : 'trust'
+        return (
+          <Option key={`${subnet} ${gateway}`} label={subnet} hint={w.manage.network(isTrusted, isPresent)}>
+            {isTrusted && since === undefined ? (
+              w.manage.fixedBy('--trust-lan')
+            ) : (
+              <button
+                type="button"
+                aria-label={`${w.manage[verb]}: ${subnet}`}
+                onClick={() => change(verb, subnet)}
+              >
+                {w.manage[verb]}
+              </button>
+            )}
+          </Option>
+        )
+      })}
       <ErrorMessage text={problem} />
-    </section>
+    </Options>
   )
 }
 
@@ -62,39 +57,28 @@ export function BlockedPeerList() {
     await reload()
   }
   return (
-    <section>
-      <h2>{w.manage.blocks}</h2>
+    <Options title={w.manage.blocks}>
       {value?.blocks.length === 0 && <p>{w.manage.noBlocks}</p>}
-      <ul class="entries">
-        {visible.map(({ target, name }) => (
-          <li key={target}>
-            <p>
-              <b>
-                <bdi>{name}</bdi>
-              </b>{' '}
-              <span class="code">{target}</span>
-            </p>
-            <button
-              type="button"
-              aria-label={`${w.manage.unblock}: ${name ?? target}`}
-              onClick={() =>
-                trackAction(callApi('DELETE /blocks/:target', { params: { target } }).then(reload))
-              }
-            >
-              {w.manage.unblock}
-            </button>
-          </li>
-        ))}
-      </ul>
+      {visible.map(({ target, name }) => (
+        <Option key={target} label={name ?? target} hint={name && target}>
+          <button
+            type="button"
+            aria-label={`${w.manage.unblock}: ${name ?? target}`}
+            onClick={() =>
+              trackAction(callApi('DELETE /blocks/:target', { params: { target } }).then(reload))
+            }
+          >
+            {w.manage.unblock}
+          </button>
+        </Option>
+      ))}
       <PaginationButtons label={w.manage.blocks} from={from} count={blocks.length} onPageChange={setPage} />
-      <form class="setting" onSubmit={event => trackAction(block(event))}>
-        <label for="blocked">{w.manage.blockHelp}</label>
-        <div>
+      <form onSubmit={event => trackAction(block(event))}>
+        <Option label={w.manage.blockHelp} field="blocked" below={<ErrorMessage text={problem} />}>
           <input id="blocked" name="blocked" required autocomplete="off" autocapitalize="off" />
           <button type="submit">{w.manage.block}</button>
-        </div>
+        </Option>
       </form>
-      <ErrorMessage text={problem} />
-    </section>
+    </Options>
   )
 }

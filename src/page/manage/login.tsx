@@ -4,6 +4,7 @@
 import { useId } from 'preact/hooks'
 import { callApi } from '../api/client.ts'
 import { ErrorMessage, useAsyncValue } from '../ui/async-value.tsx'
+import { Option, Switch } from '../ui/option.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
 
 export function StartAtLogin() {
@@ -14,18 +15,9 @@ export function StartAtLogin() {
   return (
     <>
       {value?.available && (
-        <p>
-          <label>
-            <input
-              type="checkbox"
-              checked={value.on}
-              aria-describedby={id}
-              onChange={({ currentTarget }) => set(currentTarget.checked)}
-            />{' '}
-            {w.manage.atLogin}
-          </label>{' '}
-          <small id={id}>{w.manage.atLoginHelp}</small>
-        </p>
+        <Option label={w.manage.atLogin} hint={w.manage.atLoginHelp} field={id}>
+          <Switch id={id} isOn={value.on} onChange={set} />
+        </Option>
       )}
       <ErrorMessage text={problem} />
     </>

@@ -11,52 +11,52 @@ import { PauseResumeAllButtons } from '../transfers/pause-resume-all.tsx'
 import { ifAgreed } from '../ui/ask.tsx'
 import { ErrorMessage, useAsyncValue } from '../ui/async-value.tsx'
 import { type ErrorText, explainError, explainWarning, useErrorCapture } from '../ui/attempt.ts'
+import { Chip } from '../ui/chip.tsx'
 import { GroupChip } from '../ui/current-group.tsx'
 import { UntranslatedMessage } from '../ui/message-parts.tsx'
+import { Fold, Option, Options } from '../ui/option.tsx'
 import { ActivityIndicator } from '../ui/parts.tsx'
 import { pathTo } from '../ui/routes.ts'
 import { showToast } from '../ui/toast.tsx'
+import { Title } from '../ui/view.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
 import { BlockedPeerList, LanTrustList } from './access.tsx'
 import { StartAtLogin } from './login.tsx'
-import { About, Preferences } from './preferences.tsx'
-import { Setting, saveSetting, textOf } from './setting.tsx'
+import { About, Preferences, Session } from './preferences.tsx'
+import { SETTINGS_FORM, Setting, saveSetting, textOf } from './setting.tsx'
 
-/** The settings that are shown at once. The others are folded. */
-const COMMON = ['name', 'downloads', 'upload-rate', 'download-rate']
+/** The section of each setting that is shown at once. The others are folded. */
+const SECTIONS: Readonly<Record<string, 'computer' | 'speed'>> = {
+  name: 'computer',
+  downloads: 'computer',
+  'upload-rate': 'speed',
+  'download-rate': 'speed'
+}
 
 export function NodeSettingsView() {
   const w = uiStrings.value
+  const scope = hasSeveralNodes.value && (
+    <>
+      <GroupChip /> {w.groups.settings}
+    </>
+  )
   return (
-    <div class="manage">
-      <h1>{w.manage.title}</h1>
-      {hasSeveralNodes.value && (
-        <p class="scope">
-          <GroupChip /> {w.groups.settings}
-        </p>
-      )}
-      {isAdmin.value && <Values />}
-      <div>
-        {isAdmin.value && <Doctor />}
-        <Preferences />
-        <section>
-          {isAdmin.value && (
-            <details>
-              <summary>{w.manage.access}</summary>
-              <LanTrustList />
-              <BlockedPeerList />
-              <Accounts />
-            </details>
-          )}
-          {isAdmin.value && <Control />}
+    <div class="narrow">
+      <Title text={w.manage.title} detail={scope} />
+      {isAdmin.value ? (
+        <AdminSettings />
+      ) : (
+        <Options title={w.manage.browser}>
+          <Preferences />
           <About />
-        </section>
-      </div>
+          <Session />
+        </Options>
+      )}
     </div>
   )
 }
 
-function Values() {
+function AdminSettings() {
   const w = uiStrings.value
   const { value, problem, trackAction, reload } = useAsyncValue(signal =>
     callApi('GET /settings', { signal })
@@ -70,9 +70,11 @@ function Values() {
   const rank = ({ name }: SettingView): number => (known.includes(name) ? known.indexOf(name) : known.length)
   const all = value?.settings.toSorted((a, b) => rank(a) - rank(b)) ?? []
   const changed = all.filter(setting => (drafts[setting.name] ?? textOf(setting)) !== textOf(setting))
-  const { common = [], advanced = [] } = Object.groupBy(all, ({ name }) =>
-    COMMON.includes(name) ? 'common' : 'advanced'
-  )
+  const {
+    computer = [],
+    speed = [],
+    advanced = []
+  } = Object.groupBy(all, ({ name }): string => SECTIONS[name] ?? 'advanced')
 
   const save = async (): Promise<void> => {
     const failed: Record<string, ErrorText> = {}
@@ -101,41 +103,65 @@ function Values() {
     showToast(w.manage.restarted)
   }
 
+  const edit = (name: string, text: string): void => {
+    setDrafts(latest => ({ ...latest, [name]: text }))
+    if (state === 'saved') setState('editing')
+  }
+
   const fieldOf = (setting: SettingView) => (
     <Setting
       key={setting.name}
       setting={setting}
       text={drafts[setting.name] ?? textOf(setting)}
       problem={problems[setting.name] ?? ''}
-      onInput={text => setDrafts(latest => ({ ...latest, [setting.name]: text }))}
+      onInput={text => edit(setting.name, text)}
     />
   )
 
   const needsRestart = all.some(setting => setting.needsRestart)
 
+  const submit = (event: SubmitEvent): void => {
+    event.preventDefault()
+    if (changed.length > 0) trackAction(save())
+  }
+
   return (
-    <form
-      class="settings"
-      aria-label={w.manage.title}
-      onSubmit={event => {
-        event.preventDefault()
-        if (changed.length > 0) trackAction(save())
-      }}
-    >
-      {common.map(fieldOf)}
-      <details open={advanced.some(({ name }) => name in problems) || undefined}>
-        <summary>{w.manage.advanced}</summary>
-        {advanced.map(fieldOf)}
-      </details>
-      <div class="restart">
-        <button type="submit" class="main" aria-disabled={changed.length === 0}>
-          {w.manage.save}
-        </button>
+    <>
+      <Options title={w.manage.computer}>
+        {computer.map(fieldOf)}
+        <Preferences />
+      </Options>
+      <Options title={w.manage.speed}>{speed.map(fieldOf)}</Options>
+      <Options title={w.frame.more}>
+        <Doctor />
+        <Fold
+          label={w.manage.advanced}
+          hint={w.manage.hints.advanced}
+          isOpen={advanced.some(({ name }) => name in problems)}
+        >
+          {advanced.map(fieldOf)}
+        </Fold>
+        <Fold label={w.manage.access} hint={w.manage.hints.access}>
+          <LanTrustList />
+          <BlockedPeerList />
+          <Accounts />
+        </Fold>
+        <Control />
+        <About />
+        <Session />
+      </Options>
+      <form id={SETTINGS_FORM} class="save-bar" aria-label={w.manage.title} onSubmit={submit}>
+        {changed.length > 0 && (
+          <button type="submit" class="main">
+            {w.manage.save}
+          </button>
+        )}
         <p role="status">
           {state === 'saved' && changed.length === 0 && <b>{w.manage.saved} </b>}
           {state === 'saved' && changed.some(({ name }) => name in problems) && (
             <b>{w.manage.savedPartly} </b>
           )}
+          {state !== 'saved' && changed.length > 0 && `${w.manage.unsaved} `}
           {needsRestart && w.manage.restartHelp}
         </p>
         {needsRestart && (
@@ -144,8 +170,8 @@ function Values() {
           </button>
         )}
         <ErrorMessage text={problem} />
-      </div>
-    </form>
+      </form>
+    </>
   )
 }
 
@@ -174,46 +200,38 @@ function Doctor() {
     )
   }
 
-  const listOf = (checks: typeof failed) => (
-    <ul class="checks">
-      {checks.map(({ name, ok, detail, advice, reason }) => (
-        <li key={`${name} ${detail}`}>
-          <span role="img" class={ok ? '' : 'trouble'} aria-label={ok ? w.manage.ok : w.manage.problem}>
-            {ok ? '✓' : '!'}
-          </span>
-          <p>
-            <b class={ok ? '' : 'trouble'}>{w.manage.checkNames[name] ?? name}</b>{' '}
-            {explanationOf({ name, ok, detail, advice, reason })}
-          </p>
-        </li>
-      ))}
-    </ul>
+  const state = isLoading ? (
+    <>
+      <ActivityIndicator /> {w.manage.checking}
+    </>
+  ) : (
+    value !== undefined &&
+    problem === '' && (
+      <Chip tone={failed.length > 0 ? 'bad' : 'good'}>{w.manage.problems(failed.length)}</Chip>
+    )
   )
 
   return (
-    <section>
-      <h2>{w.manage.checks}</h2>
-      <p role="status">
-        {isLoading ? (
-          <>
-            <ActivityIndicator /> {w.manage.checking}
-          </>
-        ) : (
-          value !== undefined && problem === '' && w.manage.problems(failed.length)
-        )}
-      </p>
-      {listOf(failed)}
-      {passed.length > 0 && (
-        <details>
-          <summary>{w.manage.passed(passed.length)}</summary>
-          {listOf(passed)}
-        </details>
-      )}
+    <Fold
+      label={w.manage.checks}
+      hint={w.manage.hints.checks}
+      state={<span role="status">{state}</span>}
+      isOpen={failed.length > 0 || problem !== ''}
+    >
+      {[...failed, ...passed].map(check => (
+        <Option
+          key={`${check.name} ${check.detail}`}
+          label={w.manage.checkNames[check.name] ?? check.name}
+          hint={explanationOf(check)}
+        >
+          <Chip tone={check.ok ? 'good' : 'bad'}>{check.ok ? w.manage.ok : w.manage.problem}</Chip>
+        </Option>
+      ))}
       <ErrorMessage text={problem} />
       <button type="button" onClick={() => trackAction(reload())}>
         {w.manage.checkAgain}
       </button>
-    </section>
+    </Fold>
   )
 }
 
@@ -228,8 +246,7 @@ function Control() {
   const question = hasSeveralNodes.value ? `${w.manage.stopSure} ${w.groups.stopsAll}` : w.manage.stopSure
   const stop = (): void => attempt(ifAgreed(question, w.manage.stop, leave))
   return (
-    <details>
-      <summary>{w.manage.control}</summary>
+    <Fold label={w.manage.control} hint={w.manage.hints.control}>
       <StartAtLogin />
       <div class="acts">
         <PauseResumeAllButtons />
@@ -238,6 +255,6 @@ function Control() {
         </button>
       </div>
       <ErrorMessage text={problem} />
-    </details>
+    </Fold>
   )
 }

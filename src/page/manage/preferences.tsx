@@ -3,55 +3,65 @@
  * out.
  */
 
+import { LogOut } from 'lucide'
 import { logout, role } from '../api/client.ts'
 import { peerNameOf, status } from '../api/live.ts'
 import { useErrorCapture } from '../ui/attempt.ts'
 import { type ColourScheme, colourScheme } from '../ui/colours.ts'
+import { Icon } from '../ui/icon.tsx'
+import { Fold, Option } from '../ui/option.tsx'
 import { LANGUAGES, language, setLanguage, uiStrings } from '../words/ui-strings.ts'
 
 export function Preferences() {
   const w = uiStrings.value
-  const [problem, attempt] = useErrorCapture()
   return (
-    <section>
-      <h2>{w.manage.browser}</h2>
-      <div class="acts">
-        <label>
-          {w.languageLabel}{' '}
-          <select value={language.value} onChange={({ currentTarget }) => setLanguage(currentTarget.value)}>
-            {Object.entries(LANGUAGES).map(([name, label]) => (
-              <option key={name} value={name} lang={name}>
-                {label}
-              </option>
-            ))}
-          </select>
-        </label>
-        <label>
-          {w.colours}{' '}
-          <select
-            value={colourScheme.value}
-            onChange={({ currentTarget }) => (colourScheme.value = currentTarget.value as ColourScheme)}
-          >
-            {Object.entries(w.colourNames).map(([name, label]) => (
-              <option key={name} value={name}>
-                {label}
-              </option>
-            ))}
-          </select>
-        </label>
-      </div>
-      <p>
-        {w.roles[role.value]}{' '}
-        <button type="button" class="link" onClick={() => attempt(logout())}>
-          {w.leave}
-        </button>
-      </p>
-      {problem !== '' && (
-        <p class="trouble" role="alert">
-          {w.stillLoggedIn} {problem}
-        </p>
-      )}
-    </section>
+    <>
+      <Option label={w.languageLabel} field="language">
+        <select
+          id="language"
+          value={language.value}
+          onChange={({ currentTarget }) => setLanguage(currentTarget.value)}
+        >
+          {Object.entries(LANGUAGES).map(([name, label]) => (
+            <option key={name} value={name} lang={name}>
+              {label}
+            </option>
+          ))}
+        </select>
+      </Option>
+      <Option label={w.colours} field="colours">
+        <select
+          id="colours"
+          value={colourScheme.value}
+          onChange={({ currentTarget }) => (colourScheme.value = currentTarget.value as ColourScheme)}
+        >
+          {Object.entries(w.colourNames).map(([name, label]) => (
+            <option key={name} value={name}>
+              {label}
+            </option>
+          ))}
+        </select>
+      </Option>
+    </>
+  )
+}
+
+export function Session() {
+  const w = uiStrings.value
+  const [problem, attempt] = useErrorCapture()
+  const failure = problem !== '' && (
+    <p class="trouble" role="alert">
+      {w.stillLoggedIn} {problem}
+    </p>
+  )
+
+  return (
+    <Option label={w.manage.session} hint={w.roles[role.value]} below={failure}>
+      <button type="button" onClick={() => attempt(logout())}>
+        <Icon of={LogOut} />
+        {w.leave}
+      </button>
+    </Option>
   )
 }
 
@@ -62,8 +72,7 @@ export function About() {
   const { nickname, version, downloads, peerId, addresses, reach } = status.value
   const { by, test, hasRoutedPeers } = reach
   return (
-    <details>
-      <summary>{w.settings}</summary>
+    <Fold label={w.settings} hint={w.manage.hints.about}>
       <p>
         <bdi>{nickname}</bdi> · {w.version} {version}
       </p>
@@ -79,6 +88,6 @@ export function About() {
           {text}
         </p>
       ))}
-    </details>
+    </Fold>
   )
 }

@@ -1,13 +1,19 @@
 /**
  * One field of the settings form.
  */
+import { FolderOpen } from 'lucide'
 import { useId, useState } from 'preact/hooks'
 import type { SettingView } from '../../node/api/setting-shapes.ts'
 import { ApiError, callApi } from '../api/client.ts'
 import { PathPicker } from '../shares/folder-picker.tsx'
 import { ErrorMessage } from '../ui/async-value.tsx'
 import { type ErrorText, TranslatedError } from '../ui/attempt.ts'
+import { Icon } from '../ui/icon.tsx'
+import { Option, Switch } from '../ui/option.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
+
+/** The id of the form that saves the fields. They lie outside it, among options with forms of their own. */
+export const SETTINGS_FORM = 'settings'
 
 /** A well-formed size or rate. If the node rejects one, the node's own error message is shown. */
 const AMOUNT = /^\d+(\.\d+)? ?([kmgt]i?)?b?$/i
@@ -53,6 +59,7 @@ export function Setting({ setting, text, problem, onInput }: Props) {
 
   const field = {
     id,
+    form: SETTINGS_FORM,
     value: text,
     disabled: fixedBy !== null,
     'aria-describedby': `${id}-hint`,
@@ -67,40 +74,42 @@ export function Setting({ setting, text, problem, onInput }: Props) {
     setPicking(false)
   }
 
+  const explanation = (
+    <>
+      {fixedBy === null ? hint : w.manage.fixedBy(fixedBy)}{' '}
+      {canReset && (
+        <button
+          type="button"
+          class="link"
+          aria-label={`${w.manage.reset}: ${label}`}
+          onClick={() => onInput('')}
+        >
+          {w.manage.reset}
+        </button>
+      )}
+    </>
+  )
+
   return (
-    <div class="setting">
-      <label for={id}>{label}</label>
-      <div>
-        {kind === 'switch' && (
-          <select {...field}>
-            <option value="on">{w.manage.on}</option>
-            <option value="off">{w.manage.off}</option>
-          </select>
-        )}
-        {kind === 'list' && <textarea {...field} {...typing} rows={3} />}
-        {kind !== 'switch' && kind !== 'list' && (
-          <input {...field} {...typing} placeholder={placeholders[kind]} />
-        )}
-        {name === 'downloads' && fixedBy === null && (
-          <button type="button" aria-haspopup="dialog" onClick={() => setPicking(true)}>
-            {w.manage.choose}
-          </button>
-        )}
-      </div>
-      <p id={`${id}-hint`}>
-        {fixedBy === null ? hint : <b>{w.manage.fixedBy(fixedBy)}</b>}{' '}
-        {canReset && (
-          <button
-            type="button"
-            class="link"
-            aria-label={`${w.manage.reset}: ${label}`}
-            onClick={() => onInput('')}
-          >
-            {w.manage.reset}
-          </button>
-        )}
-      </p>
-      <ErrorMessage text={problem} />
+    <Option label={label} field={id} hint={explanation} below={<ErrorMessage text={problem} />}>
+      {kind === 'switch' && (
+        <Switch
+          id={id}
+          isOn={text === 'on'}
+          disabled={field.disabled}
+          onChange={isOn => onInput(isOn ? 'on' : 'off')}
+        />
+      )}
+      {kind === 'list' && <textarea {...field} {...typing} rows={2} />}
+      {kind !== 'switch' && kind !== 'list' && (
+        <input {...field} {...typing} placeholder={placeholders[kind]} />
+      )}
+      {name === 'downloads' && fixedBy === null && (
+        <button type="button" aria-haspopup="dialog" onClick={() => setPicking(true)}>
+          <Icon of={FolderOpen} />
+          {w.manage.choose}
+        </button>
+      )}
       {isPicking && (
         <PathPicker
           title={label}
@@ -109,6 +118,6 @@ export function Setting({ setting, text, problem, onInput }: Props) {
           onClose={() => setPicking(false)}
         />
       )}
-    </div>
+    </Option>
   )
 }

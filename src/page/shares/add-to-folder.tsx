@@ -1,10 +1,12 @@
 /**
  * The buttons that add files to a group folder: from this device, or from a phone.
  */
+import { Plus, Smartphone } from 'lucide'
 import { useState } from 'preact/hooks'
 import type { GroupFolder } from '../../node/api/group-folder-shapes.ts'
 import { isGroupMember } from '../api/folders.ts'
 import { peerDisplayName, status } from '../api/live.ts'
+import { Icon } from '../ui/icon.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
 import { addDroppedFiles } from './dropped.ts'
 import { FileButton } from './file-button.tsx'
@@ -20,37 +22,60 @@ export function audienceOf({ isInbox, creator }: GroupFolder): string {
   return creator.isSelf ? w.forYou : w.forCreator(peerDisplayName(creator))
 }
 
+export function canAddTo({ own, problem }: GroupFolder): boolean {
+  return own?.share != null && problem === undefined && isGroupMember.value
+}
+
+/** The actions of the folder's own view. */
 export function AddToFolder({ folder }: { folder: GroupFolder }) {
-  const w = uiStrings.value.folders
   const [isReceiving, setReceiving] = useState(false)
-  const { name, own, problem } = folder
-  if (own?.share == null || problem !== undefined || !isGroupMember.value) return null
+  if (!canAddTo(folder)) return null
 
   return (
     <>
-      <FileButton
-        label={w.addFiles}
-        name={`${w.addFiles}: ${name}`}
-        class="main"
-        onFiles={files => addDroppedFiles(files, folder)}
-      />
-      <button
-        type="button"
-        class="link"
-        aria-haspopup="dialog"
-        aria-label={`${w.fromPhone}: ${name}`}
-        onClick={() => setReceiving(true)}
-      >
-        {w.fromPhone}
-      </button>
-      {isReceiving && (
-        <ReceiveDialog
-          title={`${w.addFiles}: ${name}`}
-          audience={audienceOf(folder)}
-          request={{ folder: own.path, expiresInMs: UPLOAD_LINK_TTL_MS }}
-          onClose={() => setReceiving(false)}
-        />
-      )}
+      <AddFilesButton folder={folder} class="main" />
+      <FromPhoneButton folder={folder} onClick={() => setReceiving(true)} />
+      {isReceiving && <FromPhoneDialog folder={folder} onClose={() => setReceiving(false)} />}
     </>
+  )
+}
+
+export function AddFilesButton({ folder, class: className = '' }: { folder: GroupFolder; class?: string }) {
+  const { addFiles } = uiStrings.value.folders
+  return (
+    <FileButton
+      icon={Plus}
+      label={addFiles}
+      name={`${addFiles}: ${folder.name}`}
+      class={className}
+      onFiles={files => addDroppedFiles(files, folder)}
+    />
+  )
+}
+
+export function FromPhoneButton({ folder, onClick }: { folder: GroupFolder; onClick(): void }) {
+  const { fromPhone } = uiStrings.value.folders
+  return (
+    <button
+      type="button"
+      aria-haspopup="dialog"
+      aria-label={`${fromPhone}: ${folder.name}`}
+      onClick={onClick}
+    >
+      <Icon of={Smartphone} />
+      {fromPhone}
+    </button>
+  )
+}
+
+export function FromPhoneDialog({ folder, onClose }: { folder: GroupFolder; onClose(): void }) {
+  if (folder.own === null || !canAddTo(folder)) return null
+  return (
+    <ReceiveDialog
+      title={`${uiStrings.value.folders.addFiles}: ${folder.name}`}
+      audience={audienceOf(folder)}
+      request={{ folder: folder.own.path, expiresInMs: UPLOAD_LINK_TTL_MS }}
+      onClose={onClose}
+    />
   )
 }

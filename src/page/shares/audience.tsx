@@ -4,7 +4,7 @@
 import { useEffect, useState } from 'preact/hooks'
 import type { Audience } from '../../node/api/api.ts'
 import { isAdmin, streamEvents } from '../api/client.ts'
-import { devices, invitedNameOf, peerNameOf, peers, status } from '../api/live.ts'
+import { devices, invitedNameOf, peerNameOf, peers, status, withoutSuffix } from '../api/live.ts'
 import { useAsyncValue } from '../ui/async-value.tsx'
 import { useErrorCapture } from '../ui/attempt.ts'
 import { GroupChip } from '../ui/current-group.tsx'
@@ -25,7 +25,7 @@ function peopleChoices(current: readonly string[]): Array<{ peerId: string; labe
     const label = isUnique ? name : `${name}~${peerId.slice(-4)}`
     // Anyone can choose any name.
     const invited = invitedNameOf(peerId) ?? name
-    const isRenamed = invited.toLowerCase() !== name.toLowerCase()
+    const isRenamed = invited.toLowerCase() !== withoutSuffix(name, peerId).toLowerCase() && invited !== name
     return { peerId, label: isRenamed ? uiStrings.value.audience.invitedAs(label, invited) : label }
   })
 }

@@ -1,7 +1,9 @@
 import { useRef } from 'preact/hooks'
+import { Icon, type IconNode } from '../ui/icon.tsx'
 import type { DroppedFile } from './dropped.ts'
 
 interface FileButtonProps {
+  icon?: IconNode
   label: string
   /** The accessible name, for when several buttons have the same label. */
   name?: string
@@ -10,7 +12,7 @@ interface FileButtonProps {
 }
 
 /** A button that picks files on the device that shows the web interface. */
-export function FileButton({ label, name, class: className, onFiles }: FileButtonProps) {
+export function FileButton({ icon, label, name, class: className, onFiles }: FileButtonProps) {
   const input = useRef<HTMLInputElement>(null)
   const onChosen = (chooser: HTMLInputElement): void => {
     const files = [...(chooser.files ?? [])].map(file => ({ file, path: file.name }))
@@ -21,6 +23,7 @@ export function FileButton({ label, name, class: className, onFiles }: FileButto
   return (
     <>
       <button type="button" class={className} aria-label={name} onClick={() => input.current?.click()}>
+        {icon && <Icon of={icon} />}
         {label}
       </button>
       <input

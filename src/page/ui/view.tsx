@@ -19,7 +19,7 @@ export function Title({
   return (
     <div class="title">
       <div>
-        <h1>
+        <h1 tabIndex={-1}>
           <bdi>{text}</bdi>
         </h1>
         {detail && <p>{detail}</p>}
