@@ -14,6 +14,8 @@ export interface FolderFile {
   path: string
   cid: string
   mime: string
+  /** The modification time, in ms since the epoch, if the folder's listing gave it. */
+  modified?: number | undefined
 }
 
 export type SizedFile = FolderFile & { size: number }

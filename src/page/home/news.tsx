@@ -25,17 +25,19 @@ import { Kind } from '../ui/kind-icon.tsx'
 import { Person } from '../ui/person.tsx'
 import { pathToFolder } from '../ui/routes.ts'
 import { Row } from '../ui/row.tsx'
+import { SavedChip } from '../ui/saved-chip.tsx'
 import { Title } from '../ui/view.tsx'
 import { isWideViewport } from '../ui/wide.ts'
 import { uiStrings } from '../words/ui-strings.ts'
 
 const SHOWN = { wide: { tiles: 12, lines: 6 }, narrow: { tiles: 6, lines: 4 } }
 const NAMED_PEERS = 3
+const NAMED_FILES = { wide: 2, narrow: 1 }
 /** The polling interval, in ms. No event reports a late response or a change to a restricted share. */
 const REFRESH_MS = 2_000
 const DAY_MS = 86_400_000
 
-type NewFolderRow = FileListRow & { isTile: boolean }
+type NewFolderRow = FileListRow & Pick<News['rows'][number], 'changes'> & { isTile: boolean }
 
 /** Whether the connected peers have been asked, so that an empty list means that nothing is new. */
 export const hasAskedForNews = computed(() => news.value.hadPeers)
@@ -71,19 +73,29 @@ export function useNewFolders(): NewFolderRow[] {
   }, [peers.value])
   return useMemo(() => {
     const { folders, rows, askedAt } = news.value
-    return rows.flatMap(
-      ({ copies: indexes, since, have, hasAudio, kind, update, followed }): NewFolderRow[] => {
-        const copies = indexes.flatMap(index => folders[index] ?? [])
-        const [first] = copies
-        if (first === undefined || groupFolderAt(first.peerId, first.path, 'any') !== undefined) return []
-        const online = new Set(copies.flatMap(({ peerId, owner }) => (owner ? [] : peerId)))
-        const holders = [...online].map(peerId => ({ peerId, state: 'here' as const }))
-        const mine = { have: have === 'all' || undefined, hasPart: have === 'some' }
-        const row = folderRow(first.peerId, first.path, askedAt, { ...first, update, followed })
-        const facts = { cid: first.cid, holders, hasAudio, modified: since, isTile: kind !== 'other' }
-        return [atHolder({ ...row, ...mine, ...facts }, first)]
-      }
-    )
+    const dateOf = ({ since, changes }: News['rows'][number]): number => Math.max(since, changes?.at ?? 0)
+    return rows
+      .toSorted((a, b) => dateOf(b) - dateOf(a))
+      .flatMap(
+        ({ copies: indexes, since, have, hasAudio, kind, update, followed, changes }): NewFolderRow[] => {
+          const copies = indexes.flatMap(index => folders[index] ?? [])
+          const [first] = copies
+          if (first === undefined || groupFolderAt(first.peerId, first.path, 'any') !== undefined) return []
+          const online = new Set(copies.flatMap(({ peerId, owner }) => (owner ? [] : peerId)))
+          const holders = [...online].map(peerId => ({ peerId, state: 'here' as const }))
+          const mine = { have: have === 'all' || undefined, hasPart: have === 'some' }
+          const row = folderRow(first.peerId, first.path, askedAt, { ...first, update, followed })
+          const facts = {
+            cid: first.cid,
+            holders,
+            hasAudio,
+            modified: since,
+            changes,
+            isTile: kind !== 'other'
+          }
+          return [atHolder({ ...row, ...mine, ...facts }, first)]
+        }
+      )
   }, [news.value, groupFolders.value])
 }
 
@@ -165,12 +177,12 @@ export function NewFolders({ rows }: { rows: readonly NewFolderRow[] }) {
 }
 
 interface FolderProps {
-  row: FileListRow
+  row: NewFolderRow
   checkbox: ComponentChildren
 }
 
 function FolderTile({ row, checkbox }: FolderProps) {
-  const parent = baseNameOf(folderOf(row.path))
+  const note = row.changes ? changesText(row.changes, 1) : baseNameOf(folderOf(row.path))
   return (
     <li>
       <a href={pathToFolder(row.place, row.path)} title={tooltipOf(row)}>
@@ -179,9 +191,9 @@ function FolderTile({ row, checkbox }: FolderProps) {
           <bdi>{row.name}</bdi>
         </b>
       </a>
-      {parent && (
-        <p class="in-folder">
-          <bdi>{parent}</bdi>
+      {note && (
+        <p class="in-folder" title={tooltipOf(row)}>
+          <bdi>{note}</bdi>
         </p>
       )}
       <Holders row={row} />
@@ -199,8 +211,12 @@ function FolderLine({ row, checkbox }: FolderProps) {
   const chip = downloadChipOf(row)
   const isPartlySaved = row.hasPart && row.update === undefined
   const parent = baseNameOf(folderOf(row.path))
-  const { owner } = row
-  const date = owner ? w.list.asOf(w.f.shortDate(owner.asOf)) : dayOf(row.modified)
+  const { owner, changes } = row
+  const date = dateText(row)
+  const isWide = isWideViewport.value
+  const content = changes
+    ? changesText(changes, NAMED_FILES[isWide ? 'wide' : 'narrow'])
+    : `${w.files(row.files)}, ${w.f.bytes(row.size)}`
 
   return (
     <Row
@@ -214,8 +230,9 @@ function FolderLine({ row, checkbox }: FolderProps) {
       href={pathToFolder(row.place, row.path)}
       detail={
         <span title={tooltipOf(row)}>
-          {parent && <bdi>{parent} · </bdi>}
-          {w.files(row.files)}, {w.f.bytes(row.size)}
+          {parent && !changes && <bdi>{parent} · </bdi>}
+          <bdi>{content}</bdi>
+          {changes && chip && date && !owner && ` · ${date}`}
           {owner && <bdi> · {signedCopyText(row, owner.peerId, chip !== undefined)}</bdi>}
         </span>
       }
@@ -227,7 +244,7 @@ function FolderLine({ row, checkbox }: FolderProps) {
             {w.list.partlySaved}
           </Chip>
         ) : (
-          date
+          (date ?? <SavedChip hasUpdate />)
         ))
       }
       action={!chip && <DownloadButton row={row} />}
@@ -249,6 +266,25 @@ function signedCopyText(
   return holder && !hasChip ? list.availableFrom(peerNameOf(holder.peerId)) : asOf
 }
 
+/** Names the first changed files, and counts the rest. */
+function changesText({ files, named }: NonNullable<NewFolderRow['changes']>, max: number): string {
+  const { start, coverage } = uiStrings.value
+  const names = named
+    .slice(0, max)
+    .map(({ path, isGone }) => (isGone ? start.gone(baseNameOf(path)) : baseNameOf(path)))
+
+  return coverage.nodes(names, files - names.length)
+}
+
+/** Returns the date of a folder's last change, or else of its sharing. Undefined for an undated update. */
+function dateText({ owner, changes, update, modified }: NewFolderRow): string | undefined {
+  const { list, f } = uiStrings.value
+  if (owner) return list.asOf(f.shortDate(owner.asOf))
+  if (changes?.at !== undefined) return dayOf(changes.at)
+
+  return update ? undefined : dayOf(modified)
+}
+
 function dayOf(time: number): string {
   const { start, f } = uiStrings.value
   const isOn = (day: number): boolean => new Date(time).toDateString() === new Date(day).toDateString()
@@ -257,7 +293,9 @@ function dayOf(time: number): string {
   return isOn(Date.now() - DAY_MS) ? start.yesterday : f.shortDate(time)
 }
 
-function tooltipOf({ path, modified, owner }: FileListRow): string {
+function tooltipOf({ path, modified, owner, changes }: NewFolderRow): string {
   const w = uiStrings.value
+  if (changes) return `${path}\n${changesText(changes, Infinity)}`
+
   return `${path}\n${(owner ? w.list.asOf : w.news.since)(w.f.date(modified))}`
 }

@@ -7,6 +7,7 @@ export const EN_VIEWS = {
     media: 'Pictures and music',
     today: (time: string): string => `Today, ${time}`,
     yesterday: 'Yesterday',
+    gone: (name: string): string => `${name} (no longer shared)`,
     nothing: 'Nothing new yet',
     nothingHelp: 'The folders that other people share appear here.',
     problem: 'Needs attention',

@@ -9,6 +9,7 @@ export const ES_VIEWS: typeof EN_VIEWS = {
     media: 'Fotos y música',
     today: (time: string): string => `Hoy, ${time}`,
     yesterday: 'Ayer',
+    gone: (name: string): string => `${name} (ya no se comparte)`,
     nothing: 'Aún no hay novedades',
     nothingHelp: 'Aquí aparecen las carpetas que comparten los demás.',
     problem: 'Requiere atención',

@@ -160,8 +160,8 @@ function peerKeyOf(folder: FolderAddress): string {
   return `${versionOf(folder)} ${folder.peerId}/${folder.path}`
 }
 
-function fileOf({ path, cid, mime, size }: FolderPageItem): SizedFile[] {
-  return cid === undefined || isFolder({ mime }) ? [] : [{ path, cid, mime, size }]
+function fileOf({ path, cid, mime, size, modified }: FolderPageItem): SizedFile[] {
+  return cid === undefined || isFolder({ mime }) ? [] : [{ path, cid, mime, size, modified }]
 }
 
 function* cidOf(files: readonly SizedFile[]): Generator<void, string | undefined> {

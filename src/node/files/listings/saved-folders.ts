@@ -13,7 +13,8 @@ import {
   type DownloadedFileRow,
   isFolderRow,
   type LocalCopy,
-  SINGLE_FILE_SOURCE
+  SINGLE_FILE_SOURCE,
+  unescapeSourcePath
 } from '../downloaded-files/downloaded-file-index.ts'
 import {
   compareLocations,
@@ -54,7 +55,7 @@ export interface SavedFoldersPorts {
 }
 
 /** A version of a peer's file or folder, at the source path `source` of a finished local copy. */
-interface SavedVersion {
+export interface SavedVersion {
   placement: Placement
   copy: LocalCopy
   source: string
@@ -119,7 +120,7 @@ export class SavedFolders {
     let [isCurrent, isPresent] = [false, false]
     let latest: Placement | undefined
 
-    for (const saved of folder.cid ? this.#savedVersionsOf(folder) : []) {
+    for (const saved of folder.cid ? this.savedVersionsOf(folder) : []) {
       const { path, kind } = saved.placement
       if ((await this.#ports.files.stat(path))?.isFolder !== (kind !== 'file')) continue
 
@@ -138,7 +139,7 @@ export class SavedFolders {
   }
 
   /** Yields the versions that were requested whole, ending with the origin's own. */
-  *#savedVersionsOf(folder: PeerFolder): Iterable<SavedVersion> {
+  *savedVersionsOf(folder: PeerFolder): Iterable<SavedVersion> {
     const { placements, downloadedFiles } = this.#ports
     const origin = originOfFolder(folder)
     const kind = folder.isFile ? 'file' : 'folder'
@@ -163,6 +164,20 @@ export class SavedFolders {
     }
   }
 
+  /** Returns the cid of each file of a saved folder, by its owner's path. Undefined if there are too many. */
+  filesOf(saved: SavedVersion): Map<string, string | undefined> | undefined {
+    const rows = this.#rowsOf(saved, { rowsLeft: MAX_CHECKED_ROWS })?.filter(row => !isFolderRow(row))
+    const files = rows?.map(({ source, state, wanted, written }) => {
+      const isAwaited = state === 'pending' || state === 'waiting'
+      return [
+        unescapeSourcePath(source.slice(saved.source.length)),
+        (isAwaited ? written : wanted)?.cid
+      ] as const
+    })
+
+    return files && new Map(files)
+  }
+
   /** After a partial or interrupted update, the requested cid does not describe all files of a folder. */
   async #cidOf(saved: SavedVersion, lookup: Lookup): Promise<string | undefined> {
     const { copy, source } = saved
@@ -184,7 +199,7 @@ export class SavedFolders {
   }
 
   /** Returns the index rows of a version. Undefined if the response may not check so many. */
-  #rowsOf(saved: SavedVersion, lookup: Lookup): DownloadedFileRow[] | undefined {
+  #rowsOf(saved: SavedVersion, lookup: Pick<Lookup, 'rowsLeft'>): DownloadedFileRow[] | undefined {
     const { downloadedFiles } = this.#ports
     const { copy, source } = saved
     if (!isFolderRow(saved)) return [downloadedFiles.row(copy.id, source) ?? []].flat()

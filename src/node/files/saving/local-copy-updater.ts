@@ -20,14 +20,18 @@ import {
   type FileOrigin,
   type IndexChange,
   isFolderRow,
+  isSpareVersion,
   LOST_IN_RESTORE_NOTE,
   type LocalCopy,
   pathKey,
-  savedPathOf
+  type ReceivedChanges,
+  savedPathOf,
+  unescapeSourcePath
 } from '../downloaded-files/downloaded-file-index.ts'
 import { writeInSlices } from '../downloaded-files/write-in-slices.ts'
 import { foldersAbove } from '../share/published-paths.ts'
 import type { FolderFile } from '../share/share-ports.ts'
+import { withReceivedChanges } from './changed-files.ts'
 import {
   holdUnconfirmedSteps,
   type NeedsConfirmationError,
@@ -65,6 +69,7 @@ const MAX_ADDED_PATHS = 1_000
 const MTIME_TOLERANCE_MS = 2
 
 const CHANGING_ACTIONS = new Set<PlanStep['action']>(['add', 'replace', 'remove', 'forget', 'orphan'])
+const GONE_ACTIONS = new Set<PlanStep['action']>(['remove', 'forget', 'orphan', 'kept'])
 
 export interface LocalCopyUpdaterPorts
   extends Pick<
@@ -114,6 +119,8 @@ export class LocalCopyUpdater {
   readonly #trashed = new Map<StepOutcome, string>()
   readonly #foldersToSync = new Set<string>()
   #deleted: StepOutcome[] = []
+  /** The steps for the files that the author has added, changed or deleted since the last run. */
+  #news: StepOutcome[] = []
   #folders: DownloadedFileRow[] = []
   /**
    * Whether this run, or an interrupted one, replaces files that the download had saved before the remote
@@ -150,6 +157,8 @@ export class LocalCopyUpdater {
     )
     const wanted = steps.filter(({ row }) => row.wanted !== null)
     this.#deleted = steps.filter(({ row }) => row.wanted === null)
+    if (this.#record.update && this.copy.isFolder && this.copy.hasFinished)
+      this.#news = steps.filter(({ row }) => isChangedByAuthor(row))
 
     if (isEmpty) for (const { row } of steps) row.savedAs = null
     else {
@@ -371,7 +380,7 @@ export class LocalCopyUpdater {
     const trashed = this.copy.follow ? this.#report.removed.map(path => this.#relative(path)) : []
     const removed = withRemovals(this.copy.removed, trashed, this.#startedAt)
     const outcome = {
-      copy: { hasFinished: true, origin: originOf(this.#record), removed },
+      copy: { hasFinished: true, origin: originOf(this.#record), removed, changes: this.#changes() },
       dropped: [...this.#deleted.filter(isDropped).map(({ row }) => row), ...deleted].map(
         ({ source }) => source
       ),
@@ -379,6 +388,19 @@ export class LocalCopyUpdater {
     }
     await writeInSlices(this.#ports.downloadedFiles, this.copy.id, outcome, this.#signal)
     await this.#ports.downloadedFiles.sync()
+  }
+
+  /** Returns the author's latest changes, including those that this run has applied. */
+  #changes(): ReceivedChanges | undefined {
+    const saved = this.#news.filter(({ file }) => file !== undefined)
+    const gone = this.#news.filter(({ row, action }) => row.wanted === null && GONE_ACTIONS.has(action))
+    const pathOf = ({ row }: PlanStep): string => unescapeSourcePath(row.source)
+    const files = [
+      ...saved.map(step => ({ path: pathOf(step) })),
+      ...gone.map(step => ({ path: pathOf(step), isGone: true }))
+    ]
+
+    return withReceivedChanges(this.copy.changes, files, this.#ports.clock.now())
   }
 
   /** Returns the absolute paths that no longer hold a file of the author's version. */
@@ -759,4 +781,9 @@ export class LocalCopyUpdater {
   #relative(path: string): string {
     return this.copy.isFolder ? relative(this.copy.root, path).replaceAll(sep, '/') : basename(path)
   }
+}
+
+function isChangedByAuthor(row: DownloadedFileRow): boolean {
+  const isKnownDeletion = row.wanted === null && (row.state === 'orphan' || row.state === 'kept')
+  return row.wanted?.cid !== row.written?.cid && !isKnownDeletion && !isSpareVersion(row)
 }
