@@ -77,9 +77,8 @@ describe(`a newcomer on the page${chromium === undefined ? ' [skipped: no chromi
 
     await rename(pages.path(BEN, 'downloads/Course'), pages.path(BEN, 'downloads/Maths'))
     await link(ben, 'Transfers').click()
-    await button(ben, 'Resolve: Course').click()
-    await button(ben, 'Update: Course').click()
-    await ben.getByText('Course was moved, changed or deleted').waitFor()
+    await ben.getByText('Moved or deleted').waitFor()
+    await button(ben, 'Download again: Course').waitFor()
     assert.deepEqual(await readdir(pages.path(BEN, 'downloads')), ['Maths'])
   })
 

@@ -58,6 +58,7 @@ describe('A downloader in a swarm', () => {
             add,
             usesCopy: () => false,
             retireGone: async () => {},
+            onFilesChanged: () => {},
             copyRules: async () => {},
             beforeRenames: async () => {},
             isPublic: () => false,

@@ -436,6 +436,10 @@ export class FakeNode implements NodeApi {
     return this.#setState(id, 'downloading')
   }
 
+  async resolveConflict(id: string) {
+    return this.#setState(id, 'done')
+  }
+
   async clearDownloads() {
     return this.running.filter(({ state }) => state === 'done')
   }

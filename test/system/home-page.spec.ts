@@ -2,7 +2,7 @@
  * What Home shows, and what the page says about restricted shares.
  */
 import assert from 'node:assert/strict'
-import { readFile, rename, rm } from 'node:fs/promises'
+import { readFile, rename } from 'node:fs/promises'
 import type { Page } from 'playwright-core'
 import { eventually, type ProcessNode } from '../../src/testnet/index.ts'
 import { findChromium, post, searchFor } from '../support/chromium.ts'
@@ -109,11 +109,41 @@ describe(`Home${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}
     await row.getByText('Your version of a.txt was kept', { exact: true }).click()
     await versions.waitFor({ state: 'detached' })
 
-    await rm(pages.path(1, 'downloads/Notes/a (2).txt'))
     await button(row, 'Resolve: Notes').click()
-    await button(row, 'Update: Notes').click()
+    await button(row, 'Keep mine: a.txt').click()
     await row.getByText('You have it').waitFor()
     assert.equal(await readFile(pages.path(1, 'downloads/Notes/a.txt'), 'utf8'), 'mine')
+  })
+
+  it('names the files of an update, before and after it', async () => {
+    const added = ['Lecture 7 - Chord.pdf', 'Exam dates.md', 'Lab 3.zip', 'Lab 4.zip']
+    for (const name of added.toReversed()) await writeFiles(pages.path(0, 'Notes'), { [name]: name })
+    await ana.cli('scan', '--wait')
+    await page.locator('.sidebar').getByRole('link', { name: 'Home' }).click()
+    const row = listRow(page, 'Notes')
+
+    await row.getByText(/^(L|Exam).*, .* and 2 more$/).waitFor()
+    await row.getByText(/^Today, /).waitFor()
+    await inspect(page, 'home-update')
+
+    await button(row, 'Update: Notes').click()
+    await row.getByText('You have it').waitFor()
+    await row.getByText(/and \d more · Today, /).waitFor()
+    await inspect(page, 'home-updated')
+  })
+
+  it('says that a download was moved, and downloads it again', async () => {
+    await rename(pages.path(1, 'downloads/Notes'), pages.path(1, 'Elsewhere'))
+    await page.locator('.sidebar').getByRole('link', { name: 'Transfers' }).click()
+    const row = listRow(page, 'Notes')
+    await row.getByText('Moved or deleted').waitFor()
+    await inspect(page, 'transfers-missing')
+
+    await button(row, 'Download again: Notes').click()
+    await row.getByText('You have it').waitFor()
+    assert.equal(await row.count(), 1)
+    assert.equal(await readFile(pages.path(1, 'downloads/Notes/a.txt'), 'utf8'), 'theirs')
+    assert.equal(await readFile(pages.path(1, 'Elsewhere/a.txt'), 'utf8'), 'mine')
   })
 
   it('links to a Map that says that it searches only public files', async () => {

@@ -120,7 +120,7 @@ export const resolveConflictBodySchema = z.strictObject({
     .min(1)
     .max(MAX_PARAM_LENGTH)
     .meta({
-      description: 'the path of either conflicting file: absolute, or relative to the followed folder',
+      description: 'the path of either conflicting file: absolute, or relative to the saved folder',
       examples: ['notes.txt']
     }),
   keep: z.enum(['mine', 'theirs'])

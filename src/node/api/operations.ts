@@ -395,6 +395,13 @@ export const OPERATIONS = {
     role: 'user',
     ...downloadList
   },
+  'POST /downloads/:id/resolve': {
+    summary: 'resolve a conflict of a finished update and move the other version to the trash',
+    call: ['wait, reveals', 'resolveConflict', 'params.id', 'body'],
+    params: id,
+    body: resolveConflictBodySchema,
+    output: download
+  },
   'POST /downloads/:id/pause': {
     summary: 'pause a download',
     call: ['wait', 'pause', 'params.id'],

@@ -17,6 +17,7 @@ import type {
   Status,
   Upload
 } from '../../node/api/api.ts'
+import type { ResolveConflictRequest } from '../../node/api/follow-shapes.ts'
 import { peerName } from '../../typed/peer-name.ts'
 import { ApiError, callApi, isAdmin, sessionState, storageKey, streamEvents } from './client.ts'
 import { DownloadHistory } from './download-history.ts'
@@ -492,6 +493,17 @@ export async function prioritizeDownload(id: string): Promise<void> {
   await applyResponse(
     callApi('POST /downloads/:id/resume', { params: { id }, query: { first: true } }),
     upsertDownload
+  )
+}
+
+export async function resolveConflict(id: string, body: ResolveConflictRequest): Promise<void> {
+  await applyResponse(callApi('POST /downloads/:id/resolve', { params: { id }, body }), upsertDownload)
+}
+
+/** Asks the node which downloads were moved or deleted. It answers with events. */
+export function checkDownloads(): void {
+  callApi('GET /downloads', { query: { check: true } }).catch(error =>
+    console.debug('the downloads could not be checked', error)
   )
 }
 

@@ -4,13 +4,15 @@
 
 import { useState } from 'preact/hooks'
 import type { Follow } from '../../node/api/api.ts'
+import type { ResolveConflictRequest } from '../../node/api/follow-shapes.ts'
 import { callApi } from '../api/client.ts'
 import { refreshState } from '../api/live.ts'
 import { ErrorMessage } from '../ui/async-value.tsx'
 import { explainWarning, prefixErrorText, useErrorCapture } from '../ui/attempt.ts'
 import { Confirm } from '../ui/confirm.tsx'
-import { ExpandableList, MessageList } from '../ui/lines.tsx'
+import { MessageList } from '../ui/lines.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
+import { Conflicts } from './conflicts.tsx'
 
 export function followStateText({ state, asOf, pending }: Follow): string {
   const { follow: w, f } = uiStrings.value
@@ -46,17 +48,8 @@ export function FollowProblems({ follow }: { follow: Follow }) {
   const [problem, attempt] = useErrorCapture()
 
   const relativePath = (file: string): string => (file.startsWith(path) ? file.slice(path.length + 1) : file)
-  const choice = (file: string, keep: 'mine' | 'theirs') => (
-    <button
-      type="button"
-      aria-label={`${w.keep[keep]}: ${relativePath(file)}`}
-      onClick={() =>
-        attempt(callApi('POST /follows/resolve', { body: { path: file, keep } }).then(refreshState))
-      }
-    >
-      {w.keep[keep]}
-    </button>
-  )
+  const resolve = (body: ResolveConflictRequest): Promise<void> =>
+    callApi('POST /follows/resolve', { body }).then(refreshState)
 
   const needsConfirmation = state === 'needs-confirmation'
   const cause =
@@ -69,23 +62,7 @@ export function FollowProblems({ follow }: { follow: Follow }) {
   return (
     <>
       <MessageList lines={cause} />
-      <ExpandableList
-        items={conflicts.map(({ path: file, savedAs: theirs }) => (
-          <div key={file} class="problem">
-            <p class="trouble">
-              <bdi>
-                {theirs === null
-                  ? w.conflictDeleted(relativePath(file))
-                  : w.conflict(relativePath(file), relativePath(theirs))}
-              </bdi>
-            </p>
-            <div class="acts">
-              {choice(file, 'mine')}
-              {choice(file, 'theirs')}
-            </div>
-          </div>
-        ))}
-      />
+      <Conflicts conflicts={conflicts} root={path} resolve={resolve} />
       <ErrorMessage text={problem} />
       <MessageList
         lines={waiting.map(file =>
@@ -106,12 +83,7 @@ export function FollowProblems({ follow }: { follow: Follow }) {
       <MessageList lines={(follow.kept ?? []).map(file => w.kept(relativePath(file)))} />
       {follow.moreKept ? <p>{uiStrings.value.moreFiles(follow.moreKept)}</p> : null}
       {follow.kept && (
-        <button
-          type="button"
-          onClick={() =>
-            attempt(callApi('POST /follows/resolve', { body: { path, keep: 'theirs' } }).then(refreshState))
-          }
-        >
+        <button type="button" onClick={() => attempt(resolve({ path, keep: 'theirs' }))}>
           {w.discardKept}
         </button>
       )}

@@ -2,19 +2,33 @@
  * The row of a download, from the queue to the saved file or folder.
  */
 
-import { ArrowUpToLine, ExternalLink, Pause, Play, RefreshCw, RotateCw, X } from 'lucide'
+import {
+  ArrowUpToLine,
+  Download as DownloadIcon,
+  ExternalLink,
+  Pause,
+  Play,
+  RefreshCw,
+  RotateCw,
+  X
+} from 'lucide'
+import { remoteFolderPath } from '../../base/hit-folders.ts'
 import type { Download, UpdateReport } from '../../node/api/api.ts'
 import { ApiError, callApi, checkTicket, isAdmin, isViewer, requestPreviewUrl } from '../api/client.ts'
 import { groupSubfolders } from '../api/folders.ts'
 import {
   cancelDownload,
+  checkDownloads,
   isOnline,
   isTransferring,
   pauseOrResume,
   peerNameOf,
-  prioritizeDownload
+  prioritizeDownload,
+  resolveConflict,
+  download as startDownload
 } from '../api/live.ts'
 import { hasKnownUpdate } from '../api/news.ts'
+import { Conflicts } from '../follow/conflicts.tsx'
 import { FollowButton } from '../follow/follow-button.tsx'
 import { pastedLinks } from '../search/search.ts'
 import { ActionButton } from '../ui/action-button.tsx'
@@ -152,11 +166,14 @@ function pendingParts(download: Download, name: string, isWaiting: boolean): Row
 }
 
 function savedParts(download: Listed, name: string, isFolder: boolean): RowParts {
+  if (download.missing) return missingParts(download, name)
+
   const w = uiStrings.value
   const { id, size, readOnly, decrypted, ids = [id], latest = download } = download
   const { updated, skipped = [], waitingFiles, asOf, forwardedBy } = latest
 
   const conflicts = updated?.conflicts.length ?? 0
+  const mayResolve = conflicts > 0 && isAdmin.value
   const change = updated && (conflicts > 0 ? keptEditsText(updated.conflicts) : updateSummary(updated, asOf))
   const holder = forwardedBy && (forwardedBy.nickname || peerNameOf(forwardedBy.peerId))
   const version = asOf !== undefined && holder && w.queue.forwarded(w.f.shortDate(asOf), holder)
@@ -176,18 +193,18 @@ function savedParts(download: Listed, name: string, isFolder: boolean): RowParts
       />
     )
   ].filter(Boolean)
-  const [action, ...others] = conflicts > 0 ? [] : buttons
+  const [action, ...others] = mayResolve ? [undefined, ...buttons] : buttons
   const remove = (): Promise<unknown> => Promise.all(ids.map(cancelDownload))
 
   return {
     href: isViewer.value ? undefined : pathToFolder(`download:${id}`),
     detail: [version, change ?? w.f.bytes(size ?? 0)].filter(Boolean).join(' · '),
     state: (
-      <SavedState
+      <SavedChip
         conflicts={conflicts}
         isIncomplete={isIncomplete}
         hasUpdate={hasKnownUpdate(download.path)}
-        isWholeFolder={isFolder && !download.names && !download.filtered}
+        isPart={!isFolder || Boolean(download.names || download.filtered)}
       />
     ),
     action,
@@ -199,39 +216,52 @@ function savedParts(download: Listed, name: string, isFolder: boolean): RowParts
       </>
     ),
     isOpenAtFirst: isIncomplete,
-    detailsAction: conflicts > 0 ? w.queue.resolve : undefined,
+    detailsAction: mayResolve ? w.queue.resolve : undefined,
     details: (
       <>
-        <Saved download={latest} />
-        {conflicts > 0 && (
-          <div class="problem">
-            <p>{w.queue.resolveHelp}</p>
-            <div class="acts">{buttons.toReversed()}</div>
-          </div>
+        {updated && mayResolve && (
+          <Conflicts
+            conflicts={updated.conflicts}
+            root={isFolder ? download.path : parentOf(download.path)}
+            resolve={request => resolveConflict(latest.id, request)}
+          />
         )}
+        <Saved download={latest} />
       </>
     )
   }
 }
 
-function SavedState({
-  conflicts,
-  isIncomplete,
-  hasUpdate,
-  isWholeFolder
-}: {
-  conflicts: number
-  isIncomplete: boolean
-  hasUpdate: boolean
-  isWholeFolder: boolean
-}) {
+/** The row of a download that is no longer where it was saved. */
+function missingParts(download: Listed, name: string): RowParts {
   const w = uiStrings.value
-  if (isIncomplete && conflicts === 0) return <Chip tone="wait">{w.saved.partial}</Chip>
-  return isWholeFolder || conflicts > 0 ? (
-    <SavedChip conflicts={conflicts} hasUpdate={hasUpdate} />
-  ) : (
-    <Chip tone="good">{w.queue.done}</Chip>
+  const { id, path, place, names, filtered, readOnly, ids = [id] } = download
+
+  const remove = !readOnly && (
+    <ActionButton
+      icon={X}
+      label={w.removeShort}
+      name={name}
+      run={() => Promise.all(ids.map(cancelDownload))}
+    />
   )
+  const again = place && !names && !filtered && (
+    <ActionButton
+      icon={DownloadIcon}
+      label={w.saved.again}
+      name={name}
+      run={() =>
+        startDownload(remoteFolderPath(place.peerId, place.path), isAdmin.value ? { output: path } : {})
+      }
+    />
+  )
+
+  return {
+    detail: w.saved.wasIn(parentOf(path)),
+    state: <SavedChip isMissing />,
+    action: again || remove,
+    menu: again && remove
+  }
 }
 
 function updateButtonOf({ name, path, place, latest, cid }: Listed) {
@@ -266,6 +296,8 @@ async function openFile({ id, path }: Download): Promise<void> {
 /** @param code - the code with which the route reports a missing path */
 function asMissing(error: unknown, code: string, name: string): unknown {
   const isMissing = error instanceof ApiError && error.code === code
+  if (isMissing) checkDownloads()
+
   return isMissing ? new TranslatedError(uiStrings.value.fileMissing(name)) : error
 }
 
@@ -306,7 +338,7 @@ function updateSummary(
 
 /** Names the files that an update has changed, relative to the updated folder. */
 function changeLines(
-  { addedPaths = [], replaced, removed, moved = [], conflicts, edited = [] }: UpdateReport,
+  { addedPaths = [], replaced, removed, moved = [], edited = [] }: UpdateReport,
   root: string
 ): string[] {
   const { update: w, follow } = uiStrings.value
@@ -314,9 +346,6 @@ function changeLines(
     path.length > root.length && path.startsWith(root) ? path.slice(root.length + 1) : path
 
   return [
-    ...conflicts.map(({ path, savedAs }) =>
-      savedAs === null ? follow.conflictDeleted(inside(path)) : follow.conflict(inside(path), inside(savedAs))
-    ),
     ...replaced.map(inside).map(w.replaced),
     ...removed.map(inside).map(w.removed),
     ...moved.map(({ from, to }) => w.moved(inside(from), inside(to))),

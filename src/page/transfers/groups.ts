@@ -46,7 +46,8 @@ export function downloadGroups(downloads: readonly Download[], root: string): Ar
 
 function stageOf(download: Download & Partial<Pick<SavedRow, 'latest'>>): TransferStage {
   const { state, waitingFor, latest = download } = download
-  if (state === 'done') return latest.updated?.conflicts.length ? 'conflicted' : 'finished'
+  if (state === 'done')
+    return latest.updated?.conflicts.length && !download.missing ? 'conflicted' : 'finished'
 
   const isRunning =
     state === 'downloading' || state === 'verifying' || (state === 'finding' && waitingFor === undefined)

@@ -3,12 +3,13 @@
  */
 
 import { ArrowUpToLine, ChartLine, ListX, X } from 'lucide'
-import { useState } from 'preact/hooks'
+import { useEffect, useState } from 'preact/hooks'
 import type { Download } from '../../node/api/api.ts'
 import { isAdmin, isViewer } from '../api/client.ts'
 import { arrivals, groupSubfolders, standaloneFollows } from '../api/folders.ts'
 import {
   cancelDownload,
+  checkDownloads,
   clearFinishedDownloads,
   downloads,
   isInFollowedFolder,
@@ -84,6 +85,13 @@ function Downloads({ listed }: { listed: readonly Download[] }) {
   const fromPhones =
     arrivals.value?.filter(({ kind, path }) => kind === 'upload' && !groupSubfolders.value.has(path)) ?? []
   const isEmpty = listed.length + standaloneFollows.value.length + fromPhones.length === 0
+
+  // The user moves or deletes files in another window.
+  useEffect(() => {
+    checkDownloads()
+    addEventListener('focus', checkDownloads)
+    return () => removeEventListener('focus', checkDownloads)
+  }, [])
 
   return (
     <>

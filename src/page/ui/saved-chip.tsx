@@ -6,7 +6,7 @@ import { type SavedFacts, savedStateOf } from './saved-state.ts'
 /** The state of a saved file or folder. Without any fact, it says that the user has it. */
 export function SavedChip(facts: SavedFacts) {
   const { tone, text } = savedStateOf(facts, uiStrings.value)
-  const isAboutUpdates = facts.follow ? tone === 'good' : tone === 'wait'
+  const isAboutUpdates = facts.follow ? tone === 'good' : tone === 'wait' && !facts.isIncomplete
 
   return (
     <Chip tone={tone} icon={isAboutUpdates ? RefreshCw : undefined}>

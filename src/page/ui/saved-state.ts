@@ -13,6 +13,12 @@ export interface SavedFacts {
   conflicts?: number | undefined
   /** Whether the owner has a newer version. */
   hasUpdate?: boolean | undefined
+  /** Whether it is no longer where it was saved. */
+  isMissing?: boolean | undefined
+  /** Whether its download had to leave out files. */
+  isIncomplete?: boolean | undefined
+  /** Whether it is a single file, or only the chosen part of a folder. */
+  isPart?: boolean | undefined
 }
 
 export interface SavedState {
@@ -20,12 +26,24 @@ export interface SavedState {
   text: string
 }
 
-export function savedStateOf({ follow, conflicts = 0, hasUpdate }: SavedFacts, w: UiStrings): SavedState {
+export function savedStateOf(facts: SavedFacts, w: UiStrings): SavedState {
+  const { follow, conflicts = 0, isMissing } = facts
+  if (isMissing && follow === undefined) return { tone: 'plain', text: w.saved.missing }
+
   const count = follow?.conflicts.length ?? conflicts
   if (count > 0) return { tone: 'bad', text: w.saved.conflicts(count) }
-  if (follow === undefined)
-    return hasUpdate ? { tone: 'wait', text: w.saved.outdated } : { tone: 'good', text: w.youHaveIt }
 
+  return follow === undefined ? downloadStateOf(facts, w) : followStateOf(follow, w)
+}
+
+function downloadStateOf({ isIncomplete, isPart, hasUpdate }: SavedFacts, w: UiStrings): SavedState {
+  if (isIncomplete) return { tone: 'wait', text: w.saved.partial }
+  if (isPart) return { tone: 'good', text: w.queue.done }
+
+  return hasUpdate ? { tone: 'wait', text: w.saved.outdated } : { tone: 'good', text: w.youHaveIt }
+}
+
+function followStateOf(follow: NonNullable<SavedFacts['follow']>, w: UiStrings): SavedState {
   const { state, obstacle, pending, author, waiting, unavailable } = follow
   if (state === 'needs-confirmation') return { tone: 'bad', text: w.saved.confirm }
   if (state === 'failed') return { tone: 'bad', text: w.saved.failed }

@@ -28,6 +28,9 @@ export const EN_VIEWS = {
     waitingFor: (name: string): string => `Waiting for ${name}`,
     stopped: 'Updates stopped',
     partial: 'Incomplete',
+    missing: 'Moved or deleted',
+    wasIn: (folder: string): string => `No longer in ${folder}`,
+    again: 'Download again',
     outdated: 'Update available'
   }
 }

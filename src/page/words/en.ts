@@ -803,7 +803,6 @@ export const en = {
     forwarded: (date: string, name: string) => `As of ${date}, from ${name}`,
     editsKept: (names: string) => `Your version of ${names} was kept`,
     resolve: 'Resolve',
-    resolveHelp: 'Compare the two versions in the folder and keep the one you want. Then choose Update.',
     followLink: 'Keep a folder up to date by its link',
     done: 'Done',
     noPeer: 'No known source',

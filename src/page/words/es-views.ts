@@ -29,6 +29,9 @@ export const ES_VIEWS: typeof EN_VIEWS = {
     waitingFor: (name: string): string => `Esperando a ${name}`,
     stopped: 'Ya no se actualiza',
     partial: 'Faltan archivos',
+    missing: 'Movido o eliminado',
+    wasIn: (folder: string): string => `Ya no está en ${folder}`,
+    again: 'Descargar de nuevo',
     outdated: 'Hay cambios'
   }
 }

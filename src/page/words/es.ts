@@ -805,8 +805,6 @@ export const es: UiStrings = {
     forwarded: (date, name) => `Versión del ${date}, a través de ${name}`,
     editsKept: names => `Se conservó tu versión de ${names}`,
     resolve: 'Resolver',
-    resolveHelp:
-      'Compara las dos versiones en la carpeta y conserva la que necesites. Después elige Actualizar.',
     followLink: 'Mantener una carpeta al día con su enlace',
     done: 'Completada',
     noPeer: 'Sin fuente conocida',

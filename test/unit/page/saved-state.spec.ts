@@ -12,6 +12,8 @@ describe('The state of a saved folder', () => {
     [{}, 'good: You have it'],
     [{ hasUpdate: true }, 'wait: Update available'],
     [{ hasUpdate: true, conflicts: 2 }, 'bad: 2 conflicts'],
+    [{ isMissing: true, hasUpdate: true, conflicts: 2 }, 'plain: Moved or deleted'],
+    [{ isIncomplete: true, hasUpdate: true }, 'wait: Incomplete'],
     [followed({}), 'good: Kept up to date'],
     [followed({ conflicts: [{ path: 'a', savedAs: null }] }), 'bad: 1 conflict'],
     [followed({ state: 'needs-confirmation' }), 'bad: Confirm the update'],

@@ -21,8 +21,8 @@ import {
 } from '../../files/downloaded-files/downloaded-file-index.ts'
 import type { Destinations } from '../../files/placement/destinations.ts'
 import type { CopyMonitor, CopyMonitors, CopyObserver } from '../../files/reshare/copy-monitor.ts'
+import { keepVersion, prepareTrash } from '../../files/saving/conflicts.ts'
 import { unindexedFiles } from '../../files/saving/local-changes.ts'
-import type { ReplacedFile } from '../../files/saving/ports.ts'
 import { recentRemovals, TRASH_FOLDER } from '../../files/saving/trash-rules.ts'
 import type { SignedVersion } from '../../files/versions/version-rules.ts'
 import { isInside } from '../../paths.ts'
@@ -271,7 +271,7 @@ export class FollowedCopy implements CopyObserver {
    *   selects the files that the author has lost in a restore
    */
   async resolveConflict(named: string, keep: 'mine' | 'theirs'): Promise<void> {
-    const { files, downloadedFiles } = this.#ports
+    const { downloadedFiles } = this.#ports
     const copy = this.#copy()
     const inside = (isAbsolute(named) ? relative(this.#saved.path, named) : named)
       .replaceAll(sep, '/')
@@ -286,23 +286,7 @@ export class FollowedCopy implements CopyObserver {
         code: 'not-found',
         message: `${named} has no conflict and was not edited; see: p2pnode follows`
       })
-    const [mine, theirs] = [join(copy.root, row.path), row.savedAs && join(copy.root, row.savedAs)]
-    const discarded = keep === 'mine' ? theirs : mine
-    const old = discarded === null ? undefined : await this.#prepareTrash(copy, discarded)
-    const isDone =
-      keep === 'theirs' && theirs !== null && (await files.lstat(theirs)) !== undefined
-        ? (await files.move(theirs, mine, { replaces: old }))?.path === mine
-        : discarded === null || old === undefined || (await files.trash.add(copy.root, discarded, old))
-    if (!isDone)
-      throw new NodeError({
-        code: 'conflict',
-        message: `${discarded} was just modified, so it was kept; check it, then retry`
-      })
-    const next: DownloadedFileRow = { ...row, savedAs: null, state: keep === 'mine' ? 'edited' : 'pending' }
-    downloadedFiles.write(copy.id, {
-      ...(row.wanted === null ? { dropped: [row.source] } : { rows: [next] }),
-      isDurable: true
-    })
+    await keepVersion(copy, row, keep, this.#ports)
     this.refreshDifferences()
     this.#monitor?.onFilesChanged([row.path])
   }
@@ -313,7 +297,7 @@ export class FollowedCopy implements CopyObserver {
       throw badInputError('keep', 'these files are already kept; to discard them, use --keep theirs')
     for (const row of downloadedFiles.rowsWithState(copy.id, ['kept']).filter(isLostByAuthor)) {
       const path = join(copy.root, savedPathOf(row))
-      const old = await this.#prepareTrash(copy, path)
+      const old = await prepareTrash(copy, path, this.#ports)
       // An update may have written the author's file to this path in the meantime.
       if (downloadedFiles.row(copy.id, row.source)?.state !== 'kept') continue
       if (old === undefined || (await files.trash.add(copy.root, path, old)))
@@ -321,16 +305,6 @@ export class FollowedCopy implements CopyObserver {
     }
     this.refreshDifferences()
     this.onBackgroundCheck()
-  }
-
-  async #prepareTrash({ root }: LocalCopy, path: string): Promise<ReplacedFile | undefined> {
-    const { files, clock } = this.#ports
-    const stats = await files.lstat(path)
-    if (stats === undefined) return undefined
-    const { kind, stamp, size } = stats
-    if (kind !== 'file')
-      throw badInputError('path', `${path} is not a regular file; move or delete it, then retry`)
-    return { stamp, size, trashed: await files.trash.prepare(root, path, { at: clock.now(), size }) }
   }
 
   /** Backs up the directory nodes. Does nothing while an update is incomplete. */

@@ -39,7 +39,7 @@ import type {
   WatchRequest
 } from '../../api/api.ts'
 import { badInputError, forbiddenError, type NodeError, notFoundError } from '../../api/errors.ts'
-import type { ReadRequest, ResumeOptions } from '../../api/requests.ts'
+import type { DownloadsQuery, ReadRequest, ResumeOptions } from '../../api/requests.ts'
 import type { UploadHistory } from '../../api/upload-history-shapes.ts'
 import { parentFolderNamesOf } from '../../files/download/destination.ts'
 import type { DownloadRequest } from '../../files/download/download-record.ts'
@@ -249,9 +249,9 @@ export class GuestNode implements GuestApi {
     throw unavailable()
   }
 
-  downloads(): Download[] {
+  downloads({ check }: DownloadsQuery = {}): Download[] {
     return this.#node
-      .downloads()
+      .downloads({ check })
       .filter(download => this.#policy.maySee(download))
       .map(download => this.#policy.withReadOnlyFlag(download))
   }

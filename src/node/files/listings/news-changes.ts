@@ -3,12 +3,13 @@
  * else what the last one has brought.
  */
 import { abortable } from '../../../base/abort.ts'
+import type { Clock, PeerKey } from '../../../base/ports.ts'
 import { setMostRecent } from '../../../base/set-most-recent.ts'
 import type { FolderFile } from '../../../content/index.ts'
 import type { FolderChanges, News } from '../../api/listing-shapes.ts'
 import { changesBetween, changesInside } from '../saving/changed-files.ts'
-import type { NewFoldersPorts } from './new-folders.ts'
-import type { PeerFolder, SavedVersion } from './saved-folders.ts'
+import type { FolderContents } from './folder-contents.ts'
+import type { PeerFolder, SavedFolders, SavedVersion } from './saved-folders.ts'
 
 /** A larger folder is not listed only to name its changes. */
 const MAX_LISTED_FILES = 5_000
@@ -19,7 +20,15 @@ const RETRY_MS = 30_000
 const RECENT_MS = 7 * 24 * 60 * 60_000
 const NAMED_PER_ROW = 10
 
-type Ports = Pick<NewFoldersPorts, 'self' | 'savedFolders' | 'contents' | 'clock' | 'stopped' | 'onError'>
+interface Ports {
+  self: PeerKey
+  savedFolders: Pick<SavedFolders, 'savedVersionsOf' | 'filesOf'>
+  contents: Pick<FolderContents, 'list' | 'known'>
+  clock: Clock
+  stopped: AbortSignal
+  onError(error: unknown): void
+}
+
 type Folder = PeerFolder & Pick<News['folders'][number], 'files' | 'size' | 'holder'>
 
 interface Comparison {

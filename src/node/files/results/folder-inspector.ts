@@ -275,11 +275,12 @@ class PageInspection {
 
   #cachedFiles(folder: RemoteFolder): SizedFile[] {
     const entries = this.#cachedFolder(folder)?.files(MAX_COMPARED_FILES) ?? []
-    return entries.map(({ path, cid, mime, size }) => ({
+    return entries.map(({ path, cid, mime, size, modified }) => ({
       path: pathInFolder(folder.path, path),
       cid,
       mime,
-      size
+      size,
+      modified
     }))
   }
 

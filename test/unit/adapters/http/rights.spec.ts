@@ -78,6 +78,7 @@ const MIN_ROLE: Record<string, (typeof ROLES)[number] | 'all'> = {
   'PUT /api/v1/service': 'admin',
   'POST /api/v1/downloads/pause': 'admin',
   'POST /api/v1/downloads/clear': 'user',
+  'POST /api/v1/downloads/:id/resolve': 'admin',
   'POST /api/v1/downloads/resume': 'admin',
   'GET /api/v1/lookup': 'user',
   'GET /api/v1/wants': 'viewer',

@@ -1,0 +1,84 @@
+/**
+ * Resolves the conflicts that the update of a download has reported.
+ */
+import { join } from 'node:path'
+import type { UpdateReport } from '../../api/api.ts'
+import { conflictError, NodeError, notFoundError } from '../../api/errors.ts'
+import type { ResolveConflictRequest } from '../../api/follow-shapes.ts'
+import { pathInside } from '../../paths.ts'
+import { type DownloadedFileRow, type LocalCopy, newRow } from '../downloaded-files/downloaded-file-index.ts'
+import { keepVersion } from '../saving/conflicts.ts'
+import type { DownloadsOptions } from './download-ports.ts'
+import { type DownloadRecord, localCopyIdOf } from './download-record.ts'
+import { followConflictError } from './owners.ts'
+
+type Ports = Pick<DownloadsOptions, 'files' | 'downloadedFiles' | 'destinations' | 'reshares' | 'clock'>
+
+/**
+ * Keeps one version of a file. Returns the path of the user's version, which identifies the conflict.
+ *
+ * @throws NodeError `not-found`, `busy` during an update, or as `keepVersion` does
+ */
+export async function resolveDownloadConflict(
+  record: Readonly<DownloadRecord>,
+  { path: named, keep }: ResolveConflictRequest,
+  ports: Ports
+): Promise<string> {
+  const { files, downloadedFiles, destinations, reshares } = ports
+  const copy = downloadedFiles.localCopy(localCopyIdOf(record))
+  const conflict =
+    copy &&
+    record.updated?.conflicts.find(({ path, savedAs }) =>
+      [named, join(copy.root, named)].some(each => each === path || each === savedAs)
+    )
+  if (!copy || !conflict) throw notFoundError(`${named} has no conflict in ${record.name}`)
+
+  const { path, savedAs } = conflict
+  const followed = await destinations.followedFolderAround(path)
+  if (followed) throw followConflictError(followed.path, 'resolve the conflict there')
+
+  // The user may have deleted or renamed the chosen version, and the other one would then be the last.
+  const kept = keep === 'mine' ? path : savedAs
+  if (kept !== null && savedAs !== null && (await files.lstat(kept)) === undefined)
+    throw conflictError(`${kept} no longer exists; update ${record.name} again`, 'path-missing')
+
+  if (destinations.isWriting(copy.id))
+    throw new NodeError({ code: 'busy', message: `${record.name} is being updated` })
+
+  const row = rowOf(copy, conflict, ports)
+  if (row === undefined)
+    throw conflictError(`${path} has changed since its update; update ${record.name} again`)
+
+  await keepVersion(copy, row, keep, ports)
+  reshares.onFilesChanged(copy)
+  return path
+}
+
+/** Returns an update's report after one of its conflicts has been resolved. */
+export function withResolved(
+  report: UpdateReport,
+  resolved: string,
+  keep: ResolveConflictRequest['keep']
+): UpdateReport {
+  const conflicts = report.conflicts.filter(({ path }) => path !== resolved)
+  const isDeleted = report.conflicts.some(({ path, savedAs }) => path === resolved && savedAs === null)
+  const listForTheirs = isDeleted ? 'removed' : 'replaced'
+  const list = keep === 'mine' ? 'edited' : listForTheirs
+
+  return { ...report, conflicts, [list]: [...(report[list] ?? []), resolved] }
+}
+
+/** Returns undefined if the index no longer describes the conflict. */
+function rowOf(
+  { id, root }: LocalCopy,
+  { path, savedAs }: { path: string; savedAs: string | null },
+  { downloadedFiles }: Pick<Ports, 'downloadedFiles'>
+): DownloadedFileRow | undefined {
+  const inside = pathInside(root, path)
+  const rows = downloadedFiles.rowsAt(id, pathInside(root, savedAs ?? path))
+  if (savedAs !== null) return rows.find(row => row.path === inside && row.savedAs !== null)
+
+  // A download drops the row of an edited file that its author has deleted.
+  const [row = newRow(inside, inside)] = rows
+  return row.wanted === null ? row : undefined
+}
