@@ -4,6 +4,7 @@
 import assert from 'node:assert/strict'
 import { readFile, rename } from 'node:fs/promises'
 import type { Page } from 'playwright-core'
+import { followConflictError } from '../../src/node/files/download/owners.ts'
 import { eventually, type ProcessNode } from '../../src/testnet/index.ts'
 import { findChromium, post, searchFor } from '../support/chromium.ts'
 import { button, GroupPages, inspect, SOON } from '../support/group-pages.ts'
@@ -144,6 +145,26 @@ describe(`Home${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}
     assert.equal(await row.count(), 1)
     assert.equal(await readFile(pages.path(1, 'downloads/Notes/a.txt'), 'utf8'), 'theirs')
     assert.equal(await readFile(pages.path(1, 'Elsewhere/a.txt'), 'utf8'), 'mine')
+  })
+
+  it('shows the cause of a refusal in both languages, without its command', async () => {
+    await rename(pages.path(1, 'downloads/Notes'), pages.path(1, 'Elsewhere too'))
+    const { code, message } = followConflictError('/Notes')
+
+    for (const [locale, again, start] of [
+      ['en', 'Download again', 'This action is not possible'],
+      ['es', 'Descargar de nuevo', 'Esta acción no es posible']
+    ] as const) {
+      const tab = await pages.open(1, { bypassCSP: true, locale })
+      await tab.route('**/downloads', route => route.fulfill({ status: 409, json: { code, message } }))
+      await tab.goto(`${ben.api}/#/transfers`)
+      await button(tab, `${again}: Notes`).click()
+
+      await tab.getByText(`${start}: /Notes is a followed folder`).waitFor()
+      assert.equal(await tab.getByText('unfollow').count(), 0)
+      await inspect(tab, `transfers-refusal-${locale}`)
+      await tab.close()
+    }
   })
 
   it('links to a Map that says that it searches only public files', async () => {

@@ -7,7 +7,7 @@ import { useState } from 'preact/hooks'
 import { type Problem, problemOf, type Warning } from '../../base/reasons.ts'
 import { ApiError } from '../api/client.ts'
 import { language, uiStrings } from '../words/ui-strings.ts'
-import { CLI_COMMAND_PATTERN } from './commands.ts'
+import { CLI_COMMAND_PATTERN, withoutAdvice } from './commands.ts'
 import { SuggestedFixLink, UntranslatedMessage } from './message-parts.tsx'
 
 /** An error whose message is already complete and translated. */
@@ -21,7 +21,8 @@ export type ErrorText = string | VNode
 
 /**
  * Returns the translated cause of an error, or else a description of its error code. In English, the node's
- * own message follows that description.
+ * own message follows that description. A conflict always shows its cause, because its code says neither what
+ * is wrong nor whether waiting helps.
  */
 export function explainError(error: unknown): ErrorText {
   if (error instanceof TranslatedError) return error.message
@@ -29,6 +30,9 @@ export function explainError(error: unknown): ErrorText {
   const code = error instanceof ApiError && error.code in errors ? error.code : 'unexpected'
   const meaning = errors[code as keyof typeof errors]
   const problem = problemOf(error)
+  if (code === 'conflict' && problem.message !== '' && causeOf(problem) === undefined)
+    return prefixErrorText(`${meaning}:`, untranslatedCause(problem))
+
   const text = explainWarning(problem, meaning)
   return isShownAsWritten(problem) ? prefixErrorText(`${meaning}:`, text) : text
 }
@@ -53,6 +57,19 @@ export function explainWarning(warning: Warning, otherwise: string = uiStrings.v
  */
 function isShownAsWritten({ message }: Problem): boolean {
   return language.value === 'en' && message !== '' && !CLI_COMMAND_PATTERN.test(message)
+}
+
+function untranslatedCause({ message, reason }: Problem): VNode {
+  const cause = withoutAdvice(message)
+  const whole = cause !== message && h(UntranslatedMessage, { key: message, text: message })
+
+  return h(
+    Fragment,
+    null,
+    h('bdi', { lang: 'en' }, whole ? `${cause}.` : cause),
+    h(SuggestedFixLink, { reason }),
+    whole
+  )
 }
 
 function causeOf({ reason }: Problem): string | undefined {

@@ -108,7 +108,7 @@ export const en = {
     'not-authorised': 'You are not logged in',
     forbidden: 'Permission denied',
     'not-found': 'Not found',
-    conflict: 'This action is not possible right now',
+    conflict: 'This action is not possible',
     incomplete: 'The transfer is incomplete',
     'too-large': 'Too large',
     'unsupported-type': 'Unsupported type',

@@ -103,7 +103,7 @@ export const es: UiStrings = {
     'not-authorised': 'No has iniciado sesión',
     forbidden: 'Permiso denegado',
     'not-found': 'No se encontró',
-    conflict: 'Ahora no es posible',
+    conflict: 'Esta acción no es posible',
     incomplete: 'La transferencia está incompleta',
     'too-large': 'Demasiado grande',
     'unsupported-type': 'Tipo no admitido',
