@@ -232,7 +232,7 @@ function FolderLine({ row, checkbox }: FolderProps) {
         <span title={tooltipOf(row)}>
           {parent && !changes && <bdi>{parent} · </bdi>}
           <bdi>{content}</bdi>
-          {changes && chip && date && !owner && ` · ${date}`}
+          {changes && (chip || !isWide) && date && !owner && ` · ${date}`}
           {owner && <bdi> · {signedCopyText(row, owner.peerId, chip !== undefined)}</bdi>}
         </span>
       }

@@ -79,11 +79,12 @@ export function peersInDoubt(folders: readonly RemoteFolder[]): Set<PeerKey> {
 
 /** Returns the files of a folder that the search has found. */
 export function matchingFilesOf(folder: RemoteFolder): SizedFile[] {
-  return fileHitsOf(folder).map(({ path, mime, hit: { cid, size } }) => ({
+  return fileHitsOf(folder).map(({ path, mime, hit: { cid, size, modified } }) => ({
     path: pathInFolder(folder.path, path),
     cid,
     mime,
-    size
+    size,
+    modified
   }))
 }
 
