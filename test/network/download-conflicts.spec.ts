@@ -39,6 +39,10 @@ describe('A conflict in a download', function () {
       ben.api.downloads().flatMap(({ updated }) => updated?.conflicts ?? []),
       []
     )
+    assert.deepEqual(
+      ben.api.downloads().flatMap(({ renamed }) => renamed ?? []),
+      []
+    )
     const [row] = (await ben.api.news(never)).rows
     assert.deepEqual([row?.have, row?.update], ['all', undefined])
 
@@ -80,6 +84,19 @@ describe('A conflict in a download', function () {
     assert.partialDeepStrictEqual(ben.api.shares(), [{ files: 1, errors: [] }])
 
     await assertSettled(['a.txt: theirs'])
+  })
+
+  it('is also resolved for a single file', async () => {
+    const request = { target: `${ana.peerId}/Course/a.txt`, output: net.path('single/a.txt') }
+    await writeFile((await ben.get(request)).path, 'mine')
+    await writeFile(net.path('Course/a.txt'), 'newer')
+    await settle()
+    saved = await ben.get({ ...request, update: true })
+
+    assert.deepEqual((await resolve(request.output, 'theirs')).updated?.conflicts, [])
+    assert.deepEqual((await readdir(net.path('single'))).sort(), ['.p2pnode-trash', 'a.txt'])
+    assert.equal(await readFile(request.output, 'utf8'), 'newer')
+    assert.equal(ben.api.downloads().find(({ id }) => id === saved.id)?.path, request.output)
   })
 
   it('discards nothing if the chosen version is gone, or the file has no conflict', async () => {

@@ -327,13 +327,15 @@ function Saved({
 }
 
 function updateSummary(
-  { added, replaced, removed, moved = [], conflicts, isOwnerUnavailable }: UpdateReport,
+  { added, replaced, removed, moved = [], conflicts, edited = [], isOwnerUnavailable }: UpdateReport,
   asOf: number | undefined
 ): string {
   const w = uiStrings.value.update
   const changed = replaced.length + moved.length
   if (added + changed + removed.length + conflicts.length > 0) return w.done(added, changed, removed.length)
-  return isOwnerUnavailable || asOf !== undefined ? w.unconfirmed : w.current
+  if (isOwnerUnavailable || asOf !== undefined) return w.unconfirmed
+
+  return edited.length > 0 ? keptEditsText(edited.map(path => ({ path }))) : w.current
 }
 
 /** Names the files that an update has changed, relative to the updated folder. */

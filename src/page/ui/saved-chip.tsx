@@ -1,4 +1,4 @@
-import { RefreshCw } from 'lucide'
+import { RefreshCw, SearchX } from 'lucide'
 import { uiStrings } from '../words/ui-strings.ts'
 import { Chip } from './chip.tsx'
 import { type SavedFacts, savedStateOf } from './saved-state.ts'
@@ -7,9 +7,10 @@ import { type SavedFacts, savedStateOf } from './saved-state.ts'
 export function SavedChip(facts: SavedFacts) {
   const { tone, text } = savedStateOf(facts, uiStrings.value)
   const isAboutUpdates = facts.follow ? tone === 'good' : tone === 'wait' && !facts.isIncomplete
+  const icon = isAboutUpdates ? RefreshCw : undefined
 
   return (
-    <Chip tone={tone} icon={isAboutUpdates ? RefreshCw : undefined}>
+    <Chip tone={tone} icon={facts.isMissing ? SearchX : icon}>
       {text}
     </Chip>
   )

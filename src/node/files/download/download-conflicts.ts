@@ -2,7 +2,6 @@
  * Resolves the conflicts that the update of a download has reported.
  */
 import { join } from 'node:path'
-import type { UpdateReport } from '../../api/api.ts'
 import { conflictError, NodeError, notFoundError } from '../../api/errors.ts'
 import type { ResolveConflictRequest } from '../../api/follow-shapes.ts'
 import { pathInside } from '../../paths.ts'
@@ -10,6 +9,7 @@ import { type DownloadedFileRow, type LocalCopy, newRow } from '../downloaded-fi
 import { keepVersion } from '../saving/conflicts.ts'
 import type { DownloadsOptions } from './download-ports.ts'
 import { type DownloadRecord, localCopyIdOf } from './download-record.ts'
+import type { DiscoveredRecordFields } from './job-ports.ts'
 import { followConflictError } from './owners.ts'
 
 type Ports = Pick<DownloadsOptions, 'files' | 'downloadedFiles' | 'destinations' | 'reshares' | 'clock'>
@@ -54,18 +54,25 @@ export async function resolveDownloadConflict(
   return path
 }
 
-/** Returns an update's report after one of its conflicts has been resolved. */
-export function withResolved(
-  report: UpdateReport,
+/** Returns the changed fields of a record after a conflict has been resolved. Undefined if it had none there. */
+export function afterResolution(
+  { updated, path, renamed }: Readonly<DownloadRecord>,
   resolved: string,
   keep: ResolveConflictRequest['keep']
-): UpdateReport {
-  const conflicts = report.conflicts.filter(({ path }) => path !== resolved)
-  const isDeleted = report.conflicts.some(({ path, savedAs }) => path === resolved && savedAs === null)
-  const listForTheirs = isDeleted ? 'removed' : 'replaced'
+): DiscoveredRecordFields | undefined {
+  const conflict = updated?.conflicts.find(each => each.path === resolved)
+  if (!updated || !conflict) return undefined
+
+  const conflicts = updated.conflicts.filter(each => each !== conflict)
+  const listForTheirs = conflict.savedAs === null ? 'removed' : 'replaced'
   const list = keep === 'mine' ? 'edited' : listForTheirs
 
-  return { ...report, conflicts, [list]: [...(report[list] ?? []), resolved] }
+  return {
+    updated: { ...updated, conflicts, [list]: [...(updated[list] ?? []), resolved] },
+    // The path of a single file is that of its author's version.
+    ...(path === conflict.savedAs && { path: resolved }),
+    ...(renamed && { renamed: renamed.filter(each => each.path !== conflict.savedAs) })
+  }
 }
 
 /** Returns undefined if the index no longer describes the conflict. */
