@@ -79,7 +79,7 @@ export function peersInDoubt(folders: readonly RemoteFolder[]): Set<PeerKey> {
 
 /** Returns the files of a folder that the search has found. */
 export function matchingFilesOf(folder: RemoteFolder): SizedFile[] {
-  return fileHitsOf(folder).map(({ path, mime, hit: { cid, size, modified } }) => ({
+  return fileHitsOf(folder).map(({ path, mime, modified, hit: { cid, size } }) => ({
     path: pathInFolder(folder.path, path),
     cid,
     mime,
