@@ -166,6 +166,7 @@ describe(`the web UI for group folders${chromium === undefined ? ' [skipped: no 
       mimeType: 'image/png',
       buffer: Buffer.from(picture(i + 1, 64, 48))
     }))
+    await press(ben.page, `${es.moreActions}: ${ALBUM}`)
     await press(ben.page, `${es.folders.fromPhone}: ${ALBUM}`)
     const phone = await browser.newPage({ ...PHONE, locale: 'es-ES' })
     const url = await ben.page.locator('dialog .code').innerText()
