@@ -1,6 +1,7 @@
 /**
  * A node in this process with its HTTP API on loopback, and clients of that API.
  */
+import { TextThread } from '../../src/adapters/files/index.ts'
 import { Passwords } from '../../src/adapters/http/accounts/passwords.ts'
 import { Accounts, type Sessions, startApi } from '../../src/adapters/http/index.ts'
 import type { NodeApi } from '../../src/node/api/api.ts'
@@ -72,8 +73,11 @@ export async function serve(
 ): Promise<Caller> {
   const store = { load: async () => [], save: async () => undefined }
   const accounts = new Accounts(store, [], new Passwords({ N: 2, r: 1, p: 1 }))
+  const documents = new TextThread({ onProblem: () => {} })
+  resources.defer(() => documents.stop())
   const api = await startApi({
     node,
+    documents,
     token: 'owner',
     accounts,
     sessions,

@@ -9,6 +9,7 @@ import { Readable } from 'node:stream'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { Content } from '../../node/api/api.ts'
 import type { ThumbnailResult } from '../../node/api/listing-shapes.ts'
+import type { TextPreview } from '../../node/api/text-preview.ts'
 import { type ByteRange, parseRange } from './byte-range.ts'
 
 /**
@@ -23,6 +24,12 @@ const CSP_DENY_ALL = "sandbox; default-src 'none'"
 const CSP_OWN_MEDIA = "sandbox allow-same-origin; default-src 'none'; media-src 'self'"
 /** WebKit's viewer does not run in a sandbox, and needs inline styles. */
 const CSP_PDF = "default-src 'none'; style-src 'unsafe-inline'"
+/** The headers of a thumbnail or a text that is derived from a file. */
+const DERIVED_HEADERS = {
+  'cache-control': 'no-store',
+  'content-security-policy': CSP_DENY_ALL,
+  'cross-origin-resource-policy': 'same-origin'
+}
 const PDF = 'application/pdf'
 /** The offset up to which PDF viewers search for the `%PDF` header, which other bytes may precede. */
 const PDF_HEADER_BYTES = 1_024
@@ -66,16 +73,17 @@ export function sendThumbnail(
   reply: FastifyReply,
   { jpeg, kind, isUnsupported }: ThumbnailResult
 ): FastifyReply {
-  reply
-    .header('cache-control', 'no-store')
-    .header('content-security-policy', CSP_DENY_ALL)
-    .header('cross-origin-resource-policy', 'same-origin')
+  reply.headers(DERIVED_HEADERS)
   if (kind !== undefined) reply.header('p2pnode-folder-kind', kind)
   if (jpeg !== undefined) return reply.type('image/jpeg').send(Buffer.from(jpeg))
   return reply
     .code(204)
     .header('p2pnode-thumbnail', isUnsupported ? 'unsupported' : 'none')
     .send()
+}
+
+export function sendTextPreview(reply: FastifyReply, preview: TextPreview): FastifyReply {
+  return reply.headers(DERIVED_HEADERS).send(preview)
 }
 
 async function isPdf(content: Content): Promise<boolean> {

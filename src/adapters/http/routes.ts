@@ -5,11 +5,12 @@
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { Download, DownloadState, NodeApi } from '../../node/api/api.ts'
 import { badInputError } from '../../node/api/errors.ts'
+import type { TextPreviewer } from '../../node/api/text-preview.ts'
 import { isSentContent } from '../../node/features/send/code-receiver.ts'
 import { findFilesByName } from '../../node/files/named-files.ts'
 import { parseTarget } from '../../typed/parse-target.ts'
 import { authorizeDownload } from './accounts/rights.ts'
-import { sendContent, sendThumbnail } from './content.ts'
+import { sendContent, sendTextPreview, sendThumbnail } from './content.ts'
 import { defineHandlers } from './operations.ts'
 import type { RequestAuth } from './page/session-routes.ts'
 import { checkHomeFolderConfirmed } from './publishing.ts'
@@ -25,7 +26,11 @@ import {
 import { terminalIdOf } from './terminal.ts'
 import { ZipSelections } from './web-send/zip-selections.ts'
 
-export function nodeHandlers(responses: StreamedResponses, { contentPath, roleOf }: RequestAuth) {
+export function nodeHandlers(
+  responses: StreamedResponses,
+  { contentPath, roleOf }: RequestAuth,
+  documents: TextPreviewer | undefined
+) {
   const archives = new ZipSelections()
   const changeAll = async (
     node: NodeApi,
@@ -118,8 +123,12 @@ export function nodeHandlers(responses: StreamedResponses, { contentPath, roleOf
 
     'GET /content/:cid': async (request, reply, node) => {
       const signal = responses.abortSignalFor(reply)
-      const { ticket: _, pdf, ...options } = request.query
-      const wanted = { target: request.params.cid, ...options }
+      const { ticket: _, pdf, text, ...options } = request.query
+      const wanted = { target: request.params.cid, ...options, ...(text && { preview: true, sparse: false }) }
+      // Reading a sent file would notify its sender that it has arrived.
+      if (text && parseTarget(wanted.target).kind === 'code')
+        throw badInputError('text', 'a file sent with a code cannot be previewed')
+
       const content =
         (await archives.open(wanted.target, node, signal)) ??
         (await node.openContent(wanted, { signal, terminal: terminalIdOf(request) }))
@@ -128,7 +137,10 @@ export function nodeHandlers(responses: StreamedResponses, { contentPath, roleOf
       signal.addEventListener('abort', () => content.close(), { once: true })
       if (signal.aborted) content.close()
 
-      return await sendContent(request, reply, content, pdf)
+      if (!text) return await sendContent(request, reply, content, pdf)
+
+      const preview = await documents?.preview(content, signal)
+      return sendTextPreview(reply, preview ?? { sections: [], problem: 'unsupported' })
     },
     'POST /content/:cid/prefetch': async (request, reply, node) => {
       const wanted = { target: request.params.cid, ...request.query, preview: true, ahead: true }

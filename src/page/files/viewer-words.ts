@@ -14,6 +14,17 @@ const en = {
   encoding: 'Encoding',
   omitted: (types: string) => `Output omitted: ${types}`,
   noPicture: 'This picture cannot be shown. It must be a photo or bitmap of up to 10 MiB in the same share.',
+  textOnly: 'Text only, without pictures or layout.',
+  slide: (n: number) => `Slide ${n}`,
+  unread: {
+    cut: 'Some text is missing, because the document is very long or damaged. Download it to read the rest.',
+    'no-text': 'This document contains no text. Download it to see its pictures.',
+    encrypted: 'This document is protected by a password. Download it to open it.',
+    damaged: 'The text of this document could not be read. The file may be damaged.',
+    'too-large': 'This document is too large to show here. Download it to read it.',
+    'too-slow': 'Reading this document took too long. Download it to read it.',
+    unsupported: 'This document has a format that cannot be shown here. Download it to read it.'
+  },
   subtitles: 'Subtitles',
   noSubtitles: 'Off',
   badSubtitles: 'This file contains no readable subtitles.',
@@ -42,6 +53,17 @@ const es: typeof en = {
   omitted: types => `Salida omitida: ${types}`,
   noPicture:
     'No se puede mostrar esta imagen. Debe ser una foto o un mapa de bits de hasta 10 MiB del mismo recurso compartido.',
+  textOnly: 'Solo el texto, sin imágenes ni formato.',
+  slide: n => `Diapositiva ${n}`,
+  unread: {
+    cut: 'Falta parte del texto, porque el documento es muy largo o está dañado. Descárgalo para leer el resto.',
+    'no-text': 'Este documento no contiene texto. Descárgalo para ver sus imágenes.',
+    encrypted: 'Este documento está protegido con contraseña. Descárgalo para abrirlo.',
+    damaged: 'No se pudo leer el texto de este documento. Puede que el archivo esté dañado.',
+    'too-large': 'Este documento es demasiado grande para mostrarlo aquí. Descárgalo para leerlo.',
+    'too-slow': 'La lectura de este documento tardó demasiado. Descárgalo para leerlo.',
+    unsupported: 'Este documento tiene un formato que no se puede mostrar aquí. Descárgalo para leerlo.'
+  },
   subtitles: 'Subtítulos',
   noSubtitles: 'Desactivados',
   badSubtitles: 'Este archivo no contiene subtítulos legibles.',

@@ -6,17 +6,18 @@ import { mayHaveThumbnail } from '../../base/covers.ts'
 import { type DecodedText, decodeText } from '../../base/decode-text.ts'
 import { extensionOf, typeByName, typeBySignature } from '../../base/file-types.ts'
 import { isAudio } from '../../base/hit-folders.ts'
+import { hasOfficeExtension } from '../../base/office-extensions.ts'
 import { PREVIEW_BYTES, type PreviewedFile, pdfUrl, readPreview, useTicket } from '../files/previewed-file.ts'
-import { isPeerLocation } from '../files/rows.ts'
 import { albumStrings } from '../files/words.ts'
 import { useAsyncValue } from '../ui/async-value.tsx'
 import { previewKindOf } from '../ui/kinds.ts'
 import { lazy } from '../ui/lazy.tsx'
-import { ActivityIndicator } from '../ui/parts.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
 import { MAX_PICTURE_BYTES, OriginalPicture, ReducedPicture } from './picture-view.tsx'
+import { PreviewProblem, PreviewWait } from './preview-state.tsx'
 
 const Reader = lazy(async () => (await import('../reader/reader.tsx')).Reader)
+const DocumentView = lazy(async () => (await import('./document-view.tsx')).DocumentView)
 const Video = lazy(async () => (await import('../video/video.tsx')).Video)
 
 /**
@@ -35,6 +36,8 @@ interface Props {
 
 export function FileView(props: Props) {
   const file = { ...props.file, mime: typeByName(props.file) }
+  if (hasOfficeExtension(file.name) && file.size > 0) return <DocumentView file={file} />
+
   const byContent = <ViewByContent {...props} file={file} />
   if (file.size <= SMALL_BYTES) return byContent
   if (isAudio(file)) return <PlayButton onClick={props.onPlay} />
@@ -63,25 +66,13 @@ function ViewByContent({ file, onPlay }: Props) {
   const view = previewKindOf(mime)
   if (view === 'player' && !isAudio(file)) return <Video file={file} />
   if (problem !== '' && !isLoading)
-    return (
-      <p role="alert">
-        <span class="trouble">{problem}</span>{' '}
-        <button type="button" class="link" onClick={() => trackAction(reload())}>
-          {w.retry}
-        </button>
-      </p>
-    )
+    return <PreviewProblem text={problem} onRetry={() => trackAction(reload())} />
   if (mime === PDF) return <PdfLink file={file} />
   if (view === 'player') return <PlayButton onClick={onPlay} />
 
-  if (content === undefined)
-    return (
-      <p class="none">
-        <ActivityIndicator /> {w.loadingPreview}{' '}
-        {isPeerLocation(file.place) &&
-          albumStrings.value.waitingFor(w.f.bytes(Math.min(file.size, PREVIEW_BYTES)))}
-      </p>
-    )
+  if (content === undefined) return <PreviewWait file={file} bytes={Math.min(file.size, PREVIEW_BYTES)} />
+  // A Word template has the same extension as a Graphviz source, which is text.
+  if (extensionOf(file.name) === 'dot') return <DocumentView file={file} />
   return view === 'picture' ? <OriginalPicture file={{ ...file, mime }} /> : <p class="none">{w.noPreview}</p>
 }
 

@@ -76,14 +76,29 @@ export function Reader({ file, bytes, decoded: detected, isCut }: Props) {
   )
 }
 
+interface PartsProps {
+  parts: Iterator<Markup[]>
+  file: PreviewedFile
+  /** The index of the part with a search's passage, which is scrolled into view. */
+  foundPart?: number
+}
+
 /** Adds one part per frame, so that the page stays responsive. */
-function Parts({ parts, file }: { parts: Iterator<Markup[]>; file: PreviewedFile }) {
+export function Parts({ parts, file, foundPart = -1 }: PartsProps) {
   const withNext = (views: ComponentChild[]): ComponentChild[] => {
     const { done, value } = parts.next()
-    return done ? views : [...views, <div key={views.length}>{value.map(block => viewOf(block, file))}</div>]
+    if (done) return views
+
+    const ref = views.length === foundPart ? scrollToPassage : null
+    return [
+      ...views,
+      <div key={views.length} ref={ref}>
+        {value.map(block => viewOf(block, file))}
+      </div>
+    ]
   }
   const [views, setViews] = useState(() => withNext([]))
-  const [limit, setLimit] = useState(PARTS_PER_STEP)
+  const [limit, setLimit] = useState(foundPart + 1 + PARTS_PER_STEP)
   useEffect(() => {
     if (views.length <= limit) setViews(withNext(views))
   }, [views, limit])
@@ -98,6 +113,11 @@ function Parts({ parts, file }: { parts: Iterator<Markup[]>; file: PreviewedFile
       )}
     </>
   )
+}
+
+function scrollToPassage(part: HTMLElement | null): void {
+  const passage = part?.querySelector('mark') ?? part?.querySelector('.found-passage')
+  passage?.scrollIntoView({ block: 'center' })
 }
 
 /** Returns undefined while the worker runs. */

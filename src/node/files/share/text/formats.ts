@@ -1,20 +1,13 @@
 /**
  * The files that count as documents, by their extension. Pure.
  */
+import { OFFICE_EXTENSIONS } from '../../../../base/office-extensions.ts'
 
 const EXTENSIONS = {
   pdf: 'pdf',
-  docx: 'docx docm dotx dotm',
-  pptx: 'pptx pptm ppsx ppsm potx potm',
-  xlsx: 'xlsx xlsm xltx xltm',
-  odt: 'odt ott',
-  odp: 'odp otp',
-  ods: 'ods ots',
-  epub: 'epub',
-  doc: 'doc',
+  ...OFFICE_EXTENSIONS,
   /** A Word template or a Graphviz source. */
   dot: 'dot',
-  rtf: 'rtf',
   html: 'html htm xhtml',
   notebook: 'ipynb',
   subtitles: 'srt vtt',
