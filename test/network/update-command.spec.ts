@@ -80,6 +80,20 @@ describe('Updating a saved folder', () => {
     assert.deepEqual(await saved(), NEW)
   })
 
+  it('takes the name of a saved folder, unless it is an existing path, and never downloads a new copy', async () => {
+    await assertRefused(['update', 'Course'], /does not exist/)
+    await ben.get({ target: await link() })
+    await correct()
+
+    await assertRefused(['update', net.path('elsewhere/Course')], /does not exist/)
+    await net.write('other/Course/notes.txt')
+    const request = { target: net.path('other/Course'), update: true, savedName: 'Course' }
+    await assert.rejects(ben.get(request), /is not a saved folder/)
+    assert.deepEqual(await saved(), OLD)
+
+    assert.deepEqual([(await ben.cli('update', 'Course')).code, await saved()], [0, NEW])
+  })
+
   it('moves a saved file of a partial download when its owner does', async () => {
     await ben.get({ target: `${ana.peerId}/Course`, only: ['*.pdf'] })
     await rename(net.path('ana/Course/slides.pdf'), net.path('ana/Course/Week 1/deck.pdf'))
@@ -138,6 +152,7 @@ describe('Updating a saved folder', () => {
 
     const choices = /Course {2}\(from ana~\w+\/Course\)\n.*Course \(cleo\) {2}\(from cleo~\w+\/Course\)/
     await assertRefused(['get', '--update', 'Course'], choices)
+    await assertRefused(['update', 'Course'], choices)
     await assertRefused(['update', net.path('ben')], choices)
     assert.deepEqual(await saved(), OLD)
 
