@@ -68,7 +68,7 @@ describe(`folders that are saved or followed${chromium === undefined ? ' [skippe
       await command(BEN, 'get', target(name), ...flags)
       await publish(name, { 'a.txt': `new ${name}` })
     }
-    assert.match((await command(BEN, 'search', 'renamed')).stdout, /get \d+ --update -o\s+\S+mine"/)
+    assert.match((await command(BEN, 'search', 'renamed')).stdout, /p2pnode update "\S+mine"/)
 
     await browse('Work/Term')
     await button(page, 'Update: plain').waitFor()

@@ -83,8 +83,9 @@ export function copyText({ copyOf, isCopy }: Pick<FileResult, 'copyOf' | 'isCopy
   return isCopy ? t`copy` : ''
 }
 
-export function haveText({ have, holders, copyOf, owner }: ShownResult): string {
-  if (have === undefined || copyOf || (!owner && holders.every(({ isOwn }) => isOwn))) return ''
+/** Returns nothing for a folder that has changed since it was saved, because its row reports that instead. */
+export function haveText({ have, holders, copyOf, owner, update }: ShownResult): string {
+  if (have === undefined || copyOf || update || (!owner && holders.every(({ isOwn }) => isOwn))) return ''
   return have === 'all' ? t`you have it` : t`you have some`
 }
 

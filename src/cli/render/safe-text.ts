@@ -73,9 +73,9 @@ export function shorten(text: string, columns: number): string {
 }
 
 /** Like `shorten`, but also keeps the end, which is the most informative part of a path. */
-export function shortenMiddle(text: string, columns: number): string {
+export function shortenMiddle(text: string, columns: number, startColumns = Math.ceil(columns / 3)): string {
   if (displayWidth(text) <= columns) return text
-  const begin = shorten(text, Math.ceil(columns / 3))
+  const begin = shorten(text, startColumns)
   let end = ''
   for (const { segment } of [...graphemes(text)].reverse()) {
     if (displayWidth(begin) + displayWidth(segment + end) > columns) break

@@ -97,6 +97,52 @@ describe('Search results on a terminal', () => {
     assert.match(lines.join('\n'), /Album\/ \(12 files\) .* ana +50 MiB\n.*end\.mp3 .* 12 B$/)
   })
 
+  describe('of a course, at 80 columns,', () => {
+    const lecture = (row: number, name: string, more: Partial<ResultRow> = {}): ResultRow => {
+      const path = `Systems Programming 2027/Lectures/${name}`
+      const holders = ['Marta Ruiz', 'Ben', 'Carla'].map((nickname, i) => ({
+        peerId: `peer-${i}`,
+        nickname,
+        path,
+        isOwn: false,
+        isReachable: true
+      }))
+      return fileAt(row, path, { holders, modified: new Date(2027, 0, 2).getTime(), ...more })
+    }
+
+    it('lose leading folders and the date before a name or a person is cut', () => {
+      assert.deepEqual(squeezed(linesOf([lecture(1, 'Lecture 07 - Compression methods.pdf')])), [
+        '1 Lecture 07 - Compression methods.pdf …/Lectures Marta Ruiz +2 12 B'
+      ])
+    })
+
+    it('keep both ends of a long name, and the start of a person with the number of other holders', () => {
+      const row = lecture(1, 'Lecture 07 - Compression, entropy and the coding of long texts.pdf')
+      row.holders[0]!.nickname = 'María del Carmen Ruiz'
+      assert.match(
+        squeezed(linesOf([row])).join('\n'),
+        /^1 Lecture 07 - Com.*….*texts\.pdf …\/Lectures María del.*… \+2 12 B$/
+      )
+    })
+
+    it('spend one line for the whole table on "you have it"', () => {
+      const rows = [1, 2, 3].map(n =>
+        lecture(n, `Lecture 0${n} - Compression.pdf`, n < 3 ? { have: 'all' } : {})
+      )
+      assert.deepEqual(
+        squeezed(linesOf(rows)).map(line => line.replace(/ - .*/, '')),
+        ['* 1 Lecture 01', '* 2 Lecture 02', '3 Lecture 03', '* you have it']
+      )
+    })
+
+    it('suggest `update` for a changed folder, and do not say that you have it', () => {
+      const update = { path: '/home/ben/My course', target: 'p2p:x', parents: false, output: '/home/ben' }
+      const text = linesOf([{ ...folderAt(1, 'Course', []), have: 'all', update }]).join('\n')
+      assert.match(text, /changed since you saved it; to update:\s+p2pnode update "\/home\/ben\/My course"$/)
+      assert.doesNotMatch(text, /you have/)
+    })
+  })
+
   it('have one line for each row number, and no line that wraps', () => {
     const text = fc.string({ unit: fc.constantFrom(...'ab 東é-'), minLength: 1, maxLength: 90 })
     const results = fc.array(
