@@ -259,7 +259,7 @@ function routerAdvice({ router, isMappingOff, port = 4801 }: ReachabilityStatus)
 }
 
 const JOIN_ADVICE = 'start the node with --bootstrap and the address of a publicly reachable node'
-const GROUP_ADVICE: Record<InternetStatus['state'], string> = {
+export const GROUP_ADVICE: Record<InternetStatus['state'], string> = {
   off: 'the founder must enable the Internet option; to enable it, or to reconnect as a member once it is enabled, run: p2pnode group internet on',
   removed: 'join the group again with a new invitation: this node was removed from the group',
   unanswered: "allow this node to use the group's DHT: p2pnode group internet on",
