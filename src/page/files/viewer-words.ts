@@ -23,7 +23,7 @@ const en = {
     damaged: 'The text of this document could not be read. The file may be damaged.',
     'too-large': 'This document is too large to show here. Download it to read it.',
     'too-slow': 'Reading this document took too long. Download it to read it.',
-    unsupported: 'This document has a format that cannot be shown here. Download it to read it.'
+    unsupported: 'This document is in an unsupported format. Download it to read it.'
   },
   subtitles: 'Subtitles',
   noSubtitles: 'Off',
@@ -62,7 +62,7 @@ const es: typeof en = {
     damaged: 'No se pudo leer el texto de este documento. Puede que el archivo esté dañado.',
     'too-large': 'Este documento es demasiado grande para mostrarlo aquí. Descárgalo para leerlo.',
     'too-slow': 'La lectura de este documento tardó demasiado. Descárgalo para leerlo.',
-    unsupported: 'Este documento tiene un formato que no se puede mostrar aquí. Descárgalo para leerlo.'
+    unsupported: 'Este documento tiene un formato no compatible. Descárgalo para leerlo.'
   },
   subtitles: 'Subtítulos',
   noSubtitles: 'Desactivados',

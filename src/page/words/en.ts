@@ -557,7 +557,7 @@ export const en = {
   findHint: 'Search, or enter a code',
   nobodyYet: 'People on your network appear as soon as they start p2pnode.',
   nobodyWithoutLan:
-    'This node does not look for people on the local network. Connect by address to reach someone.',
+    'Local network discovery is off on this node. To reach someone, choose “Connect by address”.',
   invite: 'Connect by address',
   inviteHelp: 'Ask the other person to choose “Connect by address” and paste this address:',
   inviteUnreachable:
@@ -873,7 +873,7 @@ export const en = {
     session: 'Your login',
     hints: {
       checks: 'Network, disks and shares',
-      advanced: 'Port mapping, resharing and space for others',
+      advanced: 'Port mapping, resharing and space for backups',
       access: 'Who can reach this computer and this page',
       control: 'Start at login, pause all downloads, or stop the node',
       about: 'Version and addresses'

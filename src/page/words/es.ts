@@ -546,7 +546,7 @@ export const es: UiStrings = {
   findHint: 'Texto o código',
   nobodyYet: 'Las personas de tu red aparecen en cuanto inician p2pnode.',
   nobodyWithoutLan:
-    'Este nodo no busca personas en la red local. Conecta por dirección para llegar a alguien.',
+    'Este nodo no busca personas en la red local. Para conectar con alguien, elige «Conectar por dirección».',
   invite: 'Conectar por dirección',
   inviteHelp: 'Pide a la otra persona que elija «Conectar por dirección» y pegue esta dirección:',
   inviteUnreachable:
@@ -875,9 +875,9 @@ export const es: UiStrings = {
     session: 'Tu sesión',
     hints: {
       checks: 'Red, discos y carpetas compartidas',
-      advanced: 'Apertura de puertos, descargas compartidas y espacio para otros',
+      advanced: 'Redirección de puertos, descargas compartidas y espacio para copias de seguridad',
       access: 'Quién puede acceder a este equipo y a esta página',
-      control: 'Iniciar con la sesión, pausar las descargas o detener el nodo',
+      control: 'Arrancar al iniciar sesión, pausar las descargas o detener el nodo',
       about: 'Versión y direcciones'
     },
     choose: 'Elegir',
@@ -946,7 +946,7 @@ export const es: UiStrings = {
       bootstrap: 'Nodos de arranque',
       listening: 'Direcciones de escucha',
       neighbours: 'Vecinos',
-      reachable: 'Accesibilidad',
+      reachable: 'Conexiones entrantes',
       adapters: 'Adaptadores de red',
       warning: 'Aviso'
     },
