@@ -153,7 +153,7 @@ describe('the web UI, used by keyboard', () => {
     await page.keyboard.press('Space')
     await press(page, 'Save')
     await page.getByRole('button', { name: 'Restart now' }).waitFor()
-    await press(page, 'Networks, blocks and accounts')
+    await press(page, 'Access')
     await tabTo(page, /^Peer name, PeerId/)
     await page.keyboard.type('node0')
     await page.keyboard.press('Enter')

@@ -183,7 +183,7 @@ describe(`the web UIs of three nodes${chromium === undefined ? ' [skipped: no ch
 
   it('add a view-only account, log in with it from another browser, and remove it', async () => {
     await page.getByRole('link', { name: 'Settings' }).click()
-    await page.getByText('Networks, blocks and accounts').click()
+    await page.getByText('Access', { exact: true }).click()
     await page.getByLabel('Name', { exact: true }).fill('ana')
     await page.getByLabel('Password').fill('blue danube')
     await page.getByLabel('Role').selectOption('viewer')

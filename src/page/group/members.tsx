@@ -35,14 +35,17 @@ export function Members({ group }: { group: Group }) {
   const [hiding, setHiding] = useState<string>()
   const [page, setPage] = useState(0)
 
+  const self = status.value?.peerId
+  const isOwn = ({ devices }: GroupMember): boolean => devices.some(({ peerId }) => peerId === self)
+  // Presence does not affect the order, so that a row does not move under the pointer.
+  const rank = (member: GroupMember): number =>
+    [isOwn(member), !member.isRemoved && member.devices.length > 0, !member.isRemoved, true].indexOf(true)
+
   const members =
     value?.members
       .filter(member => !isReplaced(member, value.members))
-      .toSorted((a, b) => Number(a.isRemoved) - Number(b.isRemoved)) ?? []
+      .toSorted((a, b) => rank(a) - rank(b) || nameOf(a).localeCompare(nameOf(b))) ?? []
   const { from, visible } = paginate(members, page)
-
-  const self = status.value?.peerId
-  const isOwn = ({ devices }: GroupMember): boolean => devices.some(({ peerId }) => peerId === self)
 
   const [lastCopies, setLastCopies] = useState<GroupMember['lastCopies']>()
   const remove = async ({ id }: GroupMember, force: boolean): Promise<void> => {
@@ -136,14 +139,15 @@ function MemberRow({
     member.devices.length === 0 && w.group.invited,
     isFounder && w.group.founder,
     !isFounder && member.label && isRenamed && w.group.invitedAs(nameOf(member)),
-    isAvailable && device?.files !== undefined && w.entries(device.files),
+    isAvailable && device?.files !== undefined && w.group.shares(device.files),
     !isWideViewport.value && !member.isRemoved && presence
-  ]
+  ].filter(Boolean)
   const stateOf = (): ComponentChild => {
     if (member.isRemoved) return <Chip tone="plain">{w.group.removed}</Chip>
     return isWideViewport.value && (isAvailable ? <Chip tone="good">{presence}</Chip> : presence)
   }
 
+  const dot = isWideViewport.value ? undefined : 'online'
   const opener = (label: string, about: string, open: () => void): ComponentChild => (
     <button key={label} type="button" aria-haspopup="dialog" aria-label={`${label}: ${about}`} onClick={open}>
       {label}
@@ -158,15 +162,11 @@ function MemberRow({
   return (
     <Row
       icon={
-        <Avatar
-          peerId={device?.peerId ?? member.id}
-          name={name}
-          presence={isAvailable ? undefined : 'offline'}
-        />
+        <Avatar peerId={device?.peerId ?? member.id} name={name} presence={isAvailable ? dot : 'offline'} />
       }
       name={name}
       href={device && !member.isRemoved ? pathToFolder(device.peerId) : undefined}
-      detail={<bdi>{facts.filter(Boolean).join(' · ') || w.group.member}</bdi>}
+      detail={facts.length > 0 && <bdi>{facts.join(' · ')}</bdi>}
       below={showsConfirmations && <Confirmations of={member} />}
       state={stateOf()}
       action={recipient && <SendToDevice device={recipient} />}

@@ -2,7 +2,7 @@
  * Lists the group folders, to which all members of the group can add files.
  */
 
-import { LogOut, Plus } from 'lucide'
+import { FolderPlus, LogOut } from 'lucide'
 import { useEffect, useState } from 'preact/hooks'
 import type { Follow } from '../../node/api/api.ts'
 import type { GroupFolder } from '../../node/api/group-folder-shapes.ts'
@@ -93,7 +93,7 @@ export function GroupFolders() {
             aria-label={w.create}
             onClick={() => setCreating(true)}
           >
-            <Icon of={Plus} />
+            <Icon of={FolderPlus} />
           </button>
         )}
       </div>

@@ -4,7 +4,7 @@
 import { useState } from 'preact/hooks'
 import type { SettingView } from '../../node/api/setting-shapes.ts'
 import { Accounts } from '../accounts.tsx'
-import { callApi, isAdmin } from '../api/client.ts'
+import { callApi, isAdmin, role } from '../api/client.ts'
 import { hasSeveralNodes } from '../api/group-nodes.ts'
 import { refreshState, status, wasNodeStopped } from '../api/live.ts'
 import { PauseResumeAllButtons } from '../transfers/pause-resume-all.tsx'
@@ -22,7 +22,7 @@ import { Title } from '../ui/view.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
 import { BlockedPeerList, LanTrustList } from './access.tsx'
 import { StartAtLogin } from './login.tsx'
-import { About, Preferences, Session } from './preferences.tsx'
+import { About, LogOutButton, Preferences } from './preferences.tsx'
 import { SETTINGS_FORM, Setting, saveSetting, textOf } from './setting.tsx'
 
 /** The section of each setting that is shown at once. The others are folded. */
@@ -42,14 +42,15 @@ export function NodeSettingsView() {
   )
   return (
     <div class="narrow">
-      <Title text={w.manage.title} detail={scope} />
+      <Title text={w.manage.title} detail={scope || (!isAdmin.value && w.roles[role.value])}>
+        <LogOutButton />
+      </Title>
       {isAdmin.value ? (
         <AdminSettings />
       ) : (
         <Options title={w.manage.browser}>
           <Preferences />
           <About />
-          <Session />
         </Options>
       )}
     </div>
@@ -148,7 +149,6 @@ function AdminSettings() {
         </Fold>
         <Control />
         <About />
-        <Session />
       </Options>
       <form id={SETTINGS_FORM} class="save-bar" aria-label={w.manage.title} onSubmit={submit}>
         {changed.length > 0 && (

@@ -4,7 +4,7 @@
  */
 
 import { LogOut } from 'lucide'
-import { logout, role } from '../api/client.ts'
+import { isAdmin, logout } from '../api/client.ts'
 import { peerNameOf, status } from '../api/live.ts'
 import { useErrorCapture } from '../ui/attempt.ts'
 import { type ColourScheme, colourScheme } from '../ui/colours.ts'
@@ -46,22 +46,21 @@ export function Preferences() {
   )
 }
 
-export function Session() {
+export function LogOutButton() {
   const w = uiStrings.value
   const [problem, attempt] = useErrorCapture()
-  const failure = problem !== '' && (
-    <p class="trouble" role="alert">
-      {w.stillLoggedIn} {problem}
-    </p>
-  )
-
   return (
-    <Option label={w.manage.session} hint={w.roles[role.value]} below={failure}>
+    <>
       <button type="button" onClick={() => attempt(logout())}>
         <Icon of={LogOut} />
         {w.leave}
       </button>
-    </Option>
+      {problem !== '' && (
+        <p class="trouble" role="alert">
+          {w.stillLoggedIn} {problem}
+        </p>
+      )}
+    </>
   )
 }
 
@@ -76,6 +75,7 @@ export function About() {
       <p>
         <bdi>{nickname}</bdi> · {w.version} {version}
       </p>
+      {isAdmin.value && <p>{w.roles.admin}</p>}
       <p>
         {w.reach[hasRoutedPeers ? 'routed' : by]}{' '}
         {test !== null && w.tested(peerNameOf(test.peerId), w.f.time(test.at), test.succeeded)}

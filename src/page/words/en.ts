@@ -79,7 +79,7 @@ export const en = {
   showDetails: 'Show details',
   hideDetails: 'Hide details',
   languageLabel: 'Language',
-  colours: 'Colours',
+  colours: 'Theme',
   colourNames: { auto: 'System default', light: 'Light', dark: 'Dark' },
   downloadsFolder: 'Downloads are saved in',
   version: 'Version',
@@ -219,6 +219,7 @@ export const en = {
     member: 'Member',
     invitedAs: (label: string) => `Invited as ${label}`,
     invited: 'Invited',
+    shares: (n: number) => `Shares ${entries(n)}`,
     noDevices: 'not seen yet',
     options: 'This group',
     allMembers: 'All members',
@@ -252,12 +253,12 @@ export const en = {
   },
 
   internet: {
-    title: 'Internet option',
+    title: 'Connect across the Internet',
     option: 'Let members connect from anywhere',
     notice: (nodes: readonly string[] = []) =>
       `With the Internet option, members find each other through ${dht(nodes)}, a directory that sees IP addresses but no names or files.`,
-    on: 'On: members connect from anywhere.',
-    off: 'Off: members connect over a local network or through a member with a public address.',
+    on: 'The Internet option is on, so members connect from anywhere.',
+    off: 'With the Internet option, members also find each other away from this network.',
     declined: 'On for the group, but declined for this node.',
     founderOnly: 'Only the founder can turn on the Internet option.',
     turnOn: 'Turn on',
@@ -556,8 +557,7 @@ export const en = {
 
   findHint: 'Search, or enter a code',
   nobodyYet: 'People on your network appear as soon as they start p2pnode.',
-  nobodyWithoutLan:
-    'Local network discovery is off on this node. To reach someone, choose “Connect by address”.',
+  nobodyWithoutLan: 'This node does not look for people on the local network, so it needs their address.',
   invite: 'Connect by address',
   inviteHelp: 'Ask the other person to choose “Connect by address” and paste this address:',
   inviteUnreachable:
@@ -870,26 +870,25 @@ export const en = {
   manage: {
     computer: 'This computer',
     speed: 'Speed',
-    session: 'Your login',
     hints: {
       checks: 'Network, disks and shares',
       advanced: 'Port mapping, resharing and space for backups',
-      access: 'Who can reach this computer and this page',
-      control: 'Start at login, pause all downloads, or stop the node',
+      access: 'Trusted networks, blocked people and accounts',
+      control: 'Whether p2pnode and its downloads are running',
       about: 'Version and addresses'
     },
     choose: 'Choose',
     advanced: 'Advanced settings',
-    access: 'Networks, blocks and accounts',
+    access: 'Access',
     browser: 'This browser',
     title: 'Settings',
     /** The label and hint of each setting, keyed by the setting's name. */
     settings: {
       name: ['Your name', 'The name that others see.'],
       downloads: ['Downloads folder', 'A folder on the computer that runs the node.'],
-      'upload-rate': ['Upload limit', 'Per second, for example: 2MB'],
-      'peer-upload-rate': ['Upload limit per peer', 'Maximum data per second. For example: 500KB'],
-      'download-rate': ['Download limit', 'Per second, for example: 10MB'],
+      'upload-rate': ['Upload limit', 'Per second, such as 2 MB'],
+      'peer-upload-rate': ['Upload limit per peer', 'Per second, such as 500 KB'],
+      'download-rate': ['Download limit', 'Per second, such as 10 MB'],
       'port-mapping': [
         'Port mapping',
         'Asks your router to forward a port, so that peers on the Internet can connect.'
@@ -897,7 +896,7 @@ export const en = {
       reshare: ['Reshare downloads', 'Lets peers download public files that you have downloaded.'],
       pledge: [
         'Space for backups',
-        'Disk space that others may use for backups of their files. For example: 10GB'
+        'Disk space that others may use for backups of their files, such as 10 GB'
       ],
       bootstrap: ['Bootstrap addresses', 'Nodes to connect to at every start, one per line.'],
       rendezvous: [

@@ -214,6 +214,7 @@ export const es: UiStrings = {
     member: 'Miembro',
     invitedAs: label => `Invitado como ${label}`,
     invited: 'Invitado',
+    shares: n => `Comparte ${entries(n)}`,
     noDevices: 'aún no se ha conectado',
     options: 'Este grupo',
     allMembers: 'Todos los miembros',
@@ -247,12 +248,12 @@ export const es: UiStrings = {
   },
 
   internet: {
-    title: 'Opción de Internet',
+    title: 'Conectar por Internet',
     option: 'Permitir que los miembros se conecten desde cualquier lugar',
     notice: (nodes = []) =>
       `Con la opción de Internet, los miembros se encuentran mediante ${dht(nodes)}, un directorio que ve direcciones IP, pero no nombres ni archivos.`,
-    on: 'Activada: los miembros se conectan desde cualquier lugar.',
-    off: 'Desactivada: los miembros se encuentran en una red local o mediante un miembro con dirección pública.',
+    on: 'La opción de Internet está activada, así que los miembros se conectan desde cualquier lugar.',
+    off: 'Con la opción de Internet, los miembros también se encuentran fuera de esta red.',
     declined: 'Activada en el grupo, pero rechazada en este nodo.',
     founderOnly: 'Solo quien fundó el grupo puede activarla.',
     turnOn: 'Activar',
@@ -545,8 +546,7 @@ export const es: UiStrings = {
 
   findHint: 'Texto o código',
   nobodyYet: 'Las personas de tu red aparecen en cuanto inician p2pnode.',
-  nobodyWithoutLan:
-    'Este nodo no busca personas en la red local. Para conectar con alguien, elige «Conectar por dirección».',
+  nobodyWithoutLan: 'Este nodo no busca personas en la red local, así que necesita su dirección.',
   invite: 'Conectar por dirección',
   inviteHelp: 'Pide a la otra persona que elija «Conectar por dirección» y pegue esta dirección:',
   inviteUnreachable:
@@ -872,25 +872,24 @@ export const es: UiStrings = {
   manage: {
     computer: 'Este equipo',
     speed: 'Velocidad',
-    session: 'Tu sesión',
     hints: {
       checks: 'Red, discos y carpetas compartidas',
       advanced: 'Redirección de puertos, descargas compartidas y espacio para copias de seguridad',
-      access: 'Quién puede acceder a este equipo y a esta página',
-      control: 'Arrancar al iniciar sesión, pausar las descargas o detener el nodo',
+      access: 'Redes de confianza, personas bloqueadas y cuentas',
+      control: 'Si p2pnode y sus descargas están en marcha',
       about: 'Versión y direcciones'
     },
     choose: 'Elegir',
     advanced: 'Ajustes avanzados',
-    access: 'Redes, bloqueos y cuentas',
+    access: 'Acceso',
     browser: 'Este navegador',
     title: 'Ajustes',
     settings: {
       name: ['Tu nombre', 'El nombre que ven los demás.'],
       downloads: ['Carpeta de descargas', 'Una carpeta del equipo donde funciona el nodo.'],
-      'upload-rate': ['Límite de subida', 'Por segundo. Por ejemplo: 2MB'],
-      'peer-upload-rate': ['Límite de subida por nodo', 'Por segundo. Por ejemplo: 500KB'],
-      'download-rate': ['Límite de descarga', 'Por segundo. Por ejemplo: 10MB'],
+      'upload-rate': ['Límite de subida', 'Por segundo. Por ejemplo: 2 MB'],
+      'peer-upload-rate': ['Límite de subida por nodo', 'Por segundo. Por ejemplo: 500 KB'],
+      'download-rate': ['Límite de descarga', 'Por segundo. Por ejemplo: 10 MB'],
       'port-mapping': [
         'Redirección de puertos',
         'Pide al router que redirija un puerto para que otros nodos se conecten desde Internet.'
@@ -901,7 +900,7 @@ export const es: UiStrings = {
       ],
       pledge: [
         'Espacio para copias de seguridad',
-        'Espacio en disco que otros pueden usar para copias de seguridad de sus archivos. Por ejemplo: 10GB'
+        'Espacio en disco que otros pueden usar para copias de seguridad de sus archivos. Por ejemplo: 10 GB'
       ],
       bootstrap: ['Direcciones de arranque', 'Nodos a los que conectarse en cada inicio, uno por línea.'],
       rendezvous: [
