@@ -51,6 +51,7 @@ describe(`the web interface in several groups${chromium === undefined ? ' [skipp
     await searchFor(page, await invitation(MUM))
     await button(page, 'Join the group').click()
 
+    await page.getByText('You joined “Family”.').waitFor()
     await page.getByRole('link', { name: 'Group: Family' }).waitFor()
     assert.equal(await switcher().count(), 0)
   })
