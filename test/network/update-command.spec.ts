@@ -88,7 +88,7 @@ describe('Updating a saved folder', () => {
     await assertRefused(['update', net.path('elsewhere/Course')], /does not exist/)
     await net.write('other/Course/notes.txt')
     const request = { target: net.path('other/Course'), update: true, savedName: 'Course' }
-    await assert.rejects(ben.get(request), /is not a saved folder/)
+    await assert.rejects(ben.get(request), /is not a saved folder; .* with this one:\n.*Course/)
     assert.deepEqual(await saved(), OLD)
 
     assert.deepEqual([(await ben.cli('update', 'Course')).code, await saved()], [0, NEW])
