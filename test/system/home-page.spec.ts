@@ -110,6 +110,11 @@ describe(`Home${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}
     await row.getByText('Your version of a.txt was kept', { exact: true }).click()
     await versions.waitFor({ state: 'detached' })
 
+    await button(page, 'Clear finished').click()
+    await button(page, 'Clear finished').waitFor({ state: 'detached' })
+    await page.locator('.sidebar').getByRole('link', { name: 'Home' }).click()
+    await page.locator('.news').getByRole('link', { name: '1 conflict' }).click()
+
     await button(row, 'Resolve: Notes').click()
     await button(row, 'Keep mine: a.txt').click()
     await row.getByText('You have it').waitFor()

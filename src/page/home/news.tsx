@@ -120,7 +120,7 @@ export function NewFolders({ rows }: { rows: readonly NewFolderRow[] }) {
   const max = SHOWN[isWideViewport.value ? 'wide' : 'narrow']
   const lines = rows
     .filter(({ isTile }) => !isTile)
-    .sort((a, b) => Number(!a.update) - Number(!b.update))
+    .sort((a, b) => Number(!a.update) - Number(!b.update) || Number(!b.owner) - Number(!a.owner))
     .slice(0, isAll ? undefined : max.lines)
   const tiles = rows.filter(({ isTile }) => isTile).slice(0, isAll ? undefined : max.tiles)
   const shown = [...lines, ...tiles]
@@ -230,6 +230,7 @@ function FolderLine({ row, checkbox }: FolderProps) {
       href={pathToFolder(row.place, row.path)}
       detail={
         <span title={tooltipOf(row)}>
+          {!isWide && !owner && <bdi>{peerNameOf(row.place)} · </bdi>}
           {parent && !changes && <bdi>{parent} · </bdi>}
           <bdi>{content}</bdi>
           {changes && (chip || !isWide) && date && !owner && ` · ${date}`}

@@ -115,8 +115,17 @@ function LocalCopyLink({
   const album = groupFolderAt(status.value?.peerId, ownFolder ?? '')
   const own = locateOwnFolder(ownFolder)
   const shared = album ? pathToFolder(`group-folder:${album.id}`) : own && pathToFolder(own.place, own.path)
-  const href =
-    download?.state === 'done' && !download.missing ? pathToFolder(`download:${download.id}`) : shared
+  const saved = download?.state === 'done' && !download.missing ? download : undefined
+  const href = saved ? pathToFolder(`download:${saved.id}`) : shared
+
+  const conflicts = saved?.updated?.conflicts.length ?? 0
+  if (conflicts > 0)
+    return (
+      <a class="chip-link" href={pathTo('transfers')}>
+        <SavedChip conflicts={conflicts} />
+      </a>
+    )
+
   return (
     <a class="chip-link" href={href || undefined} title={uiStrings.value.youHaveIt}>
       <SavedChip />

@@ -44,7 +44,7 @@ export function downloadGroups(downloads: readonly Download[], root: string): Ar
   )
 }
 
-function stageOf(download: Download & Partial<Pick<SavedRow, 'latest'>>): TransferStage {
+export function stageOf(download: Download & Partial<Pick<SavedRow, 'latest'>>): TransferStage {
   const { state, waitingFor, latest = download } = download
   if (state === 'done')
     return latest.updated?.conflicts.length && !download.missing ? 'conflicted' : 'finished'
@@ -72,9 +72,14 @@ export function withOneRowPerFolder(downloads: readonly Download[]): Array<Downl
     `${place?.peerId} ${place?.path} ${path}`
   const known = new Set(done.map(keyOf))
 
+  // An update finds a folder that the user has moved, and so replaces the row of its old path.
+  const placeOf = ({ place }: Download): string => `${place?.peerId} ${place?.path}`
+  const whole = done.filter(({ place, names }) => place !== undefined && names === undefined)
+  const latestAt = new Map(whole.map(download => [placeOf(download), download]))
+
   const outermostKeyOf = (download: Download): string => {
-    let { path, place } = download
-    let key = keyOf(download)
+    let { path, place } = (download.missing && latestAt.get(placeOf(download))) || download
+    let key = keyOf({ path, place })
     while (place?.path.includes('/')) {
       path = parentOf(path)
       place = { ...place, path: folderOf(place.path) }

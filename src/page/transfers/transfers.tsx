@@ -31,7 +31,7 @@ import { DownloadRow } from './download-row.tsx'
 import { FollowByLink, FollowRow } from './follow-row.tsx'
 import { TransferRateGraph } from './graph.tsx'
 import { TransferGroupList } from './group-list.tsx'
-import { downloadGroups, type TransferGroup, withOneRowPerFolder } from './groups.ts'
+import { downloadGroups, stageOf, type TransferGroup, withOneRowPerFolder } from './groups.ts'
 import { PauseResumeAllButtons } from './pause-resume-all.tsx'
 import { Uploads } from './uploads.tsx'
 
@@ -45,7 +45,15 @@ export function Transfers() {
   const listed = downloads.value.filter(
     transfer => !(['done', 'failed'].includes(transfer.state) && isInFollowedFolder(transfer))
   )
-  const mayClear = !isViewer.value && listed.some(({ state, readOnly }) => state === 'done' && !readOnly)
+  const rows = withOneRowPerFolder(listed)
+  const finished = rows.filter(row => stageOf(row) === 'finished' && !row.readOnly)
+  const mayClear = !isViewer.value && finished.length > 0
+
+  // The row of an open conflict stays, because it is the only way to resolve it.
+  const clear = async (): Promise<void> => {
+    if (!rows.some(row => stageOf(row) === 'conflicted')) return await clearFinishedDownloads()
+    for (const id of finished.flatMap(row => ('ids' in row ? row.ids : row.id))) await cancelDownload(id)
+  }
 
   return (
     <div class="transfers">
@@ -62,9 +70,7 @@ export function Transfers() {
             {uploading > 0 && ` · ${uploading}`}
           </a>
         </nav>
-        {!showsUploads && mayClear && (
-          <ActionButton icon={ListX} label={w.queue.clear} run={clearFinishedDownloads} />
-        )}
+        {!showsUploads && mayClear && <ActionButton icon={ListX} label={w.queue.clear} run={clear} />}
       </div>
       <h2 class="unseen">{showsUploads ? w.goingOut : w.comingIn}</h2>
       {showsUploads ? <Uploads /> : <Downloads listed={listed} />}

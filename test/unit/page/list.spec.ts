@@ -247,6 +247,18 @@ describe('withOneRowPerFolder', () => {
       ['other', 'get,part,update', 'running']
     )
   })
+
+  it('merge the row of a moved folder into that of its later update', () => {
+    const place = { peerId: 'ana', path: 'Course', isFolder: true }
+    const rows = withOneRowPerFolder([
+      aDownload({ id: 'get', state: 'done', path: '/d/Course', place, missing: true }),
+      aDownload({ id: 'update', state: 'done', path: '/d/Mine', place })
+    ])
+    assert.deepEqual(
+      rows.map(row => [row.path, 'ids' in row && row.ids]),
+      [['/d/Mine', ['get', 'update']]]
+    )
+  })
 })
 
 describe('targetsOfDownload', () => {
