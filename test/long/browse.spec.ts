@@ -247,7 +247,7 @@ describe(`the web UI for browsing${chromium === undefined ? ' [skipped: no chrom
 
   it('changes settings, and keeps them after a restart', async () => {
     await page.getByRole('link', { name: 'Settings' }).click()
-    await page.getByText('Set with --name at startup.').waitFor()
+    await page.getByText('Locked by --name at startup.').waitFor()
     assert.ok(await page.getByLabel('Your name').isDisabled())
     const limit = page.getByRole('textbox', { name: 'Download limit' })
     await limit.fill('fast')

@@ -64,16 +64,21 @@ describe(`the pages of a group${chromium === undefined ? ' [skipped: no chromium
     assert.equal((await node(0).status()).group?.internet, undefined)
   })
 
-  it('saves a switch in Settings, and keeps the focus in the view when Save disappears', async () => {
+  it('keeps the focus in the view when Save disappears', async () => {
     await open('settings')
-    await page.getByText(en.manage.advanced).click()
-    await page.getByRole('switch', { name: 'Reshare downloads' }).click()
+    await page.getByLabel('Upload limit', { exact: true }).fill('90 MB')
     await inspect(page, 'settings')
     await button(page, en.manage.save).press('Enter')
 
-    await button(page, en.manage.restart).waitFor()
     await button(page, en.manage.save).waitFor({ state: 'detached' })
     await eventually(async () => assert.equal(await page.evaluate('document.activeElement.tagName'), 'MAIN'))
+  })
+
+  it('saves a switch at once', async () => {
+    await page.getByText(en.manage.advanced).click()
+    await page.getByRole('switch', { name: 'Reshare downloads' }).click()
+    await page.getByRole('switch', { name: 'Reshare downloads', checked: false }).waitFor()
+
     await page.reload()
     await page.getByText(en.manage.advanced).click()
     await page.getByRole('switch', { name: 'Reshare downloads', checked: false }).waitFor()

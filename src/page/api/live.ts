@@ -385,7 +385,11 @@ function watchUploads(begins = false): void {
 
 /** The nicknames that several known peers use. */
 const sharedNicknames = computed(() => {
-  const known = new Map([...devices.value, ...peers.value].map(({ peerId, nickname }) => [peerId, nickname]))
+  const known = new Map(
+    [...devices.value, ...peers.value, ...(status.value ? [status.value] : [])].map(
+      ({ peerId, nickname }) => [peerId, nickname]
+    )
+  )
   const byName = Map.groupBy(known.values(), nickname => nickname)
   return new Set([...byName].flatMap(([nickname, all]) => (all.length > 1 ? [nickname] : [])))
 })

@@ -37,9 +37,11 @@ export function Members({ group }: { group: Group }) {
 
   const self = status.value?.peerId
   const isOwn = ({ devices }: GroupMember): boolean => devices.some(({ peerId }) => peerId === self)
-  // Presence does not affect the order, so that a row does not move under the pointer.
-  const rank = (member: GroupMember): number =>
-    [isOwn(member), !member.isRemoved && member.devices.length > 0, !member.isRemoved, true].indexOf(true)
+  const rank = (member: GroupMember): number => {
+    const { isRemoved, devices } = member
+    const isOnline = devices.some(({ isConnected, isOnline }) => isConnected || isOnline)
+    return isRemoved ? 4 : [isOwn(member), isOnline, devices.length > 0, true].indexOf(true)
+  }
 
   const members =
     value?.members

@@ -77,10 +77,10 @@ function AdminSettings() {
     advanced = []
   } = Object.groupBy(all, ({ name }): string => SECTIONS[name] ?? 'advanced')
 
-  const save = async (): Promise<void> => {
+  const save = async (settings: readonly SettingView[], texts: typeof drafts): Promise<void> => {
     const failed: Record<string, ErrorText> = {}
-    for (const setting of changed)
-      await saveSetting(setting, drafts[setting.name] ?? '').catch(error => {
+    for (const setting of settings)
+      await saveSetting(setting, texts[setting.name] ?? '').catch(error => {
         failed[setting.name] = explainError(error)
       })
     await reload()
@@ -88,11 +88,11 @@ function AdminSettings() {
     // A field keeps its text if the node has rejected it, or the user has typed more during the save.
     setDrafts(latest =>
       Object.fromEntries(
-        Object.entries(latest).filter(([name, text]) => name in failed || text !== drafts[name])
+        Object.entries(latest).filter(([name, text]) => name in failed || text !== texts[name])
       )
     )
     setProblems(failed)
-    setState(Object.keys(failed).length < changed.length ? 'saved' : 'editing')
+    setState(Object.keys(failed).length < settings.length ? 'saved' : 'editing')
   }
 
   const restart = async (): Promise<void> => {
@@ -104,9 +104,11 @@ function AdminSettings() {
     showToast(w.manage.restarted)
   }
 
-  const edit = (name: string, text: string): void => {
-    setDrafts(latest => ({ ...latest, [name]: text }))
+  const edit = (setting: SettingView, text: string): void => {
     if (state === 'saved') setState('editing')
+
+    if (setting.kind === 'switch') trackAction(save([setting], { [setting.name]: text }))
+    else setDrafts(latest => ({ ...latest, [setting.name]: text }))
   }
 
   const fieldOf = (setting: SettingView) => (
@@ -115,7 +117,7 @@ function AdminSettings() {
       setting={setting}
       text={drafts[setting.name] ?? textOf(setting)}
       problem={problems[setting.name] ?? ''}
-      onInput={text => edit(setting.name, text)}
+      onInput={text => edit(setting, text)}
     />
   )
 
@@ -123,7 +125,7 @@ function AdminSettings() {
 
   const submit = (event: SubmitEvent): void => {
     event.preventDefault()
-    if (changed.length > 0) trackAction(save())
+    if (changed.length > 0) trackAction(save(changed, drafts))
   }
 
   return (

@@ -145,7 +145,7 @@ export const en = {
     removedFrom: (name: string) => `Removed from ${name}`,
     openHelp:
       'You are not in a group, so anyone can connect to you and find what you share with everyone. In a group, only invited members can.',
-    memberHelp: 'Only members can connect to you, so “everyone” means all members.',
+    memberHelp: 'Only members can connect. “Everyone” means all members.',
     removedHelp:
       'The founder has removed this node from the group, so the node cannot connect to any member. Your files are kept. Join with a new invitation, or leave the group.',
     alone: 'No other member is online.',
@@ -160,9 +160,7 @@ export const en = {
     leavesOpen: 'This node leaves the open network. Unfinished downloads and automatic updates are paused.',
     backUp: 'Afterwards, choose “Save a backup” on this page.',
     backupTitle: 'Backup',
-    backupHelp:
-      'Only this computer has the group key. ' +
-      'If you lose the key and have no backup, nobody can be invited or removed.',
+    backupHelp: 'Only this computer has the group key. Without the key, nobody can be invited or removed.',
     backupMember: 'With a backup, a new computer can replace this one.',
     hide: 'Hide',
     hideNamed: (name: string) => `Hide ${name}?`,
@@ -220,7 +218,7 @@ export const en = {
     invitedAs: (label: string) => `Invited as ${label}`,
     invited: 'Invited',
     shares: (n: number) => `Shares ${entries(n)}`,
-    noDevices: 'not seen yet',
+    noDevices: 'has not connected yet',
     options: 'This group',
     allMembers: 'All members',
     online: 'online',
@@ -258,7 +256,7 @@ export const en = {
     notice: (nodes: readonly string[] = []) =>
       `With the Internet option, members find each other through ${dht(nodes)}, a directory that sees IP addresses but no names or files.`,
     on: 'The Internet option is on, so members connect from anywhere.',
-    off: 'With the Internet option, members also find each other away from this network.',
+    off: 'Members also find each other away from this network.',
     declined: 'On for the group, but declined for this node.',
     founderOnly: 'Only the founder can turn on the Internet option.',
     turnOn: 'Turn on',
@@ -912,7 +910,7 @@ export const en = {
     savedPartly: 'Saved, except for the fields with an error.',
     reset: 'Restore the default',
     examples: { rate: 'Enter a limit such as 10MB.', size: 'Enter a size such as 10GB.' },
-    fixedBy: (source: string) => `Set with ${source} at startup.`,
+    fixedBy: (source: string) => `Locked by ${source} at startup.`,
     restartHelp: 'Some changes need a restart. Downloads resume afterwards; sends in progress are cancelled.',
     restart: 'Restart now',
     restarting: 'Restarting…',

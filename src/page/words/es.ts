@@ -253,7 +253,7 @@ export const es: UiStrings = {
     notice: (nodes = []) =>
       `Con la opción de Internet, los miembros se encuentran mediante ${dht(nodes)}, un directorio que ve direcciones IP, pero no nombres ni archivos.`,
     on: 'La opción de Internet está activada, así que los miembros se conectan desde cualquier lugar.',
-    off: 'Con la opción de Internet, los miembros también se encuentran fuera de esta red.',
+    off: 'Los miembros también se encuentran fuera de esta red.',
     declined: 'Activada en el grupo, pero rechazada en este nodo.',
     founderOnly: 'Solo quien fundó el grupo puede activarla.',
     turnOn: 'Activar',
@@ -916,7 +916,7 @@ export const es: UiStrings = {
     savedPartly: 'Guardado, excepto los campos con un error.',
     reset: 'Restablecer',
     examples: { rate: 'Escribe un límite, por ejemplo 10MB.', size: 'Escribe un tamaño, por ejemplo 10GB.' },
-    fixedBy: source => `Definido con ${source} al iniciar.`,
+    fixedBy: source => `Fijado con ${source} al iniciar.`,
     restartHelp:
       'Algunos cambios requieren reiniciar. Las descargas se reanudan; los envíos en curso se cancelan.',
     restart: 'Reiniciar ahora',
