@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import type { Page } from 'playwright-core'
 import { eventually, type ProcessNode, Testnet } from '../../src/testnet/index.ts'
 import { findChromium, LAPTOP, launchChromium, openPage, searchFor } from '../support/chromium.ts'
-import { docx, encryptedOfficeFile, pptx, rtf } from '../support/documents.ts'
+import { docx, encryptedOfficeFile, pptx, rtf, workbook, zip } from '../support/documents.ts'
 import { inspect, SOON } from '../support/group-pages.ts'
 import { writeFiles } from '../support/page-samples.ts'
 import { commandFor } from '../support/running-daemon.ts'
@@ -21,6 +21,13 @@ const FILES = {
   'Lecture.pptx': pptx(
     Array.from({ length: 60 }, (_, i) => (i === 40 ? 'Find a leak: run valgrind' : FILLER))
   ),
+  'Marks.xlsx': zip({
+    ...workbook('<sheet name="Marks" r:id="r0"/>', ['worksheets/sheet1.xml']),
+    'xl/styles.xml': '<cellXfs><xf/><xf numFmtId="9"/></cellXfs>',
+    'xl/worksheets/sheet1.xml': `<sheetData>
+      <row><c t="str"><v>Name</v></c><c t="str"><v>Exam</v></c><c t="str"><v>Share</v></c></row>
+      <row><c t="str"><v>Anabel</v></c><c r="C2" s="1"><v>0.25</v></c></row></sheetData>`
+  }),
   'Book.docx': docx(
     Array.from({ length: 12_000 }, (_, i) => (i === 9_000 ? 'The well-known  semaphore' : FILLER))
   )
@@ -97,6 +104,12 @@ describe(`Office documents on the page${chromium === undefined ? ' [skipped: no 
     assert.equal(await openFound('valgrind', 'Lecture.pptx'), 'Find a leak: run valgrind')
     assert.equal(await page.locator('h3:has(+ p mark)').textContent(), 'Slide 41')
     await inspect(page, 'Lecture.pptx')
+  })
+
+  it('shows a sheet as a table, and marks the row that was found', async () => {
+    assert.equal(await openFound('Anabel', 'Marks.xlsx'), 'Anabel')
+    assert.deepEqual(await page.locator('.as-document td').allTextContents(), ['Anabel', '', '25%'])
+    await inspect(page, 'Marks.xlsx')
   })
 
   it('opens a long document at the passage, and says that its end is missing', async () => {

@@ -4,7 +4,7 @@
 import type { Content } from './api.ts'
 import type { UnreadReason } from './shapes.ts'
 
-/** A page, a slide or a chapter, with its line ends. */
+/** A page, a slide or a chapter, with its line ends. `base/table-text.ts` describes the rows of tables. */
 export interface Section {
   page?: number
   text: string

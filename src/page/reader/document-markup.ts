@@ -1,12 +1,16 @@
 /**
- * Turns the extracted text of an office document into paragraphs, and marks the passage that a search found.
- * Pure.
+ * Turns the extracted text of an office document into paragraphs and tables, and marks the passage that a
+ * search found. Pure.
  */
+import { CELL_BREAK, CELL_END } from '../../base/table-text.ts'
+import { tryOrUndefined } from '../../base/try-or-undefined.ts'
 import type { Section } from '../../node/api/text-preview.ts'
-import { element, type Markup } from './markup.ts'
+import { element, inParts, type Markup } from './markup.ts'
+import { tableParts } from './table.ts'
 
 /** A longer paragraph continues in another element. */
 const PARAGRAPH = /[^\n]{1,20000}/gu
+const CELL = new RegExp(`[^${CELL_END}]*${CELL_END}|[^${CELL_END}]+`, 'g')
 /** A passage differs from its document in spacing, hyphens and ellipses, so only its letters and digits count. */
 const SIGNIFICANT = /[\p{L}\p{N}]/gu
 const BETWEEN = '[^\\p{L}\\p{N}]{0,200}'
@@ -23,6 +27,12 @@ interface Place {
   end: number
 }
 
+/** A line or a cell, and its position in the section's text. */
+interface Span {
+  text: string
+  index: number
+}
+
 /** @returns the blocks, and the one at which reading starts if the passage or its slide was found */
 export function documentMarkup(
   sections: readonly Section[],
@@ -31,37 +41,112 @@ export function documentMarkup(
 ): { blocks: Markup[]; found: Markup | undefined } {
   const place = passage && placeOf(passage, sections)
   const blocks: Markup[] = []
-  let found: Markup | undefined
 
   for (const section of sections) {
     if (section.page !== undefined) blocks.push(element('h3', [slideTitle(section.page)]))
     else if (blocks.length > 0) blocks.push(element('hr'))
 
-    for (const { 0: text, index } of section.text.matchAll(PARAGRAPH)) {
-      const isFound = section === place?.section && place.start < index + text.length && place.end >= index
-      const children = isFound ? marked(text, place.start - index, place.end - index) : [text]
-
-      blocks.push(element('p', children, { dir: 'auto', class: isFound ? 'found-passage' : undefined }))
-      if (isFound) found ??= blocks.at(-1)
-    }
+    const here = section === place?.section ? place : undefined
+    for (const rows of runsOf(section.text))
+      for (const block of tableOf(rows, here) ?? paragraphsOf(rows, here)) blocks.push(block)
   }
-  return { blocks, found }
+  return { blocks, found: place && blocks.find(hasPassage) }
+}
+
+/** Yields consecutive lines with equally many cells. */
+function* runsOf(text: string): Generator<Span[]> {
+  let run: Span[] = []
+  let runWidth = 0
+
+  for (const { 0: line, index } of text.matchAll(/[^\n]+/g)) {
+    const width = line.split(CELL_END).length
+    if (width !== runWidth) {
+      yield run
+      run = []
+      runWidth = width
+    }
+    run.push({ text: line, index })
+  }
+  yield run
+}
+
+/** Returns undefined if the lines are not rows, or if the table would take too long to lay out. */
+function tableOf(lines: readonly Span[], place: Place | undefined): Markup[] | undefined {
+  if (!lines[0]?.text.includes(CELL_END)) return undefined
+
+  const rows = lines.map(({ text, index }) =>
+    Array.from(
+      text.matchAll(CELL),
+      (cell): Span => ({
+        text: cell[0].replace(CELL_END, '').replaceAll(CELL_BREAK, '\n'),
+        index: index + cell.index
+      })
+    )
+  )
+  const contentOf = (row: number, column: number): Markup[] => {
+    const cell = rows[row]?.[column]
+    return cell === undefined ? [] : isFound(cell, place) ? [marked('span', cell, place)] : [cell.text]
+  }
+
+  const texts = rows.map(cells => cells.map(({ text }) => text))
+  return tryOrUndefined(RangeError, () => [...inParts(tableParts(texts, contentOf).flat())].flat())
+}
+
+function paragraphsOf(lines: readonly Span[], place: Place | undefined): Markup[] {
+  return lines.flatMap(({ text, index }) =>
+    Array.from(text.replaceAll(CELL_END, '\t').matchAll(PARAGRAPH), part =>
+      marked('p', { text: part[0], index: index + part.index }, place)
+    )
+  )
 }
 
 function placeOf({ text, page }: Passage, sections: readonly Section[]): Place | undefined {
   const slide = page === undefined ? undefined : sections.find(section => section.page === page)
+  const whole = find(text, slide ? [slide] : sections)
+  if (whole !== undefined) return whole
+  if (slide !== undefined) return { section: slide, start: 0, end: 0 }
+
+  // A sheet's passage also has second spellings of numbers, and lacks repeated cells. Its longest run of words counts.
+  const sheets = sections.filter(section => section.text.includes(CELL_END))
+  const words = text.split(' ')
+  let longest: Place | undefined
+
+  for (let start = 0, count = 1; start + count <= words.length; ) {
+    const place = find(words.slice(start, start + count).join(' '), sheets)
+    longest = place ?? longest
+    if (place === undefined) start++
+    else count++
+  }
+  return longest
+}
+
+function find(text: string, sections: readonly Section[]): Place | undefined {
   const pattern = new RegExp(text.match(SIGNIFICANT)?.join(BETWEEN) ?? '(?!)', 'u')
 
-  for (const section of slide ? [slide] : sections) {
+  for (const section of sections) {
     const match = pattern.exec(section.text)
     if (match !== null) return { section, start: match.index, end: match.index + match[0].length }
   }
-  return slide && { section: slide, start: 0, end: 0 }
+  return undefined
 }
 
-function marked(text: string, start: number, end: number): Markup[] {
-  const from = Math.max(0, start)
-  if (from === end) return [text]
+function isFound({ text, index }: Span, place: Place | undefined): place is Place {
+  return place !== undefined && place.start < index + text.length && place.end >= index
+}
 
-  return [text.slice(0, from), element('mark', [text.slice(from, end)]), text.slice(end)]
+function marked(tag: string, span: Span, place: Place | undefined): Markup {
+  const { text, index } = span
+  if (!isFound(span, place)) return element(tag, [text], { dir: 'auto' })
+
+  const [from, to] = [Math.max(0, place.start - index), place.end - index]
+  const mark = element('mark', [text.slice(from, to)])
+  const children = from === to || text === '' ? [text] : [text.slice(0, from), mark, text.slice(to)]
+  return element(tag, children, { dir: 'auto', class: 'found-passage' })
+}
+
+function hasPassage(markup: Markup): boolean {
+  return (
+    typeof markup !== 'string' &&
+    (markup.attributes.class === 'found-passage' || markup.children.some(hasPassage))
+  )
 }

@@ -34,9 +34,13 @@ export function parseRows(text: string, isCut: boolean): string[][] {
 
 /**
  * Each part is a table of its own, so fixed widths align their columns.
+ * @param contentOf - returns the content of a cell, if that is more than its text
  * @throws RangeError if a row is too large
  */
-export function tableParts(rows: readonly string[][]): Markup[][] {
+export function tableParts(
+  rows: readonly string[][],
+  contentOf = (row: number, column: number): Markup[] => [rows[row]?.[column] ?? '']
+): Markup[][] {
   const widths: number[] = []
   for (const row of rows)
     for (const [i, { length }] of row.entries())
@@ -50,10 +54,10 @@ export function tableParts(rows: readonly string[][]): Markup[][] {
     widths.map(width => element('col', [], sized(width)))
   )
   const total = sized(widths.reduce((sum, width) => sum + width, 0))
-  const cellsOf = (row: string[], isFirst: boolean): Markup[] =>
-    widths.map((_, i) => element(isFirst && row[i] ? 'th' : 'td', [row[i] ?? '']))
+  const cellsOf = (row: string[], index: number): Markup[] =>
+    widths.map((_, i) => element(index === 0 && row[i] ? 'th' : 'td', contentOf(index, i)))
 
-  const lines = rows.map((row, i) => element('tr', cellsOf(row, i === 0)))
+  const lines = rows.map((row, i) => element('tr', cellsOf(row, i)))
   return Array.from(inParts(lines), part => [element('table', [columns, element('tbody', part)], total)])
 }
 

@@ -3,10 +3,18 @@
  */
 import { MAX_TEXT_LENGTH, type Section, UnreadError } from '../extraction.ts'
 import { openCompoundFile } from './compound-file.ts'
+import { MarkedTables } from './table.ts'
 import { TextBuilder } from './text-builder.ts'
 
 /** Offsets in the file information block, which starts the main stream. */
-const FIB = { version: 0x02, flags: 0x0a, storyLengths: 0x4c, formatting: 0xfa, pieces: 0x1a2 }
+const FIB = {
+  version: 0x02,
+  flags: 0x0a,
+  storyLengths: 0x4c,
+  formatting: 0xfa,
+  paragraphs: 0x102,
+  pieces: 0x1a2
+}
 const WORD_97 = 0xc0
 const IS_ENCRYPTED = 0x100
 const USES_TABLE_1 = 0x200
@@ -41,13 +49,18 @@ const CONTROLS: Record<number, string> = {
   30: '-'
 }
 
+/** The paragraph properties of tables. Only the end of a row is large enough to be stored elsewhere. */
+const [IN_TABLE, ENDS_ROW, CELL_EDGES, STORED_ELSEWHERE] = [0x2416, 0x2417, 0xd608, 0x6646]
+/** The end of a paragraph, of a cell, or of a row with the edges of its cells. */
+const BLOCK_END = /(\r|\cG|\cQ[-\d,]*\cR)/
+
 /** The bits of a look that some properties specify, and their values. */
 interface Change {
   mask: number
   look: number
 }
 
-export function* docSections(file: Buffer): Generator<Section> {
+export function* docSections(file: Buffer, isPreview: boolean): Generator<Section> {
   const streamOf = openCompoundFile(file)
   const main = streamOf('WordDocument')
   // Office stores an encrypted docx, pptx or xlsx in a compound file too.
@@ -62,14 +75,24 @@ export function* docSections(file: Buffer): Generator<Section> {
 
   const tableAt = (field: number): Buffer =>
     table.subarray(main.readUInt32LE(field)).subarray(0, main.readUInt32LE(field + 4))
-  const { text, looks } = charactersOf(main, tableAt(FIB.pieces), looksOf(main, tableAt(FIB.formatting)))
+  const byteMarks = isPreview ? tableMarksOf(main, tableAt(FIB.paragraphs)) : undefined
+  const { text, looks, marks } = charactersOf(
+    main,
+    tableAt(FIB.pieces),
+    looksOf(main, tableAt(FIB.formatting)),
+    byteMarks
+  )
 
   const output = new TextBuilder()
   let start = 0
   for (const [i, story] of STORIES.entries()) {
     const end = start + main.readUInt32LE(FIB.storyLengths + 4 * i)
-    if (story !== 'comments' && story !== 'macros')
-      output.addParagraph(storyText(text.slice(start, end), looks.subarray(start, end)))
+    if (story !== 'comments' && story !== 'macros') {
+      const visible = storyText(text.slice(start, end), looks.subarray(start, end), at =>
+        marks.get(start + at)
+      )
+      output.addParagraph(isPreview ? withTables(visible) : withoutControls(visible))
+    }
     start = end
   }
 
@@ -77,12 +100,13 @@ export function* docSections(file: Buffer): Generator<Section> {
   if (text.length === MAX_TEXT_LENGTH) throw new UnreadError('too-large')
 }
 
-/** Joins the pieces in which the text is stored, and returns the look of each character. */
+/** Joins the pieces in which the text is stored, and returns the look and any table mark of each character. */
 function charactersOf(
   main: Buffer,
   list: Buffer,
-  byteLooks: Uint8Array
-): { text: string; looks: Uint8Array } {
+  byteLooks: Uint8Array,
+  byteMarks: ReadonlyMap<number, string> | undefined
+): { text: string; looks: Uint8Array; marks: Map<number, string> } {
   // Lists of properties precede the piece table.
   const changes: Change[] = []
   for (; list[0] === 1; list = list.subarray(3 + list.readUInt16LE(1)))
@@ -93,6 +117,7 @@ function charactersOf(
 
   const positionAt = (i: number): number => Math.min(list.readUInt32LE(5 + 4 * i), MAX_TEXT_LENGTH)
   const looks = new Uint8Array(positionAt(count))
+  const marks = new Map<number, string>()
   const western = new TextDecoder('windows-1252')
   let text = ''
 
@@ -106,11 +131,15 @@ function charactersOf(
 
     const bytes = main.subarray(offset, offset + width * length)
     const { mask, look } = modifierChange(piece.readUInt16LE(6), changes)
-    for (let at = 0; at < length; at++)
+    for (let at = 0; at < length; at++) {
       looks[text.length + at] = ((byteLooks[offset + width * at] ?? 0) & ~mask) | look
+
+      const mark = byteMarks?.get(offset + width * (at + 1))
+      if (mark !== undefined) marks.set(text.length + at, mark)
+    }
     text += width === 1 ? western.decode(bytes) : bytes.toString('utf16le')
   }
-  return { text, looks }
+  return { text, looks, marks }
 }
 
 /** Returns for each byte of the main stream whether its direct formatting hides or raises it. */
@@ -128,6 +157,52 @@ function looksOf(main: Buffer, pages: Buffer): Uint8Array {
     }
   }
   return looks
+}
+
+/** Returns what replaces the last character of a paragraph in a table, by the offset of the paragraph's end. */
+function tableMarksOf(main: Buffer, pages: Buffer): Map<number, string> {
+  const marks = new Map<number, string>()
+
+  for (let at = (pages.length + 4) / 2; at + 4 <= pages.length; at += 4) {
+    const page = main.subarray(pages.readUInt32LE(at) * PAGE_BYTES).subarray(0, PAGE_BYTES)
+    const runs = page[PAGE_BYTES - 1] ?? 0
+
+    for (let i = 0; i < runs; i++) {
+      const offset = 2 * (page[4 * (runs + 1) + 13 * i] ?? 0)
+      if (offset === 0) continue
+
+      // The size in words, which a zero may precede, and the number of a style come before the properties.
+      const start = page[offset] === 0 ? offset + 1 : offset
+      const mark = tableMarkOf(
+        page.subarray(start + 3, offset + 2 * (page[start] ?? 0) + 2 * (start - offset))
+      )
+      if (mark !== undefined) marks.set(page.readUInt32LE(4 * i + 4), mark)
+    }
+  }
+  return marks
+}
+
+/** Returns a line break for a paragraph in a cell, and the last form of `BLOCK_END` for the end of a row. */
+function tableMarkOf(properties: Buffer): string | undefined {
+  const edges: number[] = []
+  let [isInTable, endsRow] = [false, false]
+
+  for (let at = 0; at + 2 < properties.length; ) {
+    const code = properties.readUInt16LE(at)
+    const value = properties.readUInt8(at + 2)
+    isInTable ||= code === IN_TABLE && value === 1
+    endsRow ||= (code === ENDS_ROW && value === 1) || code === STORED_ELSEWHERE
+
+    if (code === CELL_EDGES) {
+      const list = properties.subarray(at + 5).subarray(0, 2 * (properties[at + 4] ?? 0))
+      for (let i = 0; i + 2 <= list.length; i += 2) edges.push(list.readInt16LE(i))
+      at += 256 * (properties[at + 3] ?? 0)
+    }
+    at += 2 + (VALUE_BYTES[code >> 13] || 1 + value)
+  }
+
+  if (endsRow) return `\x11${edges}\x12`
+  return isInTable ? '\v' : undefined
 }
 
 /** A fast save stores new formatting in a piece's modifier, as one property or as the number of a list. */
@@ -152,7 +227,11 @@ function changeOf(properties: Buffer): Change {
   return { mask, look }
 }
 
-function storyText(characters: string, looks: Uint8Array): string {
+function storyText(
+  characters: string,
+  looks: Uint8Array,
+  markAt: (at: number) => string | undefined
+): string {
   const output = new TextBuilder()
 
   for (let start = 0, end = 0; start < characters.length; start = end) {
@@ -160,11 +239,34 @@ function storyText(characters: string, looks: Uint8Array): string {
     while (end < characters.length && looks[end] === look) end++
 
     // The borders of a field must stay in pairs, even if it is partly hidden.
-    const run = characters.slice(start, end)
+    const run = characters.slice(start, end).replace(/[\r\cG]/g, (last: string, at: number) => {
+      const mark = markAt(start + at) ?? last
+      return (last === '\r') === (mark === '\v') ? mark : last
+    })
     output.add(look & (DELETED | HIDDEN) ? run.replace(/[^\cS-\cU]/g, '') : run, look === RAISED)
   }
 
   let text = output.take()
   for (let i = 0; i < MAX_FIELD_DEPTH && text.includes('\x13'); i++) text = text.replace(FIELD, '$1')
+  return text
+}
+
+function withTables(story: string): string {
+  const output = new TextBuilder()
+  const tables = new MarkedTables(output)
+
+  for (const piece of story.split(BLOCK_END)) {
+    if (piece === '\x07') tables.endCell()
+    else if (piece.startsWith('\x11')) tables.endRow(piece.match(/-?\d+/g)?.map(Number))
+    else output.add(withoutControls(piece))
+
+    if (piece === '\r') tables.endParagraph()
+  }
+
+  tables.endParagraph()
+  return output.take()
+}
+
+function withoutControls(text: string): string {
   return text.replace(/\p{Cc}/gu, control => CONTROLS[control.charCodeAt(0)] ?? '')
 }

@@ -11,7 +11,7 @@ import { joinDistinct, type TextBuilder } from './text-builder.ts'
 export const DOCX_BODY = /^word\/document\d*\.xml$/
 const MARGINS = /^word\/(?:footnotes|endnotes|header\d*|footer\d*)\.xml$/
 
-export function* docxSections(archive: Archive): Generator<Section> {
+export function* docxSections(archive: Archive, isPreview: boolean): Generator<Section> {
   const styles = stylesOf(archive.optional('word/styles.xml'))
   const paragraphStyles = new WeakMap<Element, Style>()
   const hiddenNotes = new Set<string>()
@@ -41,7 +41,7 @@ export function* docxSections(archive: Archive): Generator<Section> {
   }
 
   const names = [...archive.names(DOCX_BODY), ...archive.names(MARGINS)]
-  yield { text: joinDistinct(names.map(name => new Part(archive, name).text(onOpen))) }
+  yield { text: joinDistinct(names.map(name => new Part(archive, name).text(onOpen, isPreview))) }
 }
 
 function stylesOf(xml: string): Map<string, Style> {

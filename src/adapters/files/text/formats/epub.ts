@@ -10,7 +10,7 @@ export const EPUB_CONTAINER = /^meta-inf\/container\.xml$/
 /** The limit ends circular chains. */
 const MAX_FALLBACKS = 8
 
-export function* epubSections(archive: Archive): Generator<Section> {
+export function* epubSections(archive: Archive, isPreview: boolean): Generator<Section> {
   const [rootFile] = elementsNamed(archive.required('META-INF/container.xml'), 'rootfile')
   const root = rootFile?.attributes['full-path'] ?? ''
   const content = archive.required(root)
@@ -30,7 +30,7 @@ export function* epubSections(archive: Archive): Generator<Section> {
 
   for (const name of names)
     if (encrypted.has(keyOf(name))) archive.failure ??= new UnreadError('encrypted')
-    else yield { text: htmlText(archive.required(name)) }
+    else yield { text: htmlText(archive.required(name), isPreview) }
 }
 
 function isMarkup(item: Record<string, string> | undefined): boolean {

@@ -13,11 +13,12 @@ const RAISING_STYLE = /vertical-align\s*:\s*super/i
 /** The types of input whose value is not shown. */
 const WITHOUT_VALUE = /^(?:hidden|password|checkbox|radio|file|image|range|color)$/i
 
-export function htmlText(html: string): string {
+export function htmlText(html: string, isPreview = false): string {
   const hiddenSelectors = hiddenSelectorsOf(html)
 
   return markupText(html, {
     isHtml: true,
+    isPreview,
     separatorOf(name) {
       if (INLINE.has(name)) return undefined
       return name === 'td' || name === 'th' ? '\t' : '\n'

@@ -2,7 +2,14 @@
  * Walks HTML and XML without building a tree, which would not fit into the worker's memory for a large file.
  */
 import { Parser } from 'htmlparser2'
+import { Table } from './table.ts'
 import { TextBuilder } from './text-builder.ts'
+
+const TABLE = /^(?:tbl|table)$/
+const ROW = /^(?:tr|table-row)$/
+const CELL = /^(?:t[cdh]|(?:covered-)?table-cell)$/
+/** The rows of the largest sheet. */
+const MAX_COUNT = 2 ** 20
 
 /** The flags are copied from the parent when an element starts. */
 export interface Element {
@@ -25,6 +32,8 @@ interface Visitor {
 }
 
 export interface Dialect {
+  /** Whether cells keep their columns. */
+  isPreview?: boolean
   isHtml?: boolean
   /** Returns what separates an element from its neighbours, or undefined if it may be inside a word. */
   separatorOf(name: string): '\n' | '\t' | undefined
@@ -57,16 +66,19 @@ export function walk(markup: string, { isHtml = false, onOpen, onClose, onText }
 /** Returns the visible text that the dialect has not taken from the output. */
 export function markupText(markup: string, dialect: Dialect): string {
   const output = new TextBuilder()
+  const tables = dialect.isPreview ? new MarkupTables(output) : undefined
 
   walk(markup, {
     isHtml: dialect.isHtml,
     onOpen(element) {
       element.start = output.length
       dialect.onOpen(element, output)
+      tables?.onOpen(element)
       if (!element.isHidden && dialect.separatorOf(element.name)) output.startBlock()
     },
     onClose(element) {
       dialect.onClose?.(element, output)
+      tables?.onClose(element)
       const separator = dialect.separatorOf(element.name)
       if (separator && output.length > element.start) output.endBlock(separator)
     },
@@ -75,6 +87,71 @@ export function markupText(markup: string, dialect: Dialect): string {
     }
   })
   return output.take()
+}
+
+interface OpenTable {
+  table: Table
+  row: number
+  column: number
+  /** The columns of the current cell. PowerPoint and OpenDocument list the covered cells instead. */
+  span: number
+  /** The HTML cells that reach into later rows, by their first column. */
+  tallCells: Map<number, { endRow: number; span: number }>
+}
+
+/** Finds the tables of Office Open XML, OpenDocument and HTML, and takes their cells from the output. */
+class MarkupTables {
+  readonly #output: TextBuilder
+  readonly #open: OpenTable[] = []
+
+  constructor(output: TextBuilder) {
+    this.#output = output
+  }
+
+  onOpen(element: Element): void {
+    const { name, attributes, parent } = element
+    if (TABLE.test(name))
+      this.#open.push({ table: new Table(this.#output), row: 0, column: 0, span: 1, tallCells: new Map() })
+
+    const open = this.#open.at(-1)
+    if (open === undefined) return
+
+    if (CELL.test(name)) open.span = countOf(attributes.colspan)
+    else if (name === 'gridSpan' && parent?.parent?.name === 'tc')
+      open.span = countOf(prefixed(element, 'val'))
+    else if (name === 'gridBefore' && parent?.parent?.name === 'tr')
+      open.column = countOf(prefixed(element, 'val'), 0)
+  }
+
+  onClose(element: Element): void {
+    const open = this.#open.at(-1)
+    if (open === undefined) return
+
+    if (CELL.test(element.name)) this.#endCell(element, open)
+    else if (TABLE.test(element.name)) this.#open.pop()?.table.end()
+    else if (ROW.test(element.name)) {
+      open.table.endRow(countOf(prefixed(element, 'number-rows-repeated')))
+      open.row++
+      open.column = 0
+    }
+  }
+
+  #endCell(cell: Element, open: OpenTable): void {
+    const { table, row, span, tallCells } = open
+    for (let tall = tallCells.get(open.column); tall && tall.endRow > row; tall = tallCells.get(open.column))
+      open.column += tall.span
+
+    const count = countOf(prefixed(cell, 'number-columns-repeated'))
+    table.addCell(open.column, this.#output.cut(cell.start), count)
+
+    const { rowspan } = cell.attributes
+    if (rowspan !== undefined) tallCells.set(open.column, { endRow: row + countOf(rowspan), span })
+    open.column += span * count
+  }
+}
+
+function countOf(value: string | undefined, least = 1): number {
+  return Math.max(least, Math.min(Math.trunc(Number(value)) || 0, MAX_COUNT))
 }
 
 /** Returns the XML elements with this name, in any namespace. */

@@ -65,8 +65,9 @@ export class Part {
   }
 
   /** @param onOpen - applies the rules of one format, after the common ones */
-  text(onOpen?: Dialect['onOpen']): string {
+  text(onOpen?: Dialect['onOpen'], isPreview = false): string {
     return markupText(this.read(), {
+      isPreview,
       separatorOf: name => SEPARATORS.get(name),
       onOpen: (element, output) => {
         applyCommonRules(element, output)

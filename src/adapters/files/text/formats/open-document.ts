@@ -46,11 +46,11 @@ interface OpenStyle extends Style {
   showsMaster?: boolean
 }
 
-export function* openDocumentSections(archive: Archive): Generator<Section> {
+export function* openDocumentSections(archive: Archive, isPreview: boolean): Generator<Section> {
   const isEncrypted = /encryption-data|encrypted-package/.test(archive.optional('META-INF/manifest.xml'))
   if (isEncrypted) throw new UnreadError('encrypted')
 
-  const reader = new OpenDocumentReader(archive)
+  const reader = new OpenDocumentReader(archive, isPreview)
   markupText(archive.optional('styles.xml'), reader)
   const text = markupText(archive.required('content.xml'), reader)
 
@@ -60,6 +60,7 @@ export function* openDocumentSections(archive: Archive): Generator<Section> {
 
 /** Reads the styles and master pages, and then the content that uses them. */
 class OpenDocumentReader implements Dialect {
+  readonly isPreview: boolean
   readonly slides: string[] = []
   /** Undefined inside an embedded object, whose own objects are not read. */
   readonly #archive: Archive | undefined
@@ -73,7 +74,8 @@ class OpenDocumentReader implements Dialect {
   #style: OpenStyle = {}
   #column = 0
 
-  constructor(archive?: Archive) {
+  constructor(archive?: Archive, isPreview = false) {
+    this.isPreview = isPreview
     this.#archive = archive
   }
 
@@ -116,7 +118,7 @@ class OpenDocumentReader implements Dialect {
     if (name === 'master-page' || /^(?:header|footer|date-time)-decl$/.test(name))
       this.#templates.set(`${name} ${prefixed(element, 'name')}`, output.take())
     else if (name === 'page') this.slides.push(this.#slideText(element, output.take()))
-    else if (name === 'table-cell') this.#onCellEnd(element, output)
+    else if (name === 'table-cell' && !this.isPreview) this.#onCellEnd(element, output)
     else if (name === 'table-row') output.add(this.#plainSpellings.splice(0).join('\t'))
   }
 

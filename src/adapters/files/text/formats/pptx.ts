@@ -10,7 +10,7 @@ import { joinDistinct } from './text-builder.ts'
 /** The relationships from a slide to its layout, and from there to its master. */
 const TEMPLATES = ['slideLayout', 'slideMaster']
 
-export function* pptxSections(archive: Archive): Generator<Section> {
+export function* pptxSections(archive: Archive, isPreview: boolean): Generator<Section> {
   const presentation = new Part(archive, 'ppt/presentation.xml')
   // The list of sections repeats the slides, without their relationships.
   const ids = elementsNamed(presentation.read(), 'sldId').flatMap(slide => prefixed(slide, 'id') ?? [])
@@ -30,7 +30,7 @@ export function* pptxSections(archive: Archive): Generator<Section> {
       // A template's placeholders contain prompts, which no slide shows.
       const placeholder = level > 0 && element.name === 'ph' && ancestor(element, 'sp', 'pic', 'graphicFrame')
       if (placeholder) placeholder.isHidden = true
-    })
+    }, isPreview)
     if (!isShown) return ''
 
     const template = showsTemplate ? part.related(TEMPLATES[level]) : undefined

@@ -2,6 +2,7 @@
  * Extracts the text of a document in the Rich Text Format (RTF 1.9.1).
  */
 import { MAX_TEXT_LENGTH, type Section, UnreadError } from '../extraction.ts'
+import { MarkedTables } from './table.ts'
 import { TextBuilder } from './text-builder.ts'
 
 /** A control word with its number and the `\*` that may start its group, a byte in hex, a control symbol, a brace, or text. */
@@ -59,13 +60,15 @@ interface Group {
   isHidden: boolean
   isDeleted: boolean
   isRaised: boolean
+  isInTable?: boolean
 }
 
 const PLAIN = { font: undefined, isHidden: false, isDeleted: false, isRaised: false }
 
-export function* rtfSections(bytes: Buffer): Generator<Section> {
-  const reader = new RtfReader()
+export function* rtfSections(bytes: Buffer, isPreview: boolean): Generator<Section> {
+  const reader = new RtfReader(isPreview)
   const problem = reader.read(bytes.toString('latin1'))
+  for (const tables of reader.tables.values()) tables.endParagraph()
 
   yield { text: `${reader.body.take()}\n${reader.margins.take()}` }
   if (problem !== undefined) throw new UnreadError(problem)
@@ -74,6 +77,8 @@ export function* rtfSections(bytes: Buffer): Generator<Section> {
 class RtfReader {
   readonly body = new TextBuilder()
   readonly margins = new TextBuilder()
+  /** By output. Empty except in a preview. */
+  readonly tables = new Map<TextBuilder | undefined, MarkedTables>()
   readonly #outer: Group[] = []
   readonly #fontPages = new Map<number | undefined, number | undefined>()
   readonly #decoders = new Map<string, InstanceType<typeof TextDecoder>>()
@@ -83,6 +88,13 @@ class RtfReader {
   /** Undecoded text, because one character may be written as several tokens. */
   #bytes = ''
   #fallbackLeft = 0
+  /** The left edge of the current row, and the right edge of each of its cells. */
+  #edges = [0]
+
+  constructor(isPreview: boolean) {
+    if (isPreview)
+      for (const output of [this.body, this.margins]) this.tables.set(output, new MarkedTables(output))
+  }
 
   /** Returns the reason why the text is incomplete, if it is. */
   read(source: string): 'damaged' | 'too-large' | undefined {
@@ -143,6 +155,21 @@ class RtfReader {
       this.#fallbackLeft = Math.max(0, group.fallbackLength)
     } else if (CHARACTERS.has(word)) this.#add(CHARACTERS.get(word) ?? '')
     else this.#setProperty(word, value)
+
+    const tables = this.tables.get(group.output)
+    if (tables !== undefined) this.#onTableControl(word, value, tables)
+  }
+
+  #onTableControl(word: string, value: number, tables: MarkedTables): void {
+    const group = this.#group
+
+    if (word === 'intbl' || word === 'pard') group.isInTable = word === 'intbl'
+    else if (word === 'trowd') this.#edges = [0]
+    else if (word === 'trleft') this.#edges[0] = value
+    else if (word === 'cellx') this.#edges.push(value)
+    else if (word === 'cell') tables.endCell()
+    else if (word === 'row') tables.endRow(this.#edges)
+    else if (CHARACTERS.get(word) === '\n' && !group.isInTable) tables.endParagraph()
   }
 
   #setProperty(word: string, value: number): void {

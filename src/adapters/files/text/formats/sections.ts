@@ -16,7 +16,7 @@ import { rtfSections } from './rtf.ts'
 import { WORKSHEET, xlsxSections } from './xlsx.ts'
 
 /** The file that identifies each kind of archive. */
-const ZIPPED: ReadonlyArray<[RegExp, (archive: Archive) => Iterable<Section>]> = [
+const ZIPPED: ReadonlyArray<[RegExp, (archive: Archive, isPreview: boolean) => Iterable<Section>]> = [
   [DOCX_BODY, docxSections],
   [/^ppt\/presentation\.xml$/, pptxSections],
   [WORKSHEET, xlsxSections],
@@ -27,27 +27,33 @@ const ZIPPED: ReadonlyArray<[RegExp, (archive: Archive) => Iterable<Section>]> =
 const UNSUPPORTED_START = /^MIME-Version:|<\?mso-application|^(?:\xdb\xa5|[12]\xbe|\xffWPC)/im
 const START_BYTES = 1_024
 
-export async function* documentSections(format: DocumentFormat, bytes: Uint8Array): AsyncGenerator<Section> {
+/** @param isPreview - whether to keep the columns of tables, and to omit the spellings that only a search needs */
+export async function* documentSections(
+  format: DocumentFormat,
+  bytes: Uint8Array,
+  isPreview = false
+): AsyncGenerator<Section> {
   const mayBeText = format === 'doc' || format === 'dot' || format === 'rtf'
   if (!mayBeText && !isOfficeFormat(format)) return yield* plainSections(format, bytes)
 
   const file = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
   const start = file.toString('latin1', 0, START_BYTES).replace(/^\xef\xbb\xbf/, '')
 
-  if (start.startsWith('PK')) yield* zippedSections(file)
-  else if (/^\s*\{\\rtf/.test(start)) yield* rtfSections(file.subarray(file.indexOf('{')))
-  else if (COMPOUND_SIGNATURE.equals(file.subarray(0, COMPOUND_SIGNATURE.length))) yield* docSections(file)
+  if (start.startsWith('PK')) yield* zippedSections(file, isPreview)
+  else if (/^\s*\{\\rtf/.test(start)) yield* rtfSections(file.subarray(file.indexOf('{')), isPreview)
+  else if (COMPOUND_SIGNATURE.equals(file.subarray(0, COMPOUND_SIGNATURE.length)))
+    yield* docSections(file, isPreview)
   else if (!mayBeText) throw new UnreadError('damaged')
   else if (UNSUPPORTED_START.test(start)) throw new UnreadError('unsupported')
   // Word also opens web pages and plain text, and Graphviz sources have the extension of its templates.
   else yield* plainSections(/^\s*</.test(start) ? 'html' : format, bytes)
 }
 
-function* zippedSections(bytes: Buffer): Generator<Section> {
+function* zippedSections(bytes: Buffer, isPreview: boolean): Generator<Section> {
   const archive = new Archive(bytes)
   const [, sectionsOf] = ZIPPED.find(([name]) => archive.names(name).length > 0) ?? []
   if (sectionsOf === undefined) throw new UnreadError('damaged')
 
-  yield* sectionsOf(archive)
+  yield* sectionsOf(archive, isPreview)
   if (archive.failure !== undefined) throw archive.failure
 }

@@ -44,6 +44,17 @@ export class TextBuilder {
     return text
   }
 
+  /** Removes and returns the text that has been added since the builder had the given length. */
+  cut(length: number): string {
+    let text = ''
+    while (this.length > length && this.#pieces.length > 0) {
+      const piece = this.#pieces.pop() ?? ''
+      this.length -= piece.length
+      text = piece + text
+    }
+    return text
+  }
+
   /** Returns the text that has been added since the last call. */
   take(): string {
     this.#push('', false)

@@ -6,6 +6,7 @@ import type { Archive } from './archive.ts'
 import { type Element, elementsNamed, prefixed, walk } from './markup.ts'
 import { builtInFormat, needsPlain, numberSpellings, type Spellings } from './number-format.ts'
 import { isTrue, Part } from './office-xml.ts'
+import { Table } from './table.ts'
 import { TextBuilder } from './text-builder.ts'
 
 export const WORKSHEET = /^xl\/(?:work|chart)sheets\/[^/]+\.xml$/
@@ -23,7 +24,7 @@ interface Workbook {
   isFrom1904: boolean
 }
 
-export function* xlsxSections(archive: Archive): Generator<Section> {
+export function* xlsxSections(archive: Archive, isPreview: boolean): Generator<Section> {
   const main = new Part(archive, 'xl/workbook.xml')
   const xml = archive.optional(main.name)
   const workbook: Workbook = {
@@ -35,7 +36,8 @@ export function* xlsxSections(archive: Archive): Generator<Section> {
   // Without the list of sheets, their cells are still readable.
   const sheets = elementsNamed(xml, 'sheet')
   if (xml === '' && archive.failure === undefined)
-    for (const name of archive.names(WORKSHEET)) yield { text: sheetText(new Part(archive, name), workbook) }
+    for (const name of archive.names(WORKSHEET))
+      yield { text: sheetText(new Part(archive, name), workbook, isPreview) }
 
   for (const sheet of sheets) {
     const { name = '', state = 'visible' } = sheet.attributes
@@ -43,13 +45,14 @@ export function* xlsxSections(archive: Archive): Generator<Section> {
 
     const part = main.related(prefixed(sheet, 'id'))
     if (part === undefined) archive.failure ??= new UnreadError('damaged')
-    else yield { text: `${unescaped(name)}\n${sheetText(part, workbook)}` }
+    else yield { text: `${unescaped(name)}\n${sheetText(part, workbook, isPreview)}` }
   }
 }
 
-/** A row's cells are followed by the plain spellings of its formatted numbers. */
-function sheetText(sheet: Part, workbook: Workbook): string {
+/** For a search, a row's cells are followed by the plain spellings of its formatted numbers. */
+function sheetText(sheet: Part, workbook: Workbook, isPreview: boolean): string {
   const output = new TextBuilder()
+  const table = isPreview ? new Table(output) : undefined
   const content = new TextBuilder()
   const hiddenColumns = new Uint8Array(MAX_COLUMNS + 1)
   const plainSpellings: string[] = []
@@ -84,12 +87,15 @@ function sheetText(sheet: Part, workbook: Workbook): string {
   const onClose = (element: Element): void => {
     if (element.name === 'c') {
       const spellings = cellSpellings(element, content.take(), workbook)
-      addCell(spellings.shown)
-      if (needsPlain(spellings)) plainSpellings.push(spellings.plain)
+      if (table === undefined) addCell(spellings.shown)
+      else table.addCell(column, spellings.shown)
+      if (!isPreview && needsPlain(spellings)) plainSpellings.push(spellings.plain)
     } else if (element.name === 'row') {
       for (const plain of plainSpellings.splice(0)) addCell(plain)
+      table?.endRow()
       output.endBlock()
-    } else if (MARGIN.test(element.name)) output.addParagraph(marginText(content.take()))
+    } else if (element.name === 'sheetData') table?.end()
+    else if (MARGIN.test(element.name)) output.addParagraph(marginText(content.take()))
   }
 
   walk(sheet.read(), { onOpen, onClose, onText: (text, element) => addVisible(content, text, element) })
