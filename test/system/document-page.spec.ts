@@ -28,6 +28,7 @@ const FILES = {
       <row><c t="str"><v>Name</v></c><c t="str"><v>Exam</v></c><c t="str"><v>Share</v></c></row>
       <row><c t="str"><v>Anabel</v></c><c r="C2" s="1"><v>0.25</v></c></row></sheetData>`
   }),
+  'Thesis.docx': docx([...Array.from({ length: 10_000 }, () => FILLER), 'finalword']),
   'Book.docx': docx(
     Array.from({ length: 12_000 }, (_, i) => (i === 9_000 ? 'The well-known  semaphore' : FILLER))
   )
@@ -110,6 +111,12 @@ describe(`Office documents on the page${chromium === undefined ? ' [skipped: no 
     assert.equal(await openFound('Anabel', 'Marks.xlsx'), 'Anabel')
     assert.deepEqual(await page.locator('.as-document td').allTextContents(), ['Anabel', '', '25%'])
     await inspect(page, 'Marks.xlsx')
+  })
+
+  it('shows a document just within the limit whole, and opens it at its last word', async () => {
+    await openFound('finalword', 'Thesis.docx')
+    assert.equal(await page.locator('.as-document p').count(), 10_001)
+    assert.equal(await page.getByText('Some text is missing').count(), 0)
   })
 
   it('opens a long document at the passage, and says that its end is missing', async () => {
