@@ -19,7 +19,7 @@ export function withoutAdvice(message: string): string {
   if (command < 0) return message
 
   const before = message.slice(0, command)
-  const ends = [Math.max(before.lastIndexOf('; '), before.lastIndexOf('. ')), before.lastIndexOf(' (see')]
+  const ends = [Math.max(before.lastIndexOf('; '), before.lastIndexOf('. ')), before.search(/ \([^)]*$/)]
 
   return message.slice(0, ends.find(end => end > 0) ?? `${message}; `.indexOf('; '))
 }

@@ -36,6 +36,7 @@ describe('a node message shown in the web interface', () => {
       ['this node is not in a group', '; first create one (p2pnode group create NAME)'],
       ['the update removes 30 files', '. To apply it, add --yes'],
       ['Ana has two invitations', ' (see: p2pnode group members)'],
+      ['no other node has Notes', ' (restore it with: p2pnode replicas get); to proceed, use --force'],
       ['it is trusted because of the --trust-lan option', '; restart the node without that option'],
       ['it was started with --no-dht', '']
     ]
