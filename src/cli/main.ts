@@ -22,10 +22,13 @@ import { buildProgram } from './program.ts'
  */
 const SECOND_SIGNAL_AFTER_MS = 1_000
 
-/** @param argv - arguments without node and script */
-export async function main(argv: readonly string[]): Promise<number> {
+/**
+ * @param argv - arguments without node and script
+ * @param saveCodeCache - see bin/load-program.js
+ */
+export async function main(argv: readonly string[], saveCodeCache?: () => void): Promise<number> {
   forceExitIfDiskHangs()
-  allowHeapLimits()
+  allowHeapLimits(saveCodeCache)
   const interrupt = new AbortController()
   let firstAt = 0
   const onSignal = () => {

@@ -23,7 +23,7 @@ describe('the launcher in a checkout', () => {
         encoding: 'utf8'
       }).trim()
     assert.equal(run(), 'source')
-    await writeTree(root, { 'dist/program/main.js': program('bundle') })
+    await writeTree(root, { 'dist/program/main.js': "exports.main = () => console.log('bundle')" })
     assert.equal(run(), 'bundle')
     const later = new Date(Date.now() + 60_000)
     await utimes(join(root, 'src/node/a.ts'), later, later)
@@ -38,7 +38,7 @@ describe('the launcher in a checkout', () => {
       'dist/program/main.js': `
         const { exit } = process
         process.exit = (...code) => { console.log('forced'); exit(...code) }
-        export function main([leftover]) {
+        exports.main = ([leftover]) => {
           if (leftover === 'timer') setInterval(() => {}, 1000)
           if (leftover === 'failure') setTimeout(() => { throw new Error('late') })
           return 3
