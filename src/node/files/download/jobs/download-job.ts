@@ -1,5 +1,6 @@
 /**
- * One run of a file download: from a cid to a verified file under its final name.
+ * One run of a file download: from a cid to a verified file under its final name. The job obtains the file's
+ * manifest, and then runs a swarm for the missing blocks. Sources join during both steps.
  *
  *   finding ──manifest──▶ verifying what is on disk ──▶ downloading ──last block──▶ finished
  *      ▲                                                     │
@@ -9,22 +10,34 @@
 import { abortable } from '../../../../base/abort.ts'
 import { Bitset } from '../../../../base/bitset.ts'
 import type { PeerKey } from '../../../../base/ports.ts'
-import { blockLength, buildManifest, type Manifest, zeroBlocksOf } from '../../../../content/index.ts'
+import {
+  blockLength,
+  buildManifest,
+  type Manifest,
+  type ManifestVerifier,
+  zeroBlocksOf
+} from '../../../../content/index.ts'
 import type { ReaderId } from '../../../../swarm/index.ts'
 import { type ServedFile, Swarm } from '../../../../swarm/index.ts'
 import type { FileAttributes } from '../../../../wire/file-message.ts'
+import { BLOCK_BYTES } from '../../../../wire/limits.ts'
 import { NodeError, noSourceError } from '../../../api/errors.ts'
 import { KEEP_ALIVE } from '../../../timing/timers.ts'
 import type { LocalCopyUpdater } from '../../saving/local-copy-updater.ts'
 import type { DownloadedFile, PartFile } from '../../saving/ports.ts'
 import type { SourceView } from '../../source-state.ts'
-import type { BlockResponse } from '../download-ports.ts'
+import type { BlockResponse, BlockSession } from '../download-ports.ts'
 import type { FileTask } from '../download-record.ts'
 import type { JobPorts } from '../job-ports.ts'
-import { BlockFetcher } from '../sources/block-fetcher.ts'
 import { PieceLog } from '../sources/piece-log.ts'
-import type { SourcePool } from '../sources/source-pool.ts'
-import { mergeFileAttributes } from '../sources/source-requests.ts'
+import type { PooledSource, SourcePool } from '../sources/source-pool.ts'
+import {
+  confirmSingleBlock,
+  mergeFileAttributes,
+  requestHave,
+  requestManifest
+} from '../sources/source-requests.ts'
+import { type SwarmPlan, SwarmRunner } from '../sources/swarm-runner.ts'
 import type { Job } from './job.ts'
 import { reuseBlocks } from './reused-blocks.ts'
 import { type Checkpoints, reverifyBlocks, VerifiedBlocks } from './verified-blocks.ts'
@@ -62,30 +75,44 @@ export interface JobOptions {
   }
 }
 
-/** The job's state once the manifest is known and the blocks from an earlier run have been verified. */
-interface Fetch {
+interface KnownManifest {
+  manifest: Manifest
+  /** The file size in bytes; null for a single-block file until its block has arrived. */
+  size: number | null
+}
+
+/** The part file, and the blocks in it that have been verified. */
+interface PartialFile {
   manifest: Manifest
   part: PartFile
   blocks: VerifiedBlocks
-  swarm: Swarm
 }
 
-type Phase = { step: 'finding' } | { step: 'verifying' } | ({ step: 'fetching' } & Fetch)
+/** The job's state while its swarm runs. */
+interface Transfer extends PartialFile {
+  swarm: Swarm
+  runner: SwarmRunner<ReceivedBlock>
+}
+
+type ReceivedBlock = Extract<BlockResponse, { kind: 'block' }>
+
+type Phase = { step: 'finding' } | { step: 'verifying' } | ({ step: 'fetching' } & Transfer)
 
 /** Either the part file is complete, or the file was already at its destination. */
-type Complete = Pick<Fetch, 'manifest' | 'part'> | DownloadedFile
+type Complete = Pick<PartialFile, 'manifest' | 'part'> | DownloadedFile
 
 export class DownloadJob implements Job {
   readonly #task: Readonly<FileTask>
   readonly #ports: JobPorts
   readonly #ended = new AbortController()
+  readonly #receivedManifest = Promise.withResolvers<KnownManifest>()
+  readonly #swarmStarted = Promise.withResolvers<void>()
   readonly #complete = Promise.withResolvers<Complete>()
-  readonly #fetcher: BlockFetcher
   readonly pool: SourcePool
   readonly #options: JobOptions
   readonly #readers = new Map<ReaderId, number>()
   #phase: Phase = { step: 'finding' }
-  #preparing: Promise<void> | undefined
+  #acceptsSources = false
   #log: PieceLog | undefined
   #opening: Promise<PartFile | undefined> | undefined
   #updater: LocalCopyUpdater | undefined
@@ -108,21 +135,13 @@ export class DownloadJob implements Job {
     this.#bytesDone = task.bytesDone
     this.#startedAt = ports.clock.steadyNow()
     this.#lastSourceAt = this.#startedAt
-
-    this.#fetcher = new BlockFetcher(task.cid, pool, {
-      ...ports,
-      isInFolder: options.folder !== undefined,
-      onSize: size => void this.#openPartFileOnce(size).catch(this.#complete.reject),
-      onManifest: verifier => this.#prepareOnce(verifier.size, verifier.manifest(verifier.size ?? 0)),
-      onFault: this.#complete.reject
-    })
     this.pool = pool
     this.#complete.promise.catch(() => undefined)
   }
 
   /** The bitmap of verified blocks, for the next run. */
   get verifiedBitmap(): Uint8Array | undefined {
-    return this.#fetch?.blocks.flags.toBytes() ?? this.#options.flags
+    return this.#transfer?.blocks.flags.toBytes() ?? this.#options.flags
   }
 
   get state(): 'finding' | 'verifying' | 'downloading' {
@@ -147,11 +166,11 @@ export class DownloadJob implements Job {
   }
 
   get bytesPending(): number {
-    return this.#fetcher.bytesPending
+    return this.#transfer?.runner.bytesPending ?? 0
   }
 
   get rate(): number {
-    return this.#fetcher.rate
+    return this.#transfer?.runner.rate ?? 0
   }
 
   get sources(): SourceView[] {
@@ -159,7 +178,7 @@ export class DownloadJob implements Job {
   }
 
   get hasSource(): boolean {
-    return this.pool.respondingCount > 0 && this.#fetch?.swarm.canProgress !== false
+    return this.pool.respondingCount > 0 && this.#transfer?.swarm.canProgress !== false
   }
 
   /** Whether the job has a source with blocks that it needs, or is verifying and needs no source. */
@@ -172,18 +191,18 @@ export class DownloadJob implements Job {
       this.isEnding ||
       this.#phase.step === 'verifying' ||
       this.#readers.size > 0 ||
-      this.#fetch?.swarm.isBusy === true
+      this.#transfer?.swarm.isBusy === true
     )
   }
 
   /** Whether the job is blocked until it gets a slot at one of its sources. */
   get isWaitingForSlot(): boolean {
-    return this.#fetcher.isWaitingForSlot
+    return this.#transfer?.runner.isWaitingForSlot === true
   }
 
   usefulPeers(expected: readonly PeerKey[]): PeerKey[] {
     const remaining = this.pool.remainingCandidates(expected)
-    return this.isEnding ? [] : (this.#fetch?.swarm.usefulPeers(remaining) ?? remaining)
+    return this.isEnding ? [] : (this.#transfer?.swarm.usefulPeers(remaining) ?? remaining)
   }
 
   /** The time at which the job last had a source, or else began, by `steadyNow`. */
@@ -205,14 +224,14 @@ export class DownloadJob implements Job {
   /** Registers a reader at `block` until `endReading`. The blocks from there on are fetched first. */
   setReadPosition(reader: ReaderId, block: number): void {
     this.#readers.set(reader, block)
-    this.#fetch?.swarm.setReaderPosition(reader, block)
-    this.#fetcher.pump()
+    this.#transfer?.swarm.setReaderPosition(reader, block)
+    this.#transfer?.runner.pump()
   }
 
   endReading(reader: ReaderId): void {
     this.#readers.delete(reader)
-    this.#fetch?.swarm.endReading(reader)
-    this.#fetcher.pump()
+    this.#transfer?.swarm.endReading(reader)
+    this.#transfer?.runner.pump()
   }
 
   /** Returns the log of verified blocks for another downloader, and adds that downloader as a source. */
@@ -224,9 +243,9 @@ export class DownloadJob implements Job {
   /** Returns the verified part of the file, for other peers to fetch. */
   servedFile(): ServedFile | undefined {
     const [{ cid, name }, size] = [this.#task, this.#size]
-    if (this.#fetch === undefined || size === null) return undefined
+    if (this.#transfer === undefined || size === null) return undefined
 
-    const { manifest, blocks, part } = this.#fetch
+    const { manifest, blocks, part } = this.#transfer
     return {
       root: cid,
       name,
@@ -251,7 +270,9 @@ export class DownloadJob implements Job {
    */
   async run(signal: AbortSignal): Promise<DownloadedFile> {
     const cancelTimer = this.#ports.clock.timers.every(TICK_MS, () => this.#tick(), KEEP_ALIVE)
-    const working = this.#startFetching()
+    const working = this.#obtainManifest()
+      .then(known => this.#runSwarm(known))
+      .catch(this.#complete.reject)
 
     try {
       const complete = await abortable(this.#complete.promise, signal)
@@ -270,7 +291,112 @@ export class DownloadJob implements Job {
     }
   }
 
-  get #fetch(): Fetch | undefined {
+  /** Step 1: loads the manifest, or waits for the first source that delivers it. */
+  async #obtainManifest(): Promise<KnownManifest> {
+    const { manifest, checkpoints, size } = this.#options
+    const saved = manifest ?? (await checkpoints?.manifest())
+    if (saved !== undefined) return { manifest: saved, size: saved.size }
+
+    if (size !== undefined) await this.#openPartFileOnce(size)
+    this.#acceptSources()
+    return await abortable(this.#receivedManifest.promise, this.#ended.signal)
+  }
+
+  /** Step 2: starts the swarm for the missing blocks. It runs until `#storeBlock` has written the last one. */
+  async #runSwarm(known: KnownManifest): Promise<void> {
+    const file = await this.#preparePartFile(known)
+    if (file === undefined) return
+
+    const plan = this.#swarmPlanFor(file, known.size)
+    const { swarm } = plan
+    for (const [reader, block] of this.#readers) swarm.setReaderPosition(reader, block)
+
+    const { flags } = file.blocks
+    this.#log = this.#options.folder?.log ?? new PieceLog(flags.size)
+    for (let block = 0; block < flags.size; block++) if (flags.has(block)) this.#log.add(block)
+
+    const runner = new SwarmRunner(plan, this.pool, { ...this.#ports, onFault: this.#complete.reject })
+    this.#phase = { step: 'fetching', ...file, swarm, runner }
+    this.#ports.onChange()
+    if (swarm.isDone) this.#complete.resolve(file)
+
+    this.#swarmStarted.resolve()
+    this.#acceptSources()
+  }
+
+  #swarmPlanFor(file: PartialFile, size: number | null): SwarmPlan<ReceivedBlock> {
+    const { cid, sequential } = this.#task
+    const { blocks } = file.manifest
+    const isInFolder = this.#options.folder !== undefined
+    const order = file.part.hasCostlyGaps ? [...Array(blocks).keys()] : []
+    const lengthOf = (block: number): number | undefined =>
+      size === null ? undefined : blockLength(size, block)
+
+    return {
+      cid,
+      swarm: new Swarm(
+        { blocks, done: file.blocks.flags, sequential, isInFolder, order },
+        this.#ports.random
+      ),
+      pieces: blocks,
+      isInFolder,
+      bytesOf: block => lengthOf(block) ?? BLOCK_BYTES,
+      requestHave: (session, signal) => requestHave(session, cid, { blocks, size }, signal),
+      request: async (session, block, options) => {
+        const response = await session.block(cid, block, { ...options, length: lengthOf(block) })
+        if (response.kind === 'refused') return response
+        return { kind: 'piece', bytes: response.bytes.length, content: response }
+      },
+      store: async (block, content) =>
+        (await this.#storeBlock(file, block, content)) ? 'whole' : { wrong: [{ root: cid, block }] }
+    }
+  }
+
+  /** Makes the pool search for sources and pass them to this job. Only the first call has an effect. */
+  #acceptSources(): void {
+    if (this.#acceptsSources || this.isEnding) return
+
+    this.#acceptsSources = true
+    this.pool.attach({
+      onFault: this.#complete.reject,
+      local: () => this.#ports.findLocal(this.#task.cid),
+      swarm: () => this.#transfer?.swarm,
+      blockCount: () => this.#transfer?.manifest.blocks,
+      downloadFrom: (source, session) => this.#downloadFrom(source, session),
+      onLeft: peer => this.#transfer?.runner.onLeft(peer)
+    })
+  }
+
+  /** Adds a source to the swarm. A source that joins before the swarm runs is first asked for the manifest. */
+  async #downloadFrom(source: PooledSource, session: BlockSession): Promise<void> {
+    const { signal } = source.ended
+    if (this.#transfer === undefined) {
+      this.#receivedManifest.resolve(await this.#requestManifestFrom(source, session))
+      await abortable(this.#swarmStarted.promise, signal)
+    }
+
+    const { manifest, runner } = this.#transfer as Transfer
+    // Without a confirmation, each retry of a refusing source would count as progress and restart the timeout.
+    if (manifest.blocks === 1 && this.pool.hasRefused(source.peer))
+      await confirmSingleBlock(session, this.#task.cid, signal)
+
+    await runner.downloadFrom(source, session)
+  }
+
+  async #requestManifestFrom(source: PooledSource, session: BlockSession): Promise<KnownManifest> {
+    const onNode = ({ size }: ManifestVerifier): void => {
+      this.pool.onResponded(source)
+      // The root node states the size, so the other nodes, which may be many, are not fetched for a file that
+      // does not fit on the disk.
+      if (size !== null && this.#opening === undefined)
+        this.#openPartFileOnce(size).catch(this.#complete.reject)
+    }
+
+    const verifier = await requestManifest(session, this.#task.cid, onNode, source.ended.signal)
+    return { manifest: verifier.manifest(verifier.size ?? 0), size: verifier.size }
+  }
+
+  get #transfer(): Transfer | undefined {
     return this.#phase.step === 'fetching' ? this.#phase : undefined
   }
 
@@ -279,23 +405,10 @@ export class DownloadJob implements Job {
     if (this.#options.folder === undefined) this.#ports.progress.updateRecord({ size })
   }
 
-  async #startFetching(): Promise<void> {
-    const savedManifest = this.#options.manifest ?? (await this.#options.checkpoints?.manifest())
-    // The error can be ignored here, because `#prepare` already fails the download with it.
-    if (savedManifest !== undefined)
-      await this.#prepareOnce(savedManifest.size, savedManifest).catch(() => undefined)
-    else if (this.#options.size !== undefined)
-      await this.#openPartFileOnce(this.#options.size).catch(this.#complete.reject)
-
-    if (!this.isEnding) this.#fetcher.start()
-  }
-
   async #stop(working: Promise<void>): Promise<void> {
     this.#ended.abort(ENDED)
-    await working
-    await this.pool.close()
-    await this.#preparing?.catch(() => undefined)
-    await this.#fetch?.blocks.flush()
+    await Promise.all([working, this.pool.close()])
+    await this.#transfer?.blocks.flush()
   }
 
   async #finish(complete: Complete): Promise<DownloadedFile> {
@@ -328,74 +441,44 @@ export class DownloadJob implements Job {
   #tick(): void {
     const now = this.#ports.clock.steadyNow()
     this.pool.retry()
-    this.#fetcher.pump()
+    this.#transfer?.runner.pump()
 
     // Reports progress even if no data has arrived, so that the displayed transfer rate falls.
     if (this.state === 'downloading') this.#ports.onChange()
-    this.#fetch?.blocks.tick(now)
+    this.#transfer?.blocks.tick(now)
 
     if (this.canProgress) this.#lastSourceAt = now
     else if (now - this.#lastSourceAt >= (this.#options.folder?.patienceMs ?? Infinity))
       this.#complete.reject(this.problem)
   }
 
-  #prepareOnce(size: number | null, manifest: Manifest): Promise<void> {
-    this.#preparing ??= this.#prepare(size, manifest)
-    return this.#preparing
-  }
+  /** Opens the part file, and completes the blocks that need no source. Undefined if the file already exists. */
+  async #preparePartFile({ manifest, size }: KnownManifest): Promise<PartialFile | undefined> {
+    const part = await this.#openPartFileOnce(size)
+    if (part === undefined) return undefined
+    if (size !== null) this.#setSize(size)
 
-  /** @param size - the file size in bytes; null for a single-block file until its block has arrived */
-  async #prepare(size: number | null, manifest: Manifest): Promise<void> {
-    try {
-      const part = await this.#openPartFileOnce(size)
-      if (part === undefined) throw new Error('the file already exists')
-      if (size !== null) this.#setSize(size)
+    // The part file of an encrypted file holds other bytes than its blocks. Where gaps are costly, zeros
+    // arrive in their turn.
+    const skipsZeros = this.#task.key === undefined && !part.hasCostlyGaps
+    const zeros = skipsZeros ? zeroBlocksOf(manifest) : new Bitset(manifest.blocks)
+    const flags = await this.#verifyPart(part, manifest, zeros)
 
-      // The part file of an encrypted file holds other bytes than its blocks. Where gaps are costly, zeros
-      // arrive in their turn.
-      const skipsZeros = this.#task.key === undefined && !part.hasCostlyGaps
-      const zeros = skipsZeros ? zeroBlocksOf(manifest) : new Bitset(manifest.blocks)
-      const flags = await this.#verifyPart(part, manifest, zeros)
+    const { checkpoints } = this.#options
+    if (size !== null) await checkpoints?.saveManifest(manifest)
+    const save = async (bytes: Uint8Array): Promise<void> => await checkpoints?.saveBitmap(bytes)
+    const file = { manifest, part, blocks: new VerifiedBlocks(flags, save, this.#complete.reject) }
 
-      const { sequential } = this.#task
-      const { random } = this.#ports
-      const { checkpoints } = this.#options
-      if (size !== null) await checkpoints?.saveManifest(manifest)
-      const save = async (bytes: Uint8Array): Promise<void> => await checkpoints?.saveBitmap(bytes)
-      const blocks = new VerifiedBlocks(flags, save, this.#complete.reject)
-      await this.#fillZeroBlocks({ manifest, part, blocks }, zeros)
-      await this.#reuseLocalBlocks({ manifest, part, blocks })
-
-      const isInFolder = this.#options.folder !== undefined
-      const order = part.hasCostlyGaps ? [...Array(manifest.blocks).keys()] : []
-      const swarm = new Swarm({ blocks: manifest.blocks, done: flags, sequential, isInFolder, order }, random)
-
-      for (const [reader, block] of this.#readers) swarm.setReaderPosition(reader, block)
-      const fetch: Fetch = { manifest, part, blocks, swarm }
-      this.#phase = { step: 'fetching', ...fetch }
-
-      this.#log = this.#options.folder?.log ?? new PieceLog(manifest.blocks)
-      for (let block = 0; block < flags.size; block++) if (flags.has(block)) this.#log.add(block)
-
-      this.#fetcher.begin({
-        swarm,
-        blocks: manifest.blocks,
-        size,
-        save: (block, response) => this.#storeBlock(fetch, block, response)
-      })
-      this.#ports.onChange()
-      if (swarm.isDone) this.#complete.resolve(fetch)
-    } catch (error) {
-      this.#complete.reject(error)
-      throw error
-    }
+    await this.#fillZeroBlocks(file, zeros)
+    await this.#reuseLocalBlocks(file)
+    return file
   }
 
   /**
    * Completes the blocks of zeros, but leaves one block to fetch, because the file's date and flags arrive
    * with it.
    */
-  async #fillZeroBlocks({ manifest, part, blocks }: Omit<Fetch, 'swarm'>, zeros: Bitset): Promise<void> {
+  async #fillZeroBlocks({ manifest, part, blocks }: PartialFile, zeros: Bitset): Promise<void> {
     if (zeros.count === 0) return
 
     const filled = [...Array(zeros.size).keys()].filter(block => zeros.has(block))
@@ -412,13 +495,13 @@ export class DownloadJob implements Job {
    * Copies matching blocks from local files. Skipped if the complete file exists locally, because that file
    * then acts as a source.
    */
-  async #reuseLocalBlocks(fetch: Omit<Fetch, 'swarm'>): Promise<void> {
+  async #reuseLocalBlocks(file: PartialFile): Promise<void> {
     const [{ cid }, target] = [this.#task, this.#target]
-    const { manifest, blocks } = fetch
+    const { manifest, blocks } = file
     if (manifest.blocks === 1 || (await this.#ports.findLocal(cid)) !== undefined) return
 
     const save = (block: number, bytes: Uint8Array<ArrayBuffer>): Promise<boolean> =>
-      this.#storeBlock(fetch, block, { kind: 'block', bytes })
+      this.#storeBlock(file, block, { kind: 'block', bytes })
     await this.#runInVerifyingPhase(
       reuseBlocks({ manifest, target, done: blocks.flags }, { ...this.#ports, save }, this.#ended.signal)
     )
@@ -513,9 +596,9 @@ export class DownloadJob implements Job {
 
   /** Verifies a block and writes it. Returns false if its bytes are invalid. */
   async #storeBlock(
-    { manifest, part, blocks }: Omit<Fetch, 'swarm'>,
+    { manifest, part, blocks }: PartialFile,
     block: number,
-    { bytes, attributes: stated }: Extract<BlockResponse, { kind: 'block' }>
+    { bytes, attributes: stated }: ReceivedBlock
   ): Promise<boolean> {
     const { length } = bytes
     const attributes = this.#task.key === undefined ? stated : { ...stated, private: true }
@@ -530,7 +613,7 @@ export class DownloadJob implements Job {
     const now = this.#ports.clock.steadyNow()
     this.#bytesDone += length
     this.#lastSourceAt = now
-    if (this.#fetch !== undefined) this.#firstBlockAt ??= now
+    if (this.#transfer !== undefined) this.#firstBlockAt ??= now
 
     blocks.add(block, length, now)
     this.#log?.add(block)

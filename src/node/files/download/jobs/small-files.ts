@@ -12,7 +12,7 @@ import { BLOCK_BYTES, MAX_BLOCKS_PER_REQUEST, SMALL_FILE_PIECE_BYTES } from '../
 import type { SmallFile } from '../../saving/ports.ts'
 import type { BlockSession, PieceOptions, RefusedResponse, SourcePorts } from '../download-ports.ts'
 import { PieceLog } from '../sources/piece-log.ts'
-import type { FetchedPiece, FetchPlan } from '../sources/swarm-runner.ts'
+import type { ReceivedPiece, StoreOutcome, SwarmPlan } from '../sources/swarm-runner.ts'
 
 /**
  * The minimum group size assumed for scheduling, which limits the number of groups in flight when the files
@@ -31,6 +31,12 @@ export interface SingleBlockFile {
 /** The verified content of a small file. */
 export interface SmallFileContent extends Pick<SmallFile, 'bytes' | 'attributes'> {
   manifest: Manifest
+}
+
+export interface ReceivedGroup {
+  /** The files whose content matches their cid. */
+  leaves: Map<SingleBlockFile, SmallFileContent>
+  outcome: StoreOutcome
 }
 
 export interface SmallFilePorts extends Pick<SourcePorts, 'random'> {
@@ -67,7 +73,7 @@ export class SmallFiles {
     if (count !== undefined && --count.left === 0) this.log.add(count.piece)
   }
 
-  plan(cid: string, sequential: boolean, ports: SmallFilePorts): FetchPlan {
+  plan(cid: string, sequential: boolean, ports: SmallFilePorts): SwarmPlan<ReceivedGroup> {
     const groups = this.#groups
     const missingOf = (piece: number): SingleBlockFile[] =>
       (groups[piece] as SingleBlockFile[]).filter(ports.isMissing)
@@ -83,17 +89,20 @@ export class SmallFiles {
       swarm: new Swarm({ blocks: groups.length, done, sequential, groupBytes, order }, ports.random),
       pieces: groups.length,
       bytesOf: piece => bytesOf(missingOf(piece)),
-      fetch: (session, piece, options) => fetchGroup(session, missingOf(piece), options, ports)
+      request: (session, piece, options) => requestGroup(session, missingOf(piece), options),
+      store: async (_piece, { leaves, outcome }) => {
+        await ports.finalize(leaves)
+        return outcome
+      }
     }
   }
 }
 
-async function fetchGroup(
+async function requestGroup(
   session: BlockSession,
   files: readonly SingleBlockFile[],
-  options: PieceOptions,
-  { finalize }: SmallFilePorts
-): Promise<FetchedPiece | RefusedResponse> {
+  options: PieceOptions
+): Promise<ReceivedPiece<ReceivedGroup> | RefusedResponse> {
   const roots = files.map(({ cid }) => cid)
   const responses = files.length === 0 ? [] : await session.singleBlockFiles(roots, bytesOf(files), options)
   if (responses[0]?.kind === 'refused' && responses.every(({ kind }) => kind === 'refused'))
@@ -108,15 +117,9 @@ async function fetchGroup(
     else wrong.push({ root: roots[i] as string, block: 0 })
   }
 
-  return {
-    kind: 'piece',
-    bytes: leaves.values().reduce((sum, { bytes }) => sum + bytes.length, 0),
-    async save() {
-      await finalize(leaves)
-      if (wrong.length > 0) return { wrong }
-      return leaves.size === files.length ? 'whole' : 'partial'
-    }
-  }
+  const bytes = leaves.values().reduce((sum, leaf) => sum + leaf.bytes.length, 0)
+  const extent = leaves.size === files.length ? 'whole' : 'partial'
+  return { kind: 'piece', bytes, content: { leaves, outcome: wrong.length > 0 ? { wrong } : extent } }
 }
 
 export function smallFileContentOf({

@@ -5,7 +5,7 @@ import type { BlockSession } from '../../../../../../src/node/files/download/dow
 import { RequestGate } from '../../../../../../src/node/files/download/scheduling/request-gate.ts'
 import { SourcePool } from '../../../../../../src/node/files/download/sources/source-pool.ts'
 import {
-  type FetchPlan,
+  type SwarmPlan,
   SwarmRunner
 } from '../../../../../../src/node/files/download/sources/swarm-runner.ts'
 import { completeClock } from '../../../../../../src/node/timing/system-clock.ts'
@@ -40,16 +40,17 @@ async function sourcesWith(response: 'busy' | 'piece'): Promise<number> {
     onChange: () => undefined,
     onFault: assert.ifError
   }
-  const plan: FetchPlan = {
+  const plan: SwarmPlan<null> = {
     cid: 'cid',
     swarm: new Swarm({ blocks: 4 }, ports.random),
     pieces: 4,
     bytesOf: () => 1,
     requestHave: async () => 'all',
-    fetch: async () =>
+    request: async () =>
       response === 'busy'
         ? { kind: 'refused', reason: 'busy', position: 3 }
-        : { kind: 'piece', bytes: 1, save: async () => 'whole' }
+        : { kind: 'piece', bytes: 1, content: null },
+    store: async () => 'whole'
   }
   const pool: SourcePool = new SourcePool(
     { cid: 'cid', name: 'film.mkv', sources: [] },
