@@ -140,16 +140,20 @@ export class DownloadRun {
     await this.#jobsEnded
   }
 
-  async fetch(record: DownloadRecord, ports: JobPorts, options: DownloadRunOptions): Promise<FinishedRun> {
+  async runJobs(record: DownloadRecord, ports: JobPorts, options: DownloadRunOptions): Promise<FinishedRun> {
     this.haltSignal.throwIfAborted()
 
-    const running = this.#runJobs(record, ports, options)
+    const running = this.#createAndRunJobs(record, ports, options)
     // Drops the result to save memory, because it has an entry for each file of a folder.
     this.#jobsEnded = Promise.allSettled([running]).then(() => undefined)
     return await running
   }
 
-  async #runJobs(record: DownloadRecord, ports: JobPorts, options: DownloadRunOptions): Promise<FinishedRun> {
+  async #createAndRunJobs(
+    record: DownloadRecord,
+    ports: JobPorts,
+    options: DownloadRunOptions
+  ): Promise<FinishedRun> {
     this.#realTarget = await abortable(ports.destinations.realPath(record.target), this.haltSignal)
 
     const fullProviders = this.#expected.filter(peer => !ports.candidates.holders.includes(peer))

@@ -71,7 +71,7 @@ export class FileJobs {
     return [...all.values()]
   }
 
-  async fetch(
+  async runJob(
     wanted: FileToFetch,
     { isNew, updater }: FolderPlan,
     signal: AbortSignal
