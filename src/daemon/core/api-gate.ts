@@ -91,6 +91,7 @@ export class ApiGate {
       },
       signal
     )
+
     const { events } = first
     let { result } = first
     try {
@@ -115,6 +116,7 @@ export class ApiGate {
       if (restarting === undefined) break
       await abortable(restarting, signal)
     }
+
     try {
       return await call()
     } catch (error) {
@@ -145,10 +147,12 @@ export class ApiGate {
     const { failure, isStopped, isChangingNetwork, pendingRestart } = this.#state
     const cause = failure()
     const code = 'stopping'
+
     if (cause !== undefined) return new NodeError({ code, message: cause.message }, { cause })
     if (isStopped()) return stop
     if (isChangingNetwork())
       return new NodeError({ code, reason: 'switching-networks', message: 'the node is switching networks' })
+
     return new NodeError({
       code,
       message: `the node ${pendingRestart() ? 'is restarting' : 'has restarted'}`

@@ -120,18 +120,22 @@ export class GroupStorage {
     const files = {
       onCorrupt: (path: string, err: unknown) => log.error({ err }, `a damaged file was moved to ${path}`)
     }
+
     if (existsSync(this.#pathOf(LEAVING))) {
       await this.#forgetNetwork(data, 'leave', files)
       await this.#leave(configured, files)
     }
+
     const saved = await this.file.load()
     if (saved === undefined) {
       if (await this.isInGroup()) throw this.file.unusableError('is missing')
       return undefined
     }
+
     const { isEntering, ...state } = saved
     const hasKey = existsSync(this.#pathOf('key'))
     if (!hasKey && state.founder === undefined) throw this.file.missingIdentityError()
+
     // The group file may have been copied into a data folder that was in the open network.
     const wasOpen = hasKey && !(await isGroupIdentity(this.#pathOf('key')))
     await setIdentityNetwork(this.#pathOf('key'), 'group')
@@ -140,6 +144,7 @@ export class GroupStorage {
       await this.#moveShares(state.id, files)
       await this.file.save(state)
     }
+
     return state
   }
 
@@ -154,6 +159,7 @@ export class GroupStorage {
       'placed.db': async () => (move === 'leave' ? this.#keepDownloadedFilesPrivate(files) : undefined),
       'wants.json': () => this.#clearSavedSearchMatches(files)
     }
+
     for (const edit of Object.values(edits)) await edit()
     for (const name of stateNamesIn('learned')) await this.#delete(name)
   }
@@ -213,6 +219,7 @@ export class GroupStorage {
   async #leave(configured: readonly string[], files: StateFileOptions): Promise<void> {
     const archive = join(this.#pathOf(ARCHIVE), (await this.#leavingFile(files).load()) || String(Date.now()))
     await ensureFolderDurably(archive)
+
     const withheld = withheldSharesFile(this.#path, files)
     const shares = [
       ...(await new JsonShareStore(this.#pathOf('shares.json'), files).load()).filter(
@@ -223,13 +230,16 @@ export class GroupStorage {
     await withheld.save([
       ...new Set([...(await withheld.load()), ...configured, ...shares.map(({ path }) => path)])
     ])
+
     for (const path of stateNamesIn('served').flatMap(name => withSidecarFiles(this.#pathOf(name)))) {
       if (!existsSync(path)) continue
       const archived = join(archive, basename(path))
       await renameFile(path, existsSync(archived) ? `${archived}.${Date.now()}` : archived)
     }
+
     await syncFolder(archive)
     await syncFolder(this.#path)
+
     await setIdentityNetwork(this.#pathOf('key'), 'open')
     await rm(this.#pathOf(LEAVING), { force: true })
     await syncFolder(this.#path)

@@ -22,12 +22,14 @@ export async function openIdentity(
   const saved = await folder.completeGroupSwitch(data, configuredShares, log)
   const privateKey = await loadIdentity(dataPath(data.path, 'key'))
   if (saved === undefined) return { privateKey, group: undefined }
+
   const self = peerIdFromPrivateKey(privateKey).toString()
   const damaged = (error: Error): never => {
     throw folder.file.unusableError(`is damaged: ${error.message}`)
   }
   const holder = (await groupStatements.ticketOwnerOf(saved.ticket, saved.id).catch(damaged)) ?? self
   if (holder !== self && saved.founder === undefined) throw folder.file.missingIdentityError()
+
   const open = async (): Promise<Membership> => {
     for (const address of saved.addresses) checkMemberAddress(address)
     const state =
@@ -41,11 +43,13 @@ export async function openIdentity(
       onError: err => log.warn({ err }, 'group')
     })
   }
+
   const group = await open().catch(damaged)
   if (holder !== self) {
     group.formerIdentity = holder
     await group.save()
   }
+
   return { privateKey, group }
 }
 

@@ -31,12 +31,15 @@ const statements = new GroupStatements(GROUP_SIGNER)
 export async function joinGroupAtStartup(data: DataFolder, options: ParsedOptions, log: Log): Promise<void> {
   const { join, joinFile, mainData } = options
   const folder = new GroupStorage(data.path)
+
   // The `join-file` holds a secret invitation, so the user may have deleted it once the node had joined the
   // group.
   const isUsedUp = joinFile !== undefined && !existsSync(joinFile) && (await folder.isInGroup())
   if (mainData !== undefined || isUsedUp) return
+
   const text = join ?? (joinFile && (await readLinkFile(joinFile)))
   if (text === undefined) return
+
   const { group: id, name, ...link } = await statements.readLink(text)
   const { privateKey, group } = await openIdentity(data, options.shares ?? [], log)
   if (group !== undefined && group.state.id !== id)
@@ -44,9 +47,11 @@ export async function joinGroupAtStartup(data: DataFolder, options: ParsedOption
       `the invitation is for the group ${name}, but this node is in another group, ${group.state.name}; start without --join or --join-file, then add the group: p2pnode group join LINK --group ${nodeNameFor(name)}`
     )
   if (group?.view().isRemoved === false) return
+
   if (group === undefined) await checkNoReplicas(data.path, log)
   const self = peerIdFromPrivateKey(privateKey).toString()
   const earlier = group?.state ?? (await folder.archivedState(id, log))
+
   await folder.switchTo({
     removals: [],
     devices: [],

@@ -72,8 +72,10 @@ export function parseOptions(options: NodeOptions): ParsedOptions {
     share: [shares, share].flat(),
     pledge: grouped.pledge ?? pledge
   }
+
   const settings = settingsFrom(row => parseSetting(row, given[row.key] ?? grouped[row.key]))
   const { api: _api, logLevel: _level, ...fromSettings } = optionsOf(settings)
+
   return {
     ...(rest as ProgrammaticOptions),
     ...fromSettings,

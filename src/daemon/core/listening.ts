@@ -39,6 +39,7 @@ export function listenWarnings({
   const webSockets = [...listen, ...announce].map(parseAddress).filter(isWebSocket)
   const isHidden =
     webSockets.length > 0 && webSockets.every(address => /^\/ip(4\/127\.|6\/::1\/)/.test(String(address)))
+
   return isHidden
     ? [
         'links and invitations do not include the public address of the WebSocket listener; start with --announce wss://HOST'

@@ -274,8 +274,10 @@ export function createMembersFeature(
       sync.scheduleSync()
     },
     syncDht,
+
     api: {},
     on: { onEvent, onMembershipChanged: onChange },
+
     services: {
       protocols: [
         // Stops after the libp2p host, so that the host's connections are closed cleanly first.

@@ -54,6 +54,7 @@ export class NodeLifecycle<Parts extends { features: readonly Feature[] }> {
   async restart(between: (() => Promise<void>) | undefined): Promise<void> {
     await this.#queue.run('all', async () => {
       if (this.#started === undefined) throw this.#failure ?? stoppingError()
+
       const errors: unknown[] = []
       try {
         await this.#stop()
@@ -61,12 +62,14 @@ export class NodeLifecycle<Parts extends { features: readonly Feature[] }> {
       } catch (error) {
         errors.push(asFailure(error))
       }
+
       try {
         await this.start()
       } catch (error) {
         this.#failure = failedRestartError(unwrapSuppressedError(error), errors)
         throw this.#failure
       }
+
       if (errors.length > 0) throw errors[0]
     })
   }

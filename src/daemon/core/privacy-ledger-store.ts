@@ -15,6 +15,7 @@ export function createPrivacyLedgerStore(
   const lossMarker = DataLossMarker.forFile(dataPath(data, 'private.db')) as DataLossMarker
   const groupMarker = DataLossMarker.forFile(dataPath(data, 'private.db'), '.groups') as DataLossMarker
   let isInFormatFile = false
+
   const evidence: PrivacyLedgerEvidence = {
     async expectedCommits() {
       isInFormatFile = await hadStore(data, 'hasLedger')
@@ -26,6 +27,7 @@ export function createPrivacyLedgerStore(
       if (groupCommits !== undefined) await groupMarker.setExpectedBytes(groupCommits)
       if (!isInFormatFile) await writeFormatVersion(data, 'hasLedger')
       isInFormatFile = true
+
       // Rewrite the marker file that identifies the original data folder, because earlier backups now lack a
       // privacy ledger commit.
       const copy = detectDataFolderCopy(data)
@@ -41,5 +43,6 @@ export function createPrivacyLedgerStore(
     },
     legacyPrivacyLedgerIn: folder => new JsonPrivacyLedger(folder)
   }
+
   return new SqlitePrivacyLedgerStore(data, evidence, onCorrupt)
 }

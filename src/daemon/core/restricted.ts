@@ -24,11 +24,13 @@ export function createRestrictedSharesFeature(
   catalog: CatalogFeature
 ): RestrictedSharesFeature {
   const { dataPath, log } = context
+
   const streams = new RestrictedStreams({
     host,
     protocols,
     onRestrictedNotice: peer => context.notify(on => on.onRestrictedNotice?.(peer))
   })
+
   const cids = new RestrictedCids({
     store: new SqliteRestrictedCidStore(dataPath('restricted.db'), context.onCorrupt),
     legacyList: legacyCidList(dataPath('restricted.json'), context),
@@ -36,6 +38,7 @@ export function createRestrictedSharesFeature(
     clock: context.clock,
     onError: err => log.warn({ err }, 'the list of restricted cids was not saved')
   })
+
   const listings = new RestrictedListings({
     clock: context.clock,
     client: streams,
@@ -43,5 +46,6 @@ export function createRestrictedSharesFeature(
     isHidden: entry => access.isHidden(entry),
     onError: err => log.debug({ err }, 'restricted shares')
   })
+
   return { streams, listings, api: {}, services: { protocols: [cids, streams] } }
 }

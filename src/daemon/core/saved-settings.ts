@@ -42,11 +42,13 @@ export async function loadOrSaveNodeName(data: string, fallback?: string): Promi
       isDamaged = true
     }
   })
+
   const loaded = await file.load()
   const texts: z.infer<typeof TEXTS> = {
     ...(fallback && { name: fallback }),
     ...(isDamaged ? AFTER_DAMAGE : loaded)
   }
+
   if (!isDeepStrictEqual(texts, loaded)) await file.save(texts)
   return texts.name?.toString()
 }
@@ -92,12 +94,14 @@ export class SavedSettings {
         parseSetting(row, this.#texts[row.name] ?? '')
       ])
     )
+
     const { uploadRate, peerUploadRate, downloadRate, pledge, downloads = given.downloads, ...plain } = saved
     const rates = {
       upload: uploadRate ?? given.rates?.upload ?? null,
       peerUpload: peerUploadRate ?? given.rates?.peerUpload ?? null,
       download: downloadRate ?? given.rates?.download ?? null
     }
+
     const pledged = pledge ? { pledge: { size: pledge, forAll: false, peers: [] } } : {}
     const unpublished = given.temporary ? { pledge: undefined } : {}
     return { ...given, ...plain, downloads, rates, ...pledged, ...unpublished }
@@ -113,6 +117,7 @@ export class SavedSettings {
     const [next, current] = [this.options(), running].map(options =>
       settingsOf({ ...options, name: nicknameOf(options.name) })
     )
+
     return ROWS.map(row => ({
       name: row.name,
       kind: row.savedAs ?? 'text',
@@ -134,12 +139,14 @@ export class SavedSettings {
       throw conflictError(
         `${row.name} is set by ${fixedBy}; to save a value, start the node without that override`
       )
+
     const { [row.name]: before, ...others } = this.#texts
     this.#texts = text === undefined ? others : { ...others, [row.name]: text }
     await this.#file.save(this.#texts).catch(error => {
       this.#texts = before === undefined ? others : { ...others, [row.name]: before }
       throw error
     })
+
     return row.name
   }
 
@@ -164,6 +171,7 @@ export class SavedSettings {
   async #validate(row: NamedSetting, value: string | string[]): Promise<string | string[] | undefined> {
     const texts = [value].flat().map(text => text.trim())
     const [first = ''] = texts
+
     if (row.savedAs === 'list') {
       const items = texts.flatMap(text => text.split(/[\s,]+/)).filter(text => !UNSET_VALUE.test(text))
       const values = parseSetting(row, items) as string[]
@@ -172,6 +180,7 @@ export class SavedSettings {
         throw badInputError(row.name, `${row.name} takes at most ${MAX_RENDEZVOUS_NODES} nodes`)
       return items.length > 0 ? [...new Set(items)] : undefined
     }
+
     if (texts.length > 1)
       throw badInputError(
         row.name,
@@ -179,6 +188,7 @@ export class SavedSettings {
       )
     if (first === '' || (['rate', 'size'].includes(row.savedAs ?? '') && UNSET_VALUE.test(first)))
       return undefined
+
     if (row.savedAs === 'path') return await this.#validateFolder(row.name, first)
     const result = parseSetting(row, first)
     return row.savedAs === 'switch' ? String(textOf(result)) : first
@@ -188,6 +198,7 @@ export class SavedSettings {
     const typed = text.replace(/^~(?=$|[/\\])/, homedir)
     if (!isAbsolute(typed))
       throw badValueError(field, text, 'an absolute path', '~/Downloads/p2pnode', 'relative-path')
+
     const path = resolve(typed)
     if (isInside(nodeOfFolder(this.given.data).mainFolder, path))
       throw badInputError(
@@ -195,11 +206,13 @@ export class SavedSettings {
         `${path} is inside the data folder of this node; choose another folder`,
         'data-folder'
       )
+
     const unwritable = await whyNotWritable(path)
     if (unwritable !== undefined) throw badInputError(field, unwritable.message, unwritable.reason)
     await ensureFolderDurably(path).catch((error: Error) => {
       throw badInputError(field, `${path} cannot be used as a folder: ${error.message}`, error)
     })
+
     return path
   }
 

@@ -27,6 +27,7 @@ export function createArrivalLogFeature(
     onChange: () => queueMicrotask(() => events.emit({ type: 'arrivals:changed' })),
     onError
   })
+
   // Starts in the `host` phase, before the downloads resume.
   return {
     arrivals,

@@ -103,26 +103,31 @@ export class ConfiguredShares {
   async #add(path: string, real: string): Promise<void> {
     const { protectedHome = '' } = this.#context.options
     const isShared = (): boolean => this.#shares.list().some(share => share.path === real)
+
     if (await containsHomeFolder(path, protectedHome)) {
       if (!isShared()) this.#warn(homeFolderWarning(path), isShared)
       return
     }
+
     const enclosing = await this.#shares.shareContaining(path)
     if (enclosing !== undefined && enclosing.to !== 'all')
       return this.#warn(
         `${path} stays restricted, because it belongs to a restricted share. To make it public, first run: p2pnode unshare ${enclosing.id}`,
         () => !this.#shares.list().some(({ id, to }) => id === enclosing.id && to !== 'all')
       )
+
     // Skip paths that overlap a suspended share; `status` already reports those shares.
     if (
       this.#shares.suspendedShares().some(share => isInside(share.path, real) || isInside(real, share.path))
     )
       return
+
     if (await this.#isWithheld(path, real))
       return this.#warn(
         `${path} is not shared, because this node has left a group since the path was last shared. To share it in this network: p2pnode share "${shellSafeName(path, 'PATH')}"`,
         isShared
       )
+
     await this.#shares.share(path).catch((error: Error) => {
       if (reasonOf(error) !== 'already-shared') this.#warn(error, isShared)
     })
@@ -137,15 +142,18 @@ export class ConfiguredShares {
       this.#isWithheldUnknown = true
       this.#context.onCorrupt(aside, error)
     }
+
     const file = withheldSharesFile(this.#context.dataFolder, { onCorrupt })
     const withheld = await file.load()
     if (this.#isWithheldUnknown) {
       withheld.push(path)
       await file.save(withheld)
     }
+
     const related = withheld.filter(each => each === path || isInside(each, real) || isInside(real, each))
     if (related.length === 0) return false
     if (!this.#shares.list().some(share => share.path === real)) return true
+
     await file.save(withheld.filter(each => each !== path && each !== real))
     return false
   }

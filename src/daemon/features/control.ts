@@ -19,6 +19,7 @@ export function createNodeSummaryFeature(
 ): Feature {
   const { dataFolder: data, options, events, node } = context
   const groups = features.find(({ api }) => api.group)?.api.group
+
   const summary = new NodeSummary(
     {
       ...context,
@@ -37,20 +38,24 @@ export function createNodeSummaryFeature(
     },
     peer => targets.nickname(peer) ?? peer
   )
+
   const leave: NodeApi['leave'] = async ({ keep } = {}) => {
     events.emit({ type: 'node:leaving' })
     await Promise.all([catalog.sync.leave(keep), search.index.leave()])
     context.requestStop()
   }
+
   const doctor: NodeApi['doctor'] = options => {
     network.rediscover()
     return summary.doctor(options)
   }
+
   // The web interface subscribes to the events when it opens.
   const follow: NodeApi['events'] = options => {
     network.rediscover()
     return events.follow(options)
   }
+
   return {
     api: { ...pickApiMethods(summary), doctor, events: follow, leave },
     services: {}
@@ -59,20 +64,24 @@ export function createNodeSummaryFeature(
 
 export function createSettingsFeature({ context, transfer }: FeatureBase): Feature {
   const { settings: saved, options, log, node, signal } = context
+
   const settings: SettingsApi = {
     list: () => saved.list(options),
     async set(typed, value) {
       const name = await saved.set(typed, value)
       const { rates = {}, bootstrap = [] } = saved.options()
       transfer.setRates(rates)
+
       if (name === 'bootstrap')
         for (const address of bootstrap)
           node()
             .connect(address, { signal })
             .catch(err => log.debug({ err }, 'bootstrap address'))
+
       return saved.list(options).find(each => each.name === name) as SettingView
     }
   }
+
   return { api: { settings }, services: {}, warnings: () => saved.warnings() }
 }
 
@@ -90,12 +99,14 @@ export function createGuestAccessFeature(
     batch: batchPorts(base),
     downloadsFolder: options.downloads
   }
+
   const guests = new Map<string, GuestApi>()
   const asGuest = (account: string): GuestApi => {
     const guest = guests.get(account) ?? new GuestNode(account, node(), ports)
     guests.set(account, guest)
     return guest
   }
+
   return { api: { asGuest }, services: {} }
 }
 
@@ -112,6 +123,7 @@ export function createServedContentFeature(
     const paths = shares.unsharedPaths()
     return paths.length === 0 ? {} : { unshared: paths.map(path => ({ path })) }
   }
+
   const served: NodeApi['served'] = async () => ({
     sends: sends.list(),
     copies: ((await replicas?.list())?.replicas ?? []).flatMap(({ isOwn, cid, name, size, author }) =>
@@ -120,5 +132,6 @@ export function createServedContentFeature(
     downloads: downloads.served().map(({ id, cid, name, size }) => ({ id, cid, name, size })),
     ...unshared()
   })
+
   return { api: { served }, services: {} }
 }

@@ -18,6 +18,7 @@ export function createCopyText(
   targets: Pick<Targets, 'nickname'>
 ): Feature & { copyText: CopyText } {
   const { shares, placements, downloadedFiles, destinations } = sharing
+
   const copyText = new CopyText({
     ...sharing,
     saved,
@@ -29,6 +30,7 @@ export function createCopyText(
     clock,
     onError: err => log.debug({ err }, 'text of downloads')
   })
+
   saved.onChange(() => copyText.onChanged())
   shares.onPauseChanged = () => copyText.resume()
 

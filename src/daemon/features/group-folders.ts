@@ -58,6 +58,7 @@ export function createGroupFolders(
     },
     onError
   })
+
   if (members) members.onLostFolderPointers = pointers => folders.restoreLostPointers(pointers)
 
   const receipts = new InboxReceipts({

@@ -52,6 +52,7 @@ export class InternetSendCodes {
       topic,
       onDebug: this.#onDebug
     })
+
     return {
       self: host.self,
       links: { open: (peer, signal) => openSendStream(host, peer, signal) },

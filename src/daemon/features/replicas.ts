@@ -42,6 +42,7 @@ export function createReplicas(base: FeatureBase, added: IncomingFiles): Feature
   const scanner = new Scanner()
   const proofs = new BlockProofs({ clock, client: search.client, own, self, random, onDebug })
   const entries = new ReplicaEntries(catalog.index, mimeType, onError)
+
   const storage = new ReplicaStorage({
     disk: new DiskReplicaFolders(dataPath('replicas'), self),
     reserveMs: options.replicaTimes?.reserveMs ?? REPLICA_DEFAULTS.reserveMs,

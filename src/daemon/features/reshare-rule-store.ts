@@ -34,6 +34,7 @@ export function createReshareRuleStore(
       throw diskError(error, 'write', damageMarker)
     }
   }
+
   const list = new JournaledList<ReshareRule>(
     path,
     { schema: RULE, keyOf: ruleKey },

@@ -24,6 +24,7 @@ export function createRoomFeature({ context, network }: FeatureBase): Feature {
       await writeFile(path, text, { mode: 0o600 })
       return path
     }
+
     const room = new RoomInvitations({
       membership,
       invite: async label => (await context.node().group.invite(label)).link,

@@ -92,6 +92,7 @@ export function createSavedSearchFeature({
     )
     const isKnown = (peer: PeerKey): boolean =>
       links.isNeighbour(peer) || catalog.sync.fileCountOf(peer) !== undefined
+
     const recentResults = searches.found
       .values()
       .filter(({ provider, entry }) => !cached.has(provider) && isKnown(provider) && matches(query, entry))
@@ -135,6 +136,7 @@ export function createSavedSearchFeature({
       addWant: (text, options) => wants.add(linkToCidQuery(text), options),
       removeWant: id => wants.remove(id)
     },
+
     on: {
       onEntriesReceived: (provider, entries) => wants.onEntries(provider, entries),
       onUnsignedEntries(provider, entries) {

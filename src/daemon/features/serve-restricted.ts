@@ -15,11 +15,13 @@ export function serveRestrictedListings({
   const { events, clock, log } = context
   const { host, access } = network
   const onError = (err: unknown): void => log.debug({ err }, 'restricted shares')
+
   const responder = new ListingResponder({ library, budget: search.responseBudget, clock })
   streams.serve(
     (...request) => responder.respond(...request),
     (...request) => responder.listingFor(...request)
   )
+
   const notices = new AudienceNotices({
     clock,
     access,
@@ -30,5 +32,6 @@ export function serveRestrictedListings({
     connectedPeers: () => host.getPeers().map(String),
     onError
   })
+
   return { api: {}, services: { work: [notices] } }
 }

@@ -18,6 +18,7 @@ export function createThumbnails(
   const { self, clock, log } = context
   const { localContent, uploads } = transfer
   const onError = (err: unknown): void => log.debug({ err }, 'a thumbnail could not be made')
+
   const stopping = new AbortController()
   const decoder = new ThumbnailProcess(onError)
   const maker = new ThumbnailMaker({
@@ -26,6 +27,7 @@ export function createThumbnails(
     queue: new ThumbnailQueue(clock, stopping.signal),
     onError
   })
+
   const thumbnails = new Thumbnails({
     ...listed,
     self,
@@ -38,6 +40,7 @@ export function createThumbnails(
     mimeOf: mimeType,
     clock
   })
+
   const service = {
     start: () => search.library.serveThumbnails((...request) => thumbnails.respond(...request)),
     stop: () => {
@@ -46,5 +49,6 @@ export function createThumbnails(
       decoder.stop()
     }
   }
+
   return { api: pickApiMethods(thumbnails), services: { work: [service] } }
 }

@@ -13,15 +13,18 @@ import type { FeatureBase } from './downloads.ts'
 
 export function createValueAggregationFeature({ context, network, shares }: FeatureBase): Feature {
   const { self, options, privateKey, dataPath, clock, random, log, onCorrupt } = context
+
   const values = new NamedValues({
     store: new JsonValueStore(dataPath('values.json'), { onCorrupt }),
     onChanged: () => aggregates.invalidateCache()
   })
+
   const { host, protocols, links: neighbours } = network
   const links =
     options.aggregate === false
       ? undefined
       : new Libp2pAggregateLinks({ host, protocols, neighbours, log: log.step })
+
   const aggregates = new Aggregates({
     self,
     neighbours,
@@ -31,6 +34,7 @@ export function createValueAggregationFeature({ context, network, shares }: Feat
     clock,
     random
   })
+
   return {
     api: {
       values: name => values.list(name),
