@@ -211,9 +211,9 @@ export class GroupStorage {
   }
 
   async #clearSavedSearchMatches(files: StateFileOptions): Promise<void> {
-    const wants = new JsonSavedSearchStore(this.#pathOf('wants.json'), files)
-    const saved = await wants.load()
-    if (saved.length > 0) await wants.save(saved.map(want => ({ ...want, matches: [] })))
+    const store = new JsonSavedSearchStore(this.#pathOf('wants.json'), files)
+    const saved = await store.load()
+    if (saved.length > 0) await store.save(saved.map(search => ({ ...search, matches: [] })))
   }
 
   async #leave(configured: readonly string[], files: StateFileOptions): Promise<void> {

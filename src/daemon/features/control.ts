@@ -87,7 +87,7 @@ export function createSettingsFeature({ context, transfer }: FeatureBase): Featu
 
 export function createGuestAccessFeature(
   base: FeatureBase,
-  more: Pick<GuestPorts, 'wants' | 'guestItems'>
+  more: Pick<GuestPorts, 'savedSearches' | 'guestItems'>
 ): Feature {
   const { self, node, options } = base.context
   const ports = {

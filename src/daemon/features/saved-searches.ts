@@ -24,7 +24,7 @@ export function createSavedSearchFeature({
   catalog,
   search: { searches },
   restricted
-}: FeatureBase): Feature & { wants: SavedSearches } {
+}: FeatureBase): Feature & { savedSearches: SavedSearches } {
   const { links, access } = network
   const { streams, listings } = restricted
   const { self, dataPath, events, clock, random, log, onCorrupt, gated, signal } = context
@@ -33,8 +33,9 @@ export function createSavedSearchFeature({
   const matching: PeerTasks = new PeerTasks(
     clock,
     async (peer, signal) => {
-      if (wants.records().length === 0) return
-      for await (const page of listings.pages(peer, signal, { tags: true })) wants.onEntries(peer, page)
+      if (savedSearches.records().length === 0) return
+      for await (const page of listings.pages(peer, signal, { tags: true }))
+        savedSearches.onEntries(peer, page)
     },
     onError
   )
@@ -49,15 +50,15 @@ export function createSavedSearchFeature({
     catalog: catalog.sync,
     finds: searches.finds,
     isNeighbour: peer => links.isNeighbour(peer),
-    onEntries: (provider, entries) => wants.onEntries(provider, visible(provider, entries)),
+    onEntries: (provider, entries) => savedSearches.onEntries(provider, visible(provider, entries)),
     onError
   })
 
   const coverage: SavedSearchCoverage = new SavedSearchCoverage({
     clock,
-    savedSearches: () => wants.records(),
+    savedSearches: () => savedSearches.records(),
     census: () => catalog.sync.census(),
-    dependsOnTags: ({ id }) => wants.dependsOnTags(id),
+    dependsOnTags: ({ id }) => savedSearches.dependsOnTags(id),
     peersAwaitingMatch: () =>
       new Map([...matching.pendingPeers()].map(peer => [peer, links.nickname(peer) ?? ''])),
     pages,
@@ -66,7 +67,7 @@ export function createSavedSearchFeature({
       providers: () => catalog.sync.census().providers,
       clock,
       onHit: ({ id }, hit) => {
-        for (const { peerId, denied } of hit.providers) if (!denied) wants.onFound(id, peerId, hit)
+        for (const { peerId, denied } of hit.providers) if (!denied) savedSearches.onFound(id, peerId, hit)
       },
       onError
     })
@@ -105,10 +106,10 @@ export function createSavedSearchFeature({
     ]
   }
 
-  const wants: SavedSearches = new SavedSearches({
+  const savedSearches: SavedSearches = new SavedSearches({
     store: new JsonSavedSearchStore(dataPath('wants.json'), { onCorrupt }),
     search: searchKnown,
-    coverageGapsOf: want => coverage.gapsOf(want),
+    coverageGapsOf: search => coverage.gapsOf(search),
     self,
     clock,
     random,
@@ -121,30 +122,30 @@ export function createSavedSearchFeature({
           await fetchMatchedFile(account === undefined ? gated : gated.asGuest(account), cid, signal)
         },
     onActivated: () => coverage.onActivated(),
-    onAdded: want => {
+    onAdded: search => {
       matchAll()
-      return coverage.onAdded(want)
+      return coverage.onAdded(search)
     },
     onRestrictedMatch: match => void listings.cids.add([match.peerId], [match]),
     onError: err => log.warn({ err }, 'wants')
   })
 
   return {
-    wants,
+    savedSearches,
     api: {
-      wants: () => wants.list(),
-      addWant: (text, options) => wants.add(linkToCidQuery(text), options),
-      removeWant: id => wants.remove(id)
+      wants: () => savedSearches.list(),
+      addWant: (text, options) => savedSearches.add(linkToCidQuery(text), options),
+      removeWant: id => savedSearches.remove(id)
     },
 
     on: {
-      onEntriesReceived: (provider, entries) => wants.onEntries(provider, entries),
+      onEntriesReceived: (provider, entries) => savedSearches.onEntries(provider, entries),
       onUnsignedEntries(provider, entries) {
-        const fresh = visible(provider, entries).filter(entry => wants.isNewMatch(provider, entry))
+        const fresh = visible(provider, entries).filter(entry => savedSearches.isNewMatch(provider, entry))
         pages.onUnverifiedEntries(provider, fresh)
       },
       onRestrictedNotice: peer => matching.schedule(peer)
     },
-    services: { work: [wants, coverage, matching, { start: matchAll }] }
+    services: { work: [savedSearches, coverage, matching, { start: matchAll }] }
   }
 }

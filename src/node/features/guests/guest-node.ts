@@ -295,7 +295,9 @@ export class GuestNode implements GuestApi {
   }
 
   async addWant(text: string, options?: WantOptions): Promise<Want> {
-    return withPublicMatches(await this.#ports.wants.add(linkToCidQuery(text), options, this.#account))
+    return withPublicMatches(
+      await this.#ports.savedSearches.add(linkToCidQuery(text), options, this.#account)
+    )
   }
 
   async removeWant(id: string): Promise<Want> {

@@ -15,7 +15,7 @@ export class GuestPolicy {
   }
 
   ownsSavedSearch(wantId: string): boolean {
-    return this.#ports.wants.accountOf(wantId) === this.#account
+    return this.#ports.savedSearches.accountOf(wantId) === this.#account
   }
 
   maySee({ id, restricted, decrypted, bytesDone, state }: Download): boolean {

@@ -18,6 +18,6 @@ export interface GuestPorts {
   downloads: Downloads
   files: PartFiles
   guestItems: GuestItems
-  wants: SavedSearches
+  savedSearches: SavedSearches
   batch: BatchPorts
 }
