@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict'
-import { mock } from 'node:test'
 import { runNode } from '../../../src/cli/commands/start.ts'
 import { contextOf } from '../../../src/cli/context.ts'
 import { daemonOptions } from '../../../src/cli/input/start-options.ts'
@@ -49,21 +48,29 @@ describe('the `start` command', () => {
       .map(line => JSON.parse(line))
 
   it('prints the public address once the router has mapped the port', async () => {
-    mock.timers.enable({ apis: ['setInterval'] })
     const status = node.status()
-    const addresses = [...ready.addresses, `/ip4/11.2.0.1/tcp/4801/p2p/${PEER}`]
+    let addresses = ready.addresses
+    let isChecked = false
     Object.assign(node, {
-      status: () => ({ ...status, addresses, reach: { ...status.reach, by: 'address' } })
+      status: () => {
+        isChecked = true
+        return { ...status, addresses, reach: { ...status.reach, by: 'address' } }
+      }
     })
-    const running = start(false)
+    let options: DaemonOptions | undefined
+    const running = start(false, given => {
+      options = given
+      return daemon()
+    })
+
     try {
-      await eventually(() => {
-        mock.timers.tick(2_000)
-        return /from other networks: .* --bootstrap 11\.2\.0\.1:4801\n/.test(proc.printed.out)
-      })
+      await eventually(() => isChecked)
+      addresses = [...addresses, `/ip4/11.2.0.1/tcp/4801/p2p/${PEER}`]
+      options?.onAddressesChanged?.()
+      await eventually(() => /from other networks: .* --bootstrap 11\.2\.0\.1:4801\n/.test(proc.printed.out))
     } finally {
       interrupt.abort()
-      await running.finally(() => mock.timers.reset())
+      await running
     }
   })
 
