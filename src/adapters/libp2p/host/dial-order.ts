@@ -8,6 +8,7 @@ import { circuitRelayAddressesLast, loopbackAddressLast, publicAddressesFirst } 
 import type { Multiaddr } from '@multiformats/multiaddr'
 import type { PeerKey } from '../../../base/ports.ts'
 import { setMostRecent } from '../../../base/set-most-recent.ts'
+import { withOverrides } from '../../../base/with-overrides.ts'
 import { isPublicOrAttached, isWebSocket } from './addresses.ts'
 import { type DialPolicy, trailingPeerId } from './dial-policy.ts'
 
@@ -79,10 +80,9 @@ export class DialOrder {
   ): (components: Components) => Transport {
     return components => {
       const tcp = makeTcp(components)
-      const dial = tcp.dial.bind(tcp)
-      tcp.dial = async (address, options) => {
+      const dial: Transport['dial'] = async (address, options) => {
         const timeoutMs = this.#connectTimeoutMs(address)
-        if (timeoutMs === undefined) return await dial(address, options)
+        if (timeoutMs === undefined) return await tcp.dial(address, options)
 
         const timeout = new AbortController()
         using timer = setTimeout(() => timeout.abort(), timeoutMs)
@@ -91,13 +91,14 @@ export class DialOrder {
           return options.upgrader.upgradeOutbound(connection, given)
         }
         const upgrader = Object.create(options.upgrader, { upgradeOutbound: { value: upgradeOutbound } })
-        return await dial(address, {
+        return await tcp.dial(address, {
           ...options,
           upgrader,
           signal: AbortSignal.any([options.signal, timeout.signal])
         })
       }
-      return tcp
+
+      return withOverrides(tcp, { dial })
     }
   }
 }

@@ -7,6 +7,7 @@ import { isIPv4, Server, type Socket } from 'node:net'
 import type { Listener, Upgrader } from '@libp2p/interface'
 import { tcp } from '@libp2p/tcp'
 import { type Multiaddr, multiaddr } from '@multiformats/multiaddr'
+import { withOverrides } from '../../../base/with-overrides.ts'
 import {
   type InterfaceAddress,
   interfaceAddresses,
@@ -31,38 +32,39 @@ export interface LanTcpOptions {
 }
 
 export function lanTcp(options: LanTcpOptions = {}): ReturnType<typeof tcp> {
-  const make = tcp()
   return components => {
-    const transport = make(components)
-    const dial = transport.dial.bind(transport)
-    // libp2p drops the IPv6 zone of an address, so the host and zone are supplied as an extra dial option,
-    // which overrides libp2p's own in `net.connect`.
-    transport.dial = (address, given) => {
-      const host = zonedHost(address)
-      const zoned = host === undefined ? given : { ...given, host }
-      return dial(address, { ...zoned, upgrader: withResolvedAddress(given.upgrader) })
-    }
-    const createListener = transport.createListener.bind(transport)
+    const transport = tcp()(components)
     const listenWithFallback = createPortFallback()
-    transport.createListener = given => {
-      const listener = createListener(given)
-      const { server } = listener as { server?: unknown }
-      // If a libp2p version names this private field differently, the listener is left unpatched.
-      if (server instanceof Server) enableLinkLocal(listener, server)
-      const listen = preferEarlierPort(options.earlier ?? [], listener.listen.bind(listener))
-      listener.listen = async address => {
-        try {
-          await (options.anyPort === true ? listenWithFallback(listener, listen, address) : listen(address))
-        } catch (err) {
-          const { code = '' } = err as NodeJS.ErrnoException
-          const isMissing = address.getComponents()[0]?.name === 'ip6' && NO_IPV6.includes(code)
-          if (!isMissing) options.onListenError?.(address, err as Error)
-          throw err
-        }
+
+    return withOverrides(transport, {
+      dial(address, given) {
+        // libp2p drops the IPv6 zone of an address, so the host and zone are supplied as an extra dial option,
+        // which overrides libp2p's own in `net.connect`.
+        const host = zonedHost(address)
+        const zoned = host === undefined ? given : { ...given, host }
+        return transport.dial(address, { ...zoned, upgrader: withResolvedAddress(given.upgrader) })
+      },
+
+      createListener(given) {
+        const listener = withLinkLocal(transport.createListener(given))
+        const listen = preferEarlierPort(options.earlier ?? [], address => listener.listen(address))
+
+        return withOverrides(listener, {
+          async listen(address) {
+            try {
+              await (options.anyPort === true
+                ? listenWithFallback(listener, listen, address)
+                : listen(address))
+            } catch (err) {
+              const { code = '' } = err as NodeJS.ErrnoException
+              const isMissing = address.getComponents()[0]?.name === 'ip6' && NO_IPV6.includes(code)
+              if (!isMissing) options.onListenError?.(address, err as Error)
+              throw err
+            }
+          }
+        })
       }
-      return listener
-    }
-    return transport
+    })
   }
 }
 
@@ -147,7 +149,11 @@ function withPort(address: Multiaddr, port: string): Multiaddr {
  * Makes a listener accept connections from link-local addresses, and list this machine's own link-local
  * addresses. The IPv6 ones include their zone, which is for local use only.
  */
-function enableLinkLocal(listener: Listener, server: Server): void {
+function withLinkLocal(listener: Listener): Listener {
+  const { server } = listener as { server?: unknown }
+  // If a libp2p version names this private field differently, link-local addresses are unsupported.
+  if (!(server instanceof Server)) return listener
+
   // Node.js appends the IPv6 zone to the remote address, and libp2p then rejects the address as invalid.
   server.prependListener('connection', (socket: Socket) => {
     const [ip, zone] = socket.remoteAddress?.split('%') ?? []
@@ -156,15 +162,16 @@ function enableLinkLocal(listener: Listener, server: Server): void {
     if (zone !== undefined && interfaceAddresses().some(own => zoneOf(own) === zone && isLanInterface(own)))
       Object.defineProperty(socket, 'remoteAddress', { value: ip })
   })
-  const getAddrs = listener.getAddrs.bind(listener)
+
   // Caches the result: libp2p queries the system's interfaces on every call, and calls this several times for
   // each peer.
   let last: { interfaces: InterfaceAddress[]; port: number; addresses: Multiaddr[] } | undefined
-  listener.getAddrs = () => {
+  const getAddrs = (): Multiaddr[] => {
     const address = server.address()
-    if (address === null || typeof address === 'string') return getAddrs()
+    if (address === null || typeof address === 'string') return listener.getAddrs()
     const { address: host, port } = address
     if (last?.interfaces === interfaceAddresses() && last.port === port) return [...last.addresses]
+
     const family = host === '0.0.0.0' ? 'IPv4' : host === '::' ? 'IPv6' : undefined
     const linkLocal = interfaceAddresses()
       .filter(own => own.family === family && isLinkLocal(own.address) && isLanInterface(own))
@@ -176,8 +183,10 @@ function enableLinkLocal(listener: Listener, server: Server): void {
     last = {
       interfaces: interfaceAddresses(),
       port,
-      addresses: [...getAddrs(), ...linkLocal.map(text => multiaddr(text))]
+      addresses: [...listener.getAddrs(), ...linkLocal.map(text => multiaddr(text))]
     }
     return [...last.addresses]
   }
+
+  return withOverrides(listener, { getAddrs })
 }

@@ -9,6 +9,7 @@
 
 import { Socket } from 'node:net'
 import type { Connection, MultiaddrConnection } from '@libp2p/interface'
+import { internalsOf } from '../connection-internals.ts'
 import { HostService } from '../host-service.ts'
 import type { Host } from './host.ts'
 import { localIpOf } from './machine.ts'
@@ -92,9 +93,7 @@ export async function announceAddresses(host: Host): Promise<void> {
 }
 
 function transportOf(connection: Connection): MultiaddrConnection {
-  return (
-    (connection as { maConn?: MultiaddrConnection }).maConn ?? (connection as unknown as MultiaddrConnection)
-  )
+  return internalsOf(connection).maConn ?? (connection as unknown as MultiaddrConnection)
 }
 
 /** Returns the local IP address of a direct connection, without an IPv6 zone. */
@@ -104,6 +103,6 @@ export function localAddressOf(connection: Connection): string | undefined {
 
 /** Returns the TCP socket of a connection, or undefined for other transports. */
 export function socketOf(connection: Connection): Socket | undefined {
-  const { socket } = (connection as { maConn?: { socket?: unknown } }).maConn ?? {}
+  const socket = internalsOf(connection).maConn?.socket
   return socket instanceof Socket ? socket : undefined
 }

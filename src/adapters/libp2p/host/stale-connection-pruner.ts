@@ -4,6 +4,7 @@
  */
 
 import type { Connection, Libp2p } from '@libp2p/interface'
+import { internalsOf } from '../connection-internals.ts'
 import { HostService } from '../host-service.ts'
 import { ipOf } from './addresses.ts'
 import { socketOf } from './own-address-monitor.ts'
@@ -34,7 +35,7 @@ export class StaleConnectionPruner extends HostService<{ host: Connected }> {
  * @returns whether the connection was closed
  */
 export async function closeIfUnresponsive(connection: Connection): Promise<boolean> {
-  const socket = socketOf(connection) ?? (connection as { maConn?: { bytesRead?: number } }).maConn
+  const socket = socketOf(connection) ?? internalsOf(connection).maConn
   const bytesBefore = socket?.bytesRead
   if (bytesBefore === undefined) return false
   const signal = AbortSignal.timeout(PROBE_TIMEOUT_MS)

@@ -5,8 +5,10 @@
 import type { Connection, Stream, StreamMuxerFactory } from '@libp2p/interface'
 import type { AbstractMessageStream, AbstractStream, SendResult } from '@libp2p/utils'
 import type { Uint8ArrayList } from 'uint8arraylist'
+import { withOverrides } from '../../../base/with-overrides.ts'
 import type { ConnectionActivity } from '../../../node/network/pacing/liveness.ts'
 import { SendWindow } from '../../../node/network/pacing/send-window.ts'
+import { internalsOf } from '../connection-internals.ts'
 
 /**
  * The minimum RTT reported to yamux, in ms. Yamux grows a stream's receive window only when frames are less
@@ -41,16 +43,18 @@ const pacedConnections = new WeakMap<object, PacedConnection>()
 export function withPacing(yamux: () => StreamMuxerFactory): () => StreamMuxerFactory {
   return () => {
     const factory = yamux()
-    const create = factory.createStreamMuxer.bind(factory)
-    factory.createStreamMuxer = transport => {
-      const muxer = create(transport)
-      pacedConnections.set(
-        muxer,
-        new PacedConnection(muxer as unknown as YamuxInternals, transport as AbstractMessageStream)
-      )
-      return muxer
-    }
-    return factory
+
+    return withOverrides(factory, {
+      createStreamMuxer(transport) {
+        const muxer = factory.createStreamMuxer(transport)
+        const paced = new PacedConnection(
+          muxer as unknown as YamuxInternals,
+          transport as AbstractMessageStream
+        )
+        pacedConnections.set(muxer, paced)
+        return muxer
+      }
+    })
   }
 }
 
@@ -59,7 +63,7 @@ export function withPacing(yamux: () => StreamMuxerFactory): () => StreamMuxerFa
  * `withPacing`.
  */
 export function pacedConnectionOf(source: Connection | Stream): PacedConnection | undefined {
-  return pacedConnections.get((source as { muxer?: object }).muxer ?? source)
+  return pacedConnections.get(internalsOf(source as Connection).muxer ?? source)
 }
 
 export class PacedConnection implements ConnectionActivity {

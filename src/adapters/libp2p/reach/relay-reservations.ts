@@ -19,6 +19,7 @@ import type {
 import { type Multiaddr, multiaddr } from '@multiformats/multiaddr'
 import type { Clock, PeerKey } from '../../../base/ports.ts'
 import { TokenBucket } from '../../../base/token-bucket.ts'
+import { withOverrides } from '../../../base/with-overrides.ts'
 import { systemClock } from '../../../node/timing/system-clock.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
 import { RESERVATIONS_PER_CLIENT, UNKNOWN_RELAYED_PEER_RATE } from '../../../reach/limits.ts'
@@ -103,10 +104,10 @@ export class RelayReservations extends HostService<RelayReservationsOptions> {
     }
     // The transport calls `hasReservation` for each inbound circuit.
     transport.reservationStore.hasReservation = relay => this.#reservations.has(relay.toString())
+
     // Disables listening. Otherwise any peer that relays a connection to this node without a reservation
     // would become this node's relay.
-    transport.listenFilter = () => []
-    return transport
+    return withOverrides(transport, { listenFilter: () => [] })
   }
 
   gater(): ConnectionGater {

@@ -6,6 +6,7 @@ import { AbstractMultiaddrConnection, type SendResult } from '@libp2p/utils'
 import type { Multiaddr } from '@multiformats/multiaddr'
 import type { DataChannel } from 'node-datachannel'
 import type { Uint8ArrayList } from 'uint8arraylist'
+import { internalsOf } from '../../connection-internals.ts'
 import { MAX_MESSAGE_BYTES } from './session-description.ts'
 
 /**
@@ -26,7 +27,7 @@ const BULK_MS = 20_000
  * arrive promptly.
  */
 export function isIdleDataChannel(connection: Connection): boolean {
-  const { maConn } = connection as { maConn?: unknown }
+  const { maConn } = internalsOf(connection)
   return maConn instanceof DataChannelConnection && performance.now() - maConn.bulkAt > BULK_MS
 }
 
