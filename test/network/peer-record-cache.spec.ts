@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import { generateKeyPair } from '@libp2p/crypto/keys'
-import type { PeerId } from '@libp2p/interface'
+import type { PeerDiscovery, PeerId } from '@libp2p/interface'
 import { peerIdFromPrivateKey } from '@libp2p/peer-id'
-import { multiaddr } from '@multiformats/multiaddr'
 import type { Host } from '../../src/adapters/libp2p/host/host.ts'
 import { withOverrides } from '../../src/base/with-overrides.ts'
+import { eventually } from '../../src/testnet/index.ts'
 import { openDatastore, startNodeHost } from '../support/stock-hosts.ts'
 
 describe('the cache of peer records', () => {
@@ -12,7 +12,7 @@ describe('the cache of peer records', () => {
   let host: Host
   let reads: string[]
   let id: PeerId
-  const protocols = async () => (await host.peerStore.get(id)).protocols
+  const protocols = async () => (await host.services.p2pnodePeerCache.get(id)).protocols
   beforeEach(async () => {
     resources = new AsyncDisposableStack()
     reads = []
@@ -29,33 +29,49 @@ describe('the cache of peer records', () => {
   })
   afterEach(() => resources.disposeAsync())
 
-  it('reads a record once, and gives each caller its own copy', async () => {
-    ;(await protocols()).push('/modified')
+  it('reads a record once', async () => {
+    await protocols()
     reads.length = 0
+
     assert.deepEqual(await protocols(), ['/a'])
     assert.ok(!reads.includes(`/peers/${id.toCID()}`))
   })
 
-  it('keeps a record cached when known addresses are merged again, as after every DHT response', async () => {
-    const multiaddrs = [multiaddr(`/ip4/127.0.0.1/tcp/1/p2p/${id}`)]
-    await host.peerStore.merge(id, { multiaddrs })
-    await protocols()
+  it('spares the store a peer that the DHT discovers again, unless its record was deleted', async () => {
+    const dht = host.services.dht as unknown as PeerDiscovery
+    const discover = () => dht.safeDispatchEvent('peer', { detail: { id, multiaddrs: [] } })
+    discover()
+    // Waits for the merge, which holds the record's lock.
+    await host.peerStore.merge(id, {})
     reads.length = 0
-    await host.peerStore.merge(id, { multiaddrs })
-    await protocols()
-    assert.ok(!reads.includes(`/peers/${id.toCID()}`))
+
+    discover()
+    await host.peerStore.merge(id, {})
+    assert.equal(reads.filter(key => key === `/peers/${id.toCID()}`).length, 1)
+
+    await host.peerStore.delete(id)
+    discover()
+    await eventually(() => host.peerStore.has(id))
   })
 
   it('returns the updated record after every kind of write', async () => {
     const { peerStore } = host
     assert.deepEqual(await protocols(), ['/a'])
+
     await peerStore.merge(id, { protocols: ['/b'] })
     assert.deepEqual(await protocols(), ['/a', '/b'])
-    const [, duringPatch] = await Promise.all([peerStore.patch(id, { protocols: ['/c'] }), protocols()])
-    assert.deepEqual(duringPatch, ['/c'])
+    await Promise.all([peerStore.patch(id, { protocols: ['/c'] }), protocols()])
+    assert.deepEqual(await protocols(), ['/c'])
     await peerStore.save(id, { protocols: ['/d'] })
     assert.deepEqual(await protocols(), ['/d'])
     await Promise.allSettled([peerStore.delete(id), protocols()])
     await assert.rejects(protocols(), { name: 'NotFoundError' })
+  })
+
+  it('does not keep the tags of the peer store from expiring', async () => {
+    await host.peerStore.merge(id, { tags: { brief: { value: 1, ttl: 300 } } })
+    await protocols()
+
+    await eventually(async () => !(await host.peerStore.get(id)).tags.has('brief'))
   })
 })

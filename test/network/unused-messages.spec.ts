@@ -16,6 +16,7 @@ import { ANNOUNCE_TOPIC, GossipAnnounceTopic } from '../../src/adapters/libp2p/a
 import { addressFilteringDht } from '../../src/adapters/libp2p/host/address-filtering-dht.ts'
 import { DialPolicy } from '../../src/adapters/libp2p/host/dial-policy.ts'
 import { DHT_PROTOCOL } from '../../src/adapters/libp2p/host/host.ts'
+import { PeerCache } from '../../src/adapters/libp2p/host/peer-cache.ts'
 import { PROVIDER_KEY_PREFIX, withRecordQuota } from '../../src/adapters/libp2p/host/record-quota.ts'
 import { TrafficMeter } from '../../src/adapters/libp2p/host/traffic-meter.ts'
 import { eventually } from '../../src/testnet/index.ts'
@@ -93,12 +94,14 @@ describe('the DHT server', () => {
   it('keeps the newest provider records within its limit, and all records of its own node', async () => {
     await using resources = new AsyncDisposableStack()
     const datastore = await openDatastore(resources)
+    const cache = new PeerCache()
     const server = await startStockHost(resources, {
       datastore,
       metrics: () => new TrafficMeter(),
       services: {
         ping: ping(),
-        dht: addressFilteringDht({ ...DHT, clientMode: false }, new DialPolicy({ dial: true }), 2)
+        cache: cache.service,
+        dht: addressFilteringDht({ ...DHT, clientMode: false }, new DialPolicy({ dial: true }), cache, 2)
       }
     })
     await Array.fromAsync(server.services.dht.provide(await cidOf('own')))

@@ -257,8 +257,7 @@ export class HostContacts extends HostService<HostContactsOptions> implements Co
 
   async #storedAddresses(peer: PeerKey): Promise<Multiaddr[]> {
     try {
-      const { addresses } = await this.options.host.peerStore.get(toPeerId(peer))
-      return addresses.map(({ multiaddr: address }) => address)
+      return await this.options.host.services.p2pnodePeerCache.addressesOf(toPeerId(peer))
     } catch {
       // The peer is not in the peer store.
       return []

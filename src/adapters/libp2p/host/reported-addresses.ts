@@ -81,11 +81,13 @@ export async function storeReportedAddresses(
       ? addressesInScopes(reported, VISIBLE_SCOPES.memory)
       : acceptedAddresses(host, reported, from)
   if (multiaddrs.length === 0) return false
+
   const peer = toPeerId(reported.peer)
-  const isKnown = await host.peerStore.has(peer, options)
-  const stored = isKnown
-    ? (await host.peerStore.get(peer, options)).addresses.map(({ multiaddr: it }) => it)
-    : []
+  const { multiaddrs: stored } = await host.peerStore.getInfo(peer, options).catch((error: Error) => {
+    if (error.name !== 'NotFoundError') throw error
+    return { multiaddrs: [] }
+  })
+
   const hasNewAddress = multiaddrs.some(address => !stored.some(known => known.equals(address)))
   if (hasNewAddress && stored.length < MAX_STORED) await host.peerStore.merge(peer, { multiaddrs }, options)
   return true
