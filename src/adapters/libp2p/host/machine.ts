@@ -6,6 +6,7 @@ import { createSocket } from 'node:dgram'
 import { Socket } from 'node:net'
 import type { ConnectionGater, MultiaddrConnection } from '@libp2p/interface'
 import type { Multiaddr } from '@multiformats/multiaddr'
+import { TCP } from '@multiformats/multiaddr-matcher'
 import type { Hardware } from '../../os/hardware.ts'
 import { type InterfaceAddress, interfaceAddresses, ipOf, isInNetworkOf, scopeOfIp } from './addresses.ts'
 import { readArpTable, solicitArp } from './arp-table.ts'
@@ -73,13 +74,15 @@ export class Machine {
 
   /**
    * Whether a direct connection uses an excluded adapter. An unknown local address may be such an adapter's
-   * new one.
+   * new one. A TCP connection that does not reveal its local address is refused too.
    */
   refuses(connection: MultiaddrConnection): boolean {
     if (this.chosen.length === 0) return false
 
     const localIp = localIpOf(connection)
-    return (localIp !== undefined && !this.#isPermittedIp(localIp)) || this.isExcluded(connection.remoteAddr)
+    const isPermitted =
+      localIp === undefined ? !TCP.exactMatch(connection.remoteAddr) : this.#isPermittedIp(localIp)
+    return !isPermitted || this.isExcluded(connection.remoteAddr)
   }
 
   gater(): ConnectionGater {
