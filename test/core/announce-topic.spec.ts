@@ -61,6 +61,19 @@ describe('the gossipsub topic for catalog announcements', () => {
     assert.deepEqual(cid.received.toSorted(), [`news ${ann.id}`, `news ${bob.id}`].toSorted())
   })
 
+  it('penalises the sender of an invalid message whose first delivery was skipped', async () => {
+    await using resources = new AsyncDisposableStack()
+    const senders: string[] = []
+    const validate: Validator = (_, from) => (senders.push(from) === 1 ? 'unread' : 'reject')
+    const [ann, , cid] = await startMembers(resources, [accept, accept, validate])
+    assert.ok(ann !== undefined && cid !== undefined)
+
+    await ann.topic.publish(Buffer.from('bad'))
+
+    await eventually(() => assert.ok(cid.pubsub.getScore(senders[1] ?? '') < 0))
+    assert.equal(cid.pubsub.getScore(senders[0] ?? ''), 0)
+  })
+
   it('graylists a peer that sent three invalid messages (gossipsub 1.1, P4)', async () => {
     await using resources = new AsyncDisposableStack()
     const validate: Validator = text => (text.startsWith('bad') ? 'reject' : 'accept')

@@ -12,7 +12,7 @@ import {
   StrictNoSign,
   TopicValidatorResult
 } from '@chainsafe/libp2p-gossipsub'
-import { createTopicScoreParams } from '@chainsafe/libp2p-gossipsub/score'
+import { createTopicScoreParams, type PeerScore } from '@chainsafe/libp2p-gossipsub/score'
 import type { PeerId } from '@libp2p/interface'
 import type { PeerKey } from '../../../base/ports.ts'
 import type { AnnounceTopic, TopicVerdict } from '../../../catalog/index.ts'
@@ -23,6 +23,8 @@ export const ANNOUNCE_TOPIC = PROTOCOL_IDS.announce
 
 /** The length of a message id, in bytes. */
 const MESSAGE_ID_BYTES = 20
+/** Gossipsub's `DeliveryRecordStatus.unknown`, which it does not export. */
+const NOT_VALIDATED = 0
 /**
  * With at most this many subscribers, which is the neighbour limit, this node flood-publishes its
  * announcements. With more, it sends them only to mesh peers.
@@ -75,6 +77,7 @@ export const ANNOUNCE_GOSSIP: Partial<GossipsubOpts> = {
 type MeshedPubsub = GossipSub & {
   getMeshPeers(topic: string): string[]
   publish(topic: string, data: Uint8Array, options: { floodPublish: boolean }): Promise<PublishResult>
+  score: PeerScore
   seenCache: { entries: Map<string, unknown> }
 }
 
@@ -131,12 +134,20 @@ export class GossipAnnounceTopic implements AnnounceTopic {
 
     this.#pubsub.topicValidators.set(ANNOUNCE_TOPIC, async (from: PeerId, { data }: Message) => {
       const verdict = await handler(data, from.toString())
+
       // Removes a skipped message from gossipsub's seen cache, which would discard other peers' deliveries of
       // it for two minutes.
       if (verdict === 'unread') this.#pubsub.seenCache.entries.delete(idText(messageId(data)))
+      if (verdict === 'reject') this.#forgetEarlierVerdict(data)
       return RESULTS[verdict]
     })
 
     this.#pubsub.subscribe(ANNOUNCE_TOPIC)
+  }
+
+  /** Gossipsub scores only a message's first verdict, so it would not penalise one that was skipped before. */
+  #forgetEarlierVerdict(data: Uint8Array): void {
+    const record = this.#pubsub.score.deliveryRecords.getRecord(idText(messageId(data)))
+    if (record !== undefined) record.status = NOT_VALIDATED
   }
 }
