@@ -11,6 +11,7 @@ export const MAX_TEXT_LENGTH = 8_000_000
 /** The characters of a preview: about 400 printed pages, and as much as the reader shows of a text file. */
 export const MAX_PREVIEW_LENGTH = 1_000_000
 export const MAX_WASM_BYTES = 512 * 2 ** 20
+/** Node's `--max-old-space-size` takes precedence, because it applies to every thread. */
 export const MAX_HEAP_MB = 512
 export const MAX_DOCUMENT_MS = 120_000
 
