@@ -146,6 +146,23 @@ describe('A WebSocket listener', function () {
     await Promise.all([once(silent, 'close'), server.stop()])
   })
 
+  it('refuses a plain HTTP request', async () => {
+    const { port } = await startServer()
+    assert.equal((await fetch(`http://127.0.0.1:${port}`)).status, 400)
+  })
+
+  it('closes a socket that never completes its request, but not an upgraded one @long', async () => {
+    const { server, ws, port } = await startServer()
+    await visitor('far', ws)
+    const { since } = server.node.peers()[0]!
+
+    const slow = connect(port, '127.0.0.1').resume()
+    slow.write('GET / HTTP/1.1\r\n')
+    await once(slow, 'close')
+
+    assert.equal(server.node.peers()[0]?.since, since)
+  })
+
   it('reports the HTTP error of a failing web server as the reason why a transfer code is not found', async () => {
     await using web = createWebServer((_, response) => response.writeHead(502).end())
     await once(web.listen(0, '127.0.0.1'), 'listening')
