@@ -21,8 +21,7 @@ export type Delta = Pick<Announcement, 'baseSeq' | 'added' | 'removed'>
 
 /** `put` holds the new catalog pages, and `hashes` the hashes of all pages, in page order. */
 export type DeltaPages =
-  | { kind: 'fits'; put: TreeChange['put']; hashes: string[] }
-  | { kind: 'too-wide' | 'misfit' | 'over-rate' }
+  { kind: 'fits'; put: TreeChange['put']; hashes: string[] } | { kind: 'too-wide' | 'misfit' | 'over-rate' }
 
 /**
  * Charges a work budget, in entries processed (about 15 µs each). Returns false if the budget is

@@ -27,14 +27,7 @@ const TOMBSTONE_MS = MAX_HEAD_TTL_S * 1_000
 const MAX_TOMBSTONES = 2 * MAX_HEADS
 
 export type HeadRefusal =
-  | 'own'
-  | 'old-seq'
-  | 'future-seq'
-  | 'too-old'
-  | 'bad-ttl'
-  | 'too-far'
-  | 'full'
-  | 'teller-share'
+  'own' | 'old-seq' | 'future-seq' | 'too-old' | 'bad-ttl' | 'too-far' | 'full' | 'teller-share'
 
 /** A peer that has sent a catalog head. */
 export interface HeadSender {

@@ -35,9 +35,7 @@ export type PageListVerdict =
   | { kind: 'reject'; reason: 'unknown-provider' | 'other-head' | 'wrong-root' }
 
 export type PageVerdict =
-  | { kind: 'kept'; entries: number; complete: boolean }
-  | Uncached
-  | { kind: 'reject'; reason: 'unasked' }
+  { kind: 'kept'; entries: number; complete: boolean } | Uncached | { kind: 'reject'; reason: 'unasked' }
 
 /** The cache state of one provider. Each hash list covers all pages of a catalog head, in page order. */
 interface ProviderCache {

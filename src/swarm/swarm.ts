@@ -49,8 +49,7 @@ export type SwarmAction =
  * node's 1-based position in the source's upload queue.
  */
 export type SourceActivity =
-  | { status: 'active' | 'waiting' }
-  | { status: 'busy'; position?: number | undefined }
+  { status: 'active' | 'waiting' } | { status: 'busy'; position?: number | undefined }
 
 /** A block that the download is about to request. */
 export interface PlannedBlockRequest {

@@ -24,8 +24,7 @@ export interface IceParameters {
 }
 
 export type WebRtcSignalMessage =
-  | { type: 'offer' | 'answer'; end: IceParameters }
-  | { type: 'declined'; reason: DirectConnectionRefusal }
+  { type: 'offer' | 'answer'; end: IceParameters } | { type: 'declined'; reason: DirectConnectionRefusal }
 
 /** One endpoint of a TCP hole punch. */
 export interface HolePunchEndpoint {
@@ -39,8 +38,7 @@ export interface HolePunchEndpoint {
 }
 
 export type HolePunchMessage =
-  | { type: 'offer' | 'answer'; end: HolePunchEndpoint }
-  | { type: 'declined'; reason: DirectConnectionRefusal }
+  { type: 'offer' | 'answer'; end: HolePunchEndpoint } | { type: 'declined'; reason: DirectConnectionRefusal }
 
 const ICE_TEXT = form.text(MAX_ICE_CHARS)
 const END = form.record<IceParameters, pb.End>({

@@ -20,14 +20,7 @@ export interface Samples {
  * - `doubtful`: part of a secret, which could also be a name
  */
 export type Meaning =
-  | 'folder'
-  | 'file'
-  | 'code'
-  | 'encrypted'
-  | 'invitation'
-  | 'damaged'
-  | 'doubtful'
-  | 'words'
+  'folder' | 'file' | 'code' | 'encrypted' | 'invitation' | 'damaged' | 'doubtful' | 'words'
 
 const wrapped = (text: string, gap: string): string => text.replace(/.{64}(?=.)/g, `$&${gap}`)
 

@@ -18,12 +18,7 @@ import { withoutSecrets } from '../../node/secrets.ts'
 import { MAX_QUOTED_VALUE_CHARS } from './constants.ts'
 
 type HttpFault =
-  | 'not-authorised'
-  | 'method-not-allowed'
-  | 'too-large'
-  | 'unsupported-type'
-  | 'too-many-tries'
-  | 'unexpected'
+  'not-authorised' | 'method-not-allowed' | 'too-large' | 'unsupported-type' | 'too-many-tries' | 'unexpected'
 export type ErrorCode = NodeFault['code'] | HttpFault
 
 /** The HTTP status of each error code. */

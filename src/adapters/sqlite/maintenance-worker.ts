@@ -13,9 +13,7 @@ export type MaintenanceRequest =
   { kind: 'maintain'; path: string; opening: OpenOptions } | { kind: 'close'; path: string } | { kind: 'end' }
 
 export type MaintenanceEvent =
-  | { kind: 'swept'; path: string; page: number }
-  | { kind: 'closed'; path: string }
-  | { kind: 'idle' }
+  { kind: 'swept'; path: string; page: number } | { kind: 'closed'; path: string } | { kind: 'idle' }
 
 /**
  * Delay between two short steps of database maintenance, in ms, so that the thread that uses the database can

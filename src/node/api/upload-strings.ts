@@ -52,15 +52,7 @@ const ENGLISH = {
 
 /** Why an upload failed. The browser is not sent the node's error message, which would reveal local paths. */
 export type UploadFailure =
-  | 'full'
-  | 'unmounted'
-  | 'disk'
-  | 'busy'
-  | 'limit'
-  | 'name'
-  | 'broken'
-  | 'stopped'
-  | 'expired'
+  'full' | 'unmounted' | 'disk' | 'busy' | 'limit' | 'name' | 'broken' | 'stopped' | 'expired'
 
 export type UploadStrings = typeof ENGLISH
 

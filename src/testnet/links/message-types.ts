@@ -44,8 +44,7 @@ type OpenedAnnouncement = Omit<wire.Announcement, 'head'> & { head: wire.Head }
 
 /** `more` holds further announcements that gossipsub has sent in the same message. */
 export type DecodedMessage =
-  | StreamMessage
-  | (OpenedAnnouncement & { type: 'publish'; more?: OpenedAnnouncement[] })
+  StreamMessage | (OpenedAnnouncement & { type: 'publish'; more?: OpenedAnnouncement[] })
 
 export interface StreamCodec {
   decode(payload: Uint8Array): StreamMessage

@@ -57,8 +57,7 @@ export interface HostStatus {
  * Internet connections, but this node's user has not agreed.
  */
 export type InternetStatus =
-  | { state: 'off' | 'unanswered' | 'failing' | 'removed' }
-  | { state: 'on'; nodes: readonly string[] }
+  { state: 'off' | 'unanswered' | 'failing' | 'removed' } | { state: 'on'; nodes: readonly string[] }
 
 export interface ReachabilityStatus extends HostStatus {
   /** Undefined in the open network. */

@@ -93,9 +93,7 @@ interface PeerLimits {
 
 /** The admission decision for a block request. `end` must be called once the blocks are sent or abandoned. */
 export type UploadPermit =
-  | { kind: 'go'; end(isSent: boolean): void }
-  | { kind: 'taken' }
-  | Extract<SlotDecision, { kind: 'busy' }>
+  { kind: 'go'; end(isSent: boolean): void } | { kind: 'taken' } | Extract<SlotDecision, { kind: 'busy' }>
 
 export class Uploads {
   #options: UploadOptions
