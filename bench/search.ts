@@ -134,4 +134,5 @@ async function shareFile(node: TestNode, name: string): Promise<void> {
   await mkdir(folder, { recursive: true })
   await writeFile(join(folder, name), `${name} of node ${node.index}`)
   await node.share(folder)
+  await eventually(async () => (await node.shares()).every(({ state }) => state !== 'scanning'))
 }
