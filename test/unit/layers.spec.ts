@@ -315,12 +315,14 @@ describe('the source code', () => {
     const launcher = (name: string): string => readFileSync(join(SRC, '..', 'bin', name), 'utf8')
     assert.deepEqual(readdirSync(join(SRC, '..', 'bin')).sort(), [
       'icon.png',
+      'load-program.js',
       'p2pnode',
       'p2pnode.cmd',
       'package.json'
     ])
     const started = launcher('p2pnode').matchAll(/(?:childProcess\.\w+|\.execve)\((.+?)[,)]/g)
     assert.deepEqual(new Set(started.map(([, program]) => program)), new Set(['node']))
+    assert.doesNotMatch(launcher('load-program.js'), /child_process|execve/)
     assert.match(launcher('p2pnode'), /\.filter\(path\.isAbsolute\)/)
     assert.match(launcher('p2pnode.cmd'), /set "NoDefaultCurrentDirectoryInExePath=1"/)
     assert.doesNotMatch(launcher('p2pnode.cmd'), /^@?node\b/m)
