@@ -5,7 +5,7 @@ import assert from 'node:assert/strict'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { SqliteEntryStore } from '../../src/adapters/sqlite/index.ts'
 import { CombinedEntries } from '../../src/catalog/combined-entries.ts'
 import type { EntryStore, ProviderEntry, SearchRange } from '../../src/catalog/ports.ts'
@@ -325,7 +325,7 @@ export function entryStoreContract(
         assert.deepEqual(find(store, text), ['ana:apple film'], text)
     })
 
-    it('agrees with the reference matcher after any sequence of stored and dropped catalog pages @slow', () => {
+    it('agrees with the reference matcher after any sequence of stored and dropped catalog pages @slow', async () => {
       const word = fc.constantFrom('red', 'green', 'Äpple', '東京塔', 'x_y')
       const path = fc.array(word, { minLength: 1, maxLength: 4 }).map(words => words.join(' '))
       const step = fc.record({
@@ -346,7 +346,7 @@ export function entryStoreContract(
         'red ext:txt',
         '"東京塔 red"'
       )
-      fc.assert(
+      await fc.assert(
         fc.property(fc.array(step, { maxLength: 20 }), text, (steps, text) => {
           const store = open()
           const model = new Map<string, { provider: string; entries: Entry[] }>()

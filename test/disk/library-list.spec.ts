@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { folderPage, type ListedShare } from '../../src/node/network/library/folder-pages.ts'
 import { decodeLibraryMessage, encodeLibraryMessage } from '../../src/wire/library-message.ts'
 import {
@@ -49,7 +49,7 @@ describe('Listing the file index', () => {
   it('returns every file once, sorted by path, and can resume from any item of the listing', async () => {
     const name = fc.constantFrom('a', 'a b', 'a.b', 'a0', 'é', '\uff1a', '\u{1f600}', '\ud7ff')
     const path = fc.array(name, { minLength: 1, maxLength: 3 }).map(parts => `${parts.join('/')}.txt`)
-    const property = fc.asyncProperty(
+    const property = fc.property(
       fc.array(fc.tuple(name, fc.uniqueArray(path)), { maxLength: 4 }),
       async drawn => {
         const shares = await Promise.all(drawn.map(([name, paths]) => shareOf(name, paths)))

@@ -9,7 +9,7 @@ import { rename, rm, truncate, writeFile } from 'node:fs/promises'
 import { basename, join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { deflateSync } from 'node:zlib'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { TextThread } from '../../src/adapters/files/index.ts'
 import { SqliteTextStore } from '../../src/adapters/sqlite/index.ts'
 import type { Share } from '../../src/node/api/api.ts'
@@ -119,7 +119,7 @@ describe('the text index of a share', () => {
     await using reference = await ShareFixture.start()
     let references = 0
 
-    const property = fc.asyncProperty(history, async changes => {
+    const property = fc.property(history, async changes => {
       const blocked = new Set<string>()
       await using node = await Indexing.start({ text: { blockedCids: () => [...blocked] } })
       const files = new Map<string, string>(INITIAL)

@@ -3,7 +3,7 @@
  */
 import assert from 'node:assert/strict'
 import { rename, rm } from 'node:fs/promises'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { parseQuery } from '../../src/catalog/index.ts'
 import { pptx } from '../support/documents.ts'
 import { perTest } from '../support/per-test.ts'
@@ -96,7 +96,7 @@ describe('The order of documents', () => {
     await shareDocuments(
       fixture,
       Object.fromEntries(
-        fc.sample(text, { seed: 1, numRuns: 40 }).map((each, i) => [`${i}.txt`, `${i} ${each}`])
+        (await fc.sample(text, { seed: 1, numRuns: 40 })).map((each, i) => [`${i}.txt`, `${i} ${each}`])
       )
     )
     await fixture.folder.write('private/start.txt', 'table')
@@ -132,7 +132,7 @@ describe('The order of documents', () => {
     }
 
     const kinds = Object.keys(hide) as Array<keyof typeof hide>
-    const property = fc.asyncProperty(
+    const property = fc.property(
       fc.constantFrom(...kinds),
       fc.constantFrom('table.txt', 'x.txt'),
       text,

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { text as readText } from 'node:stream/consumers'
 import { isDeepStrictEqual } from 'node:util'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { InjectOptions } from 'fastify'
 import { z } from 'zod'
 import { Passwords } from '../../src/adapters/http/accounts/passwords.ts'
@@ -86,7 +86,7 @@ describe('the HTTP API under fuzzing', () => {
     assert.ok(operations.length > 70)
     for (const { name, request } of operations.filter(({ name }) => !STOPPING_ROUTES.test(name)))
       await fc.assert(
-        fc.asyncProperty(request, async options => {
+        fc.property(request, async options => {
           const fault = await faultOf(name, options)
           assert.equal(fault, undefined, `${name}: ${fault}`)
         }),

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { runEverydaySequence } from '../network/model/everyday.ts'
 import { runSequence, STEP_NAMES, unavailableSteps } from '../network/model/sequences.ts'
 import { itUnprivileged } from '../support/unprivileged.ts'

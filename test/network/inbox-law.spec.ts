@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { systemClock } from '../../src/node/timing/system-clock.ts'
 import { sleep } from '../../src/node/timing/timers.ts'
 import { eventually } from '../../src/testnet/index.ts'
@@ -30,7 +30,7 @@ async function during(
 }
 
 describe('An inbox loses nothing', () => {
-  const property = fc.asyncProperty(inboxHistory(20), async steps => {
+  const property = fc.property(inboxHistory(20), async steps => {
     await using room = await Classroom.start()
     await eventually(async () => (await room.member()).follow, WITHIN)
     const [own, received] = [room.net.path(HIS), room.net.path(HERS)]
@@ -42,12 +42,12 @@ describe('An inbox loses nothing', () => {
     }).run(steps)
   })
 
-  it('after any history', () => fc.assert(property, { seed: 1, numRuns: 2, endOnFailure: true })).timeout(
-    180_000
-  )
+  it('after any history', async () => {
+    await fc.assert(property, { seed: 1, numRuns: 2, endOnFailure: true })
+  }).timeout(180_000)
 
-  it('in ten minutes of histories @long', () =>
-    fc.assert(property, { numRuns: Infinity, interruptAfterTimeLimit: 600_000, endOnFailure: true })).timeout(
-    900_000
-  )
+  it('in ten minutes of histories @long', async () => {
+    const plugins = [fc.interruptAfterTimeLimit(600_000)]
+    await fc.assert(property, { numRuns: Infinity, plugins, endOnFailure: true })
+  }).timeout(900_000)
 })

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { readFile, rm, truncate, writeFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { Readable } from 'node:stream'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { eventually } from '../../src/testnet/index.ts'
 import { Classroom, HERS, HIS, type Inbox } from './classroom.ts'
 import { WITHIN } from './local-nodes.ts'
@@ -114,7 +114,7 @@ describe('an inbox', function () {
       choice: fc.nat(20),
       isOffline: fc.nat(5).map(n => n === 3)
     })
-    const property = fc.asyncProperty(fc.array(step, { minLength: 25, maxLength: 25 }), async steps => {
+    const property = fc.property(fc.array(step, { minLength: 25, maxLength: 25 }), async steps => {
       await using room = await Classroom.start()
       const history = new History(room)
       const settle = (): Promise<void> => room.expect(history.inbox)

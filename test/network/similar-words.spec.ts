@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { matches, parseQuery, similarQueryText } from '../../src/catalog/index.ts'
 import { displayWidth } from '../../src/cli/render/safe-text.ts'
 import { eventually, line, Testnet } from '../../src/testnet/index.ts'
@@ -19,9 +19,9 @@ describe('The query for similar words', () => {
   }))
     it(`for ${text} is ${expected}`, () => assert.equal(similarOf(text), expected))
 
-  it('matches every name that has the typed words, or their plurals', () => {
+  it('matches every name that has the typed words, or their plurals', async () => {
     const word = fc.stringMatching(/^[aeésñlt]{3,7}$/)
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(word, { minLength: 1, maxLength: 3 }),
         fc.constantFrom('', 's', 'es'),

@@ -2,7 +2,7 @@
  * Generates valid, invalid and unexpected API requests from the API's OpenAPI description.
  */
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { InjectOptions } from 'fastify'
 
 interface Schema {

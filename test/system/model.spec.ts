@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { runSequence } from '../network/model/sequences.ts'
 import { requires } from '../support/platform.ts'
 

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
 import { generateKeyPair, privateKeyToProtobuf, publicKeyToProtobuf } from '@libp2p/crypto/keys'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { isNodeKey, isStateName, withoutLeftBehind } from '../../src/base/left-behind.ts'
 import { STATE_FILES } from '../../src/base/state-files.ts'
 
 describe('What stays behind', () => {
-  it('includes every state file, under any chain of copy suffixes', () => {
+  it('includes every state file, under any chain of copy suffixes', async () => {
     const suffix = fc.constantFrom(
       '.tmp',
       '.0a1b2c3d.tmp',
@@ -19,7 +19,7 @@ describe('What stays behind', () => {
       '~',
       ' copy'
     )
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom(...Object.keys(STATE_FILES)), fc.array(suffix), (name, suffixes) =>
         isStateName(name + suffixes.join(''))
       )

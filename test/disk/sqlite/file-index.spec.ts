@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { SqliteFileIndex } from '../../../src/adapters/sqlite/index.ts'
 import { parseQuery } from '../../../src/catalog/index.ts'
 import { FolderTree } from '../../../src/node/files/share/entries/folder-tree.ts'
@@ -59,7 +59,7 @@ describe('The file index', () => {
       announced: fc.subarray(['a', 'b'], { minLength: 1 }),
       blocked: fc.subarray([cidOf('equal'), cidOf('d1/1')])
     })
-    const property = fc.asyncProperty(fc.array(step, { minLength: 3, maxLength: 6 }), async steps => {
+    const property = fc.property(fc.array(step, { minLength: 3, maxLength: 6 }), async steps => {
       await using index = openIndex()
       for (const { section, from, count, kind, announced, blocked } of steps) {
         const paths = range(from, count).map(i => `d${i % 3}/${i}`)

@@ -7,7 +7,7 @@ import { execFileSync } from 'node:child_process'
 import { chmodSync, mkdirSync, readdirSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { debuglog } from 'node:util'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { eventually } from '../../../src/testnet/index.ts'
 import { SmallDisk, smallDiskSkipReason } from '../torture-disk.ts'
 import { sharedPart, snapshot } from './trees.ts'
@@ -194,8 +194,11 @@ export async function runEverydaySequence(seed: number, rounds: number): Promise
   const names = STEPS.flatMap(name =>
     Array.from({ length: hasDisks || name !== 'remount' ? rounds : 0 }, () => name)
   )
-  const [order] = fc.sample(fc.shuffledSubarray(names, { minLength: names.length }), { seed, numRuns: 1 })
-  const numbers = fc.sample(fc.nat(999), { seed, numRuns: names.length, unbiased: true })
+  const [order] = await fc.sample(fc.shuffledSubarray(names, { minLength: names.length }), {
+    seed,
+    numRuns: 1
+  })
+  const numbers = await fc.sample(fc.noBias(fc.nat(999)), { seed, numRuns: names.length })
   await using world = await World.start({ isGroup: seed % 3 === 0, hasClocks: false, hasDisks: false })
   await using disks = new AsyncDisposableStack()
   for (const index of hasDisks ? NODES : []) disks.use(await SmallDisk.mount(downloadsOf(world, index), 20e6))

@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict'
 import { mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises'
 import { dirname, join, posix, relative } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { GroupFolder } from '../../../src/node/api/group-folder-shapes.ts'
 import { eventually } from '../../../src/testnet/index.ts'
 

@@ -5,7 +5,7 @@
 
 import assert from 'node:assert/strict'
 import { debuglog } from 'node:util'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { SAVES } from '../../support/saves.ts'
 import { smallDiskSkipReason } from '../torture-disk.ts'
 import { AccessSteps, AUDIENCES } from './access-steps.ts'
@@ -241,7 +241,7 @@ export async function runSequence(
     maxCommands === 'each'
       ? fc.tuple(...kinds)
       : fc.commands(kinds, { maxCommands, size: 'max' }).filter(all => [...all].length > maxCommands / 2)
-  const property = fc.asyncProperty(fc.tuple(trees, trees), sequences, async (initial, commands) => {
+  const property = fc.property(fc.tuple(trees, trees), sequences, async (initial, commands) => {
     await using world = await World.start({
       isGroup,
       hasClocks: withFaults,
@@ -288,8 +288,7 @@ export async function runSequence(
     seed,
     numRuns: 1,
     endOnFailure: true,
-    unbiased: true,
-    includeErrorInReport: true
+    plugins: [fc.unbiased()]
   })
   return counts
 }

@@ -5,7 +5,7 @@ import assert from 'node:assert/strict'
 import { createHash, hash } from 'node:crypto'
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { join, relative } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { Download } from '../../../src/node/api/api.ts'
 import { BLOCK_BYTES } from '../../../src/wire/limits.ts'
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { addDecimals, formatDecimal, parseDecimal, ZERO } from '../../../src/base/decimal.ts'
 import type { Random } from '../../../src/base/ports.ts'
 import { seededRandom } from '../../../src/base/random.ts'
@@ -73,14 +73,14 @@ describe('an aggregate query (echo algorithm)', () => {
     }
   }
 
-  it('is exact for any values in any network, with two messages per connection @slow', () => {
+  it('is exact for any values in any network, with two messages per connection @slow', async () => {
     const values = fc.array(
       fc
         .tuple(fc.constantFrom('', '-'), fc.nat(), fc.nat())
         .map(([sign, whole, fraction]) => `${sign}${whole}.${fraction}`),
       { maxLength: 4 }
     )
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(values, { minLength: 1, maxLength: 24 }),
         fc.nat({ max: 30 }),
@@ -315,8 +315,8 @@ describe('an aggregate query (echo algorithm) when nodes die', () => {
     assert.deepEqual([outcome?.nodes, outcome?.failed], [4, []])
   })
 
-  it('sums exactly the counted nodes, and reports a failed connection if any node is missing @slow', () => {
-    fc.assert(
+  it('sums exactly the counted nodes, and reports a failed connection if any node is missing @slow', async () => {
+    await fc.assert(
       fc.property(
         fc.integer({ min: 4, max: 20 }),
         fc.nat({ max: 20 }),

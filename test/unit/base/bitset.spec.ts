@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { Bitset } from '../../../src/base/bitset.ts'
 
 describe('Bitset', () => {
-  it('behaves like a Set of numbers, and round-trips through bytes', () => {
-    fc.assert(
+  it('behaves like a Set of numbers, and round-trips through bytes', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.record({ i: fc.nat(99), add: fc.boolean() })), steps => {
         const model = new Set<number>()
         const bits = new Bitset(100)

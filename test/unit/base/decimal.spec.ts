@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   addDecimals,
   compareDecimals,
@@ -89,12 +89,12 @@ describe('a decimal', () => {
     assert.throws(() => parseDecimal('x'.repeat(10_000)), fault({ code: 'malformed' }))
   })
 
-  it('round-trips through text', () => {
-    fc.assert(fc.property(anyDecimal, it => assert.deepEqual(parseDecimal(formatDecimal(it)), it)))
+  it('round-trips through text', async () => {
+    await fc.assert(fc.property(anyDecimal, it => assert.deepEqual(parseDecimal(formatDecimal(it)), it)))
   })
 
-  it('has one canonical form, regardless of trailing zeros', () => {
-    fc.assert(
+  it('has one canonical form, regardless of trailing zeros', async () => {
+    await fc.assert(
       fc.property(anyText, fc.nat({ max: 9 }), (text, zeros) => {
         const padded = `${text}${text.includes('.') ? '' : '.'}${'0'.repeat(zeros)}`
         assert.deepEqual(parseDecimal(padded), parseDecimal(text))
@@ -102,28 +102,28 @@ describe('a decimal', () => {
     )
   })
 
-  it('is added exactly', () => {
+  it('is added exactly', async () => {
     assert.equal(add('0.1', '0.2'), '0.3')
     assert.equal(add('0.5', '0.5'), '1')
     assert.equal(add('1e3'.replace('e3', '000'), '-1000.00'), '0')
     assert.equal(add('9'.repeat(1_000), '1'), `1${'0'.repeat(1_000)}`)
-    fc.assert(
+    await fc.assert(
       fc.property(anyDecimal, anyDecimal, (a, b) =>
         assert.equal(scaled(addDecimals(a, b)), scaled(a) + scaled(b))
       )
     )
   })
 
-  it('gives the same sum in any order', () => {
-    fc.assert(
+  it('gives the same sum in any order', async () => {
+    await fc.assert(
       fc.property(fc.array(anyDecimal, { maxLength: 12 }), list => {
         assert.deepEqual(list.reduce(addDecimals, ZERO), list.toReversed().reduce(addDecimals, ZERO))
       })
     )
   })
 
-  it('is compared exactly', () => {
-    fc.assert(
+  it('is compared exactly', async () => {
+    await fc.assert(
       fc.property(anyDecimal, anyDecimal, (a, b) => {
         const expected = scaled(a) < scaled(b) ? -1 : scaled(a) > scaled(b) ? 1 : 0
         assert.equal(compareDecimals(a, b), expected)
@@ -131,8 +131,8 @@ describe('a decimal', () => {
     )
   })
 
-  it('is multiplied exactly', () => {
-    fc.assert(
+  it('is multiplied exactly', async () => {
+    await fc.assert(
       fc.property(anyDecimal, fc.nat({ max: 1e13 }), (a, times) => {
         assert.equal(scaled(multiplyDecimal(a, times)), scaled(a) * BigInt(times))
       })
@@ -158,8 +158,8 @@ describe('a decimal', () => {
     })
   }
 
-  it('is divided exactly when possible, and otherwise rounded to nearest', () => {
-    fc.assert(
+  it('is divided exactly when possible, and otherwise rounded to nearest', async () => {
+    await fc.assert(
       fc.property(anyDecimal, fc.integer({ min: 1, max: 1e6 }), (dividend, by) => {
         const { value, exact } = divideDecimal(dividend, by)
         const back = multiplyDecimal(value, by)
@@ -176,8 +176,8 @@ describe('a decimal', () => {
     )
   })
 
-  it('is divided without rounding if the divisor has no prime factors other than 2 and 5', () => {
-    fc.assert(
+  it('is divided without rounding if the divisor has no prime factors other than 2 and 5', async () => {
+    await fc.assert(
       fc.property(anyDecimal, fc.nat({ max: 12 }), fc.nat({ max: 8 }), (dividend, twos, fives) => {
         assert.ok(divideDecimal(dividend, 2 ** twos * 5 ** fives).exact)
       })

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { EventParser } from '../../../src/base/event-parser.ts'
 
 describe('EventParser', () => {
-  it('parses events regardless of how the text is split into chunks', () => {
+  it('parses events regardless of how the text is split into chunks', async () => {
     const names = fc.array(fc.string({ unit: 'grapheme' }), { maxLength: 5 })
-    fc.assert(
+    await fc.assert(
       fc.property(names, fc.integer({ min: 1, max: 9 }), (names, size) => {
         const text = names
           .map((name, i) => `: hi\n\nid: ${i}\nevent: x\ndata: ${JSON.stringify({ name })}\n\n`)

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { createHash } from 'node:crypto'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { PublishedHead } from '../../../src/catalog/own-catalog.ts'
 import type { SignedHead } from '../../../src/wire/head.ts'
 import { MAX_PAGES } from '../../../src/wire/limits.ts'
@@ -106,7 +106,7 @@ describe('RemoteCatalogs', () => {
         how: fc.constantFrom('delta', 'push', 'goodbye', 'page list only', 'drop')
       })
       await fc.assert(
-        fc.asyncProperty(fc.array(step, { maxLength: 12 }), async steps => {
+        fc.property(fc.array(step, { maxLength: 12 }), async steps => {
           const { store, catalogue } = known({ maxEntries: 700 })
           const owns = new Map(['a', 'b', 'c', 'd'].map(name => [name, provider(name)]))
           let now = NOW

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { MemberCatalogs, type MemberCatalogsInit, OwnCatalog } from '../../../src/catalog/index.ts'
 import { MEMBER_CATALOG_TTL_MS } from '../../../src/catalog/member-catalogs.ts'
 import type { Entry } from '../../../src/wire/entry.ts'
@@ -72,7 +72,7 @@ describe('MemberCatalogs, which stores the catalogs of offline members', () => {
     }
     const offers = [...lists, await goodbye(lists[1]!, true), await goodbye(lists[2]!, false)]
     const step = fc.tuple(fc.constantFrom(...offers), fc.constantFrom(0, 1, Infinity), fc.boolean())
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 6 }), steps => {
         const node = keeper()
         const later = NOW + 31 * DAY_MS

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { keyedChanges, type PageRef, PageTree } from '../../../src/catalog/page-tree.ts'
 import type { Entry } from '../../../src/wire/entry.ts'
 import { MAX_PAGE_ENTRIES } from '../../../src/wire/limits.ts'
@@ -94,7 +94,7 @@ describe('PageTree, which splits a catalog into pages,', () => {
     assert.equal(tree.entryCount, 3)
   })
 
-  it('has the same pages after any changes as a freshly built tree, also when reopened over stored pages @slow', () => {
+  it('has the same pages after any changes as a freshly built tree, also when reopened over stored pages @slow', async () => {
     const pool = entries(900)
     const step = fc.record({
       from: fc.nat(pool.length - 1),
@@ -102,7 +102,7 @@ describe('PageTree, which splits a catalog into pages,', () => {
       add: fc.boolean(),
       shift: fc.boolean()
     })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { minLength: 1, maxLength: 8 }), steps => {
         let tree = new PageTree()
         const pages = new Map<string, readonly Entry[]>()

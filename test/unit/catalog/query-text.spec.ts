@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { QueryError, type QueryFault } from '../../../src/catalog/errors.ts'
 import { matches, parseQuery, wordCount } from '../../../src/catalog/query-text.ts'
 import { entry } from './fixtures.ts'
@@ -125,14 +125,14 @@ describe('parseQuery', () => {
     assert.equal(parseQuery('中华人民共和国国歌全文', NOW).words.length, 10)
   })
 
-  it('throws only QueryError @slow', () => {
+  it('throws only QueryError @slow', async () => {
     const text = fc.oneof(
       fc.string({ unit: 'binary' }),
       fc
         .array(fc.constantFrom('-', '"', 'size:', '>', 'newer:', '1', 'd', 'cid:', 'x', ' '))
         .map(parts => parts.join(''))
     )
-    fc.assert(
+    await fc.assert(
       fc.property(text, given => {
         try {
           parseQuery(given, NOW)

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { matches, parseQuery, similarEntries, suggestionsFrom } from '../../../src/catalog/index.ts'
 import { editDistance, spellingVariantsOf } from '../../../src/catalog/spelling.ts'
 import { MemoryEntryStore } from '../../support/memory-entry-store.ts'
@@ -51,9 +51,9 @@ describe('Search suggestions', () => {
     assert.deepEqual(suggestionsFrom(parseQuery('beetles', 0), [entry('run this; rm -r.sh')], 0), [])
   })
 
-  it('use as spelling variants exactly the words that are one edit away from the query word', () => {
+  it('use as spelling variants exactly the words that are one edit away from the query word', async () => {
     const word = fc.string({ unit: fc.constantFrom('a', 'b', 'c'), minLength: 3, maxLength: 5 })
-    fc.assert(
+    await fc.assert(
       fc.property(word, word, (a, b) => spellingVariantsOf(a).includes(b) === (editDistance(a, b, 1) === 1))
     )
   })

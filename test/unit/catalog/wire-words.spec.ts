@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { protocolTokensOf, wordRunsOf } from '../../../src/catalog/wire-words.ts'
 
 describe('protocolTokensOf', () => {
@@ -47,8 +47,8 @@ describe('protocolTokensOf', () => {
     assert.deepEqual(wordRunsOf('東京大学 map'), ['東京大学', 'map'])
   })
 
-  it('is idempotent on its own output @slow', () => {
-    fc.assert(
+  it('is idempotent on its own output @slow', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'binary', maxLength: 20 }), text => {
         for (const word of protocolTokensOf(text)) assert.deepEqual(protocolTokensOf(word), [word])
       })

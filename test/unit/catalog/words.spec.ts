@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { matches, parseQuery } from '../../../src/catalog/query-text.ts'
 import { protocolTokensOf } from '../../../src/catalog/wire-words.ts'
 import { queryWordsOf, wordsOf } from '../../../src/catalog/words.ts'
@@ -140,8 +140,8 @@ describe('a query', () => {
     assert.deepEqual(wordsOf(hash), [hash])
   })
 
-  it('matches a file name if the query is any token that the wire protocol extracts from that name', () => {
-    fc.assert(
+  it('matches a file name if the query is any token that the wire protocol extracts from that name', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'grapheme', maxLength: 20 }), name => {
         for (const word of protocolTokensOf(name)) {
           if (queryWordsOf(word).length > 0) assert.ok(finds(word, name.replaceAll('\0', '')), word)

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { type CompletionSources, completionsFor } from '../../../src/cli/console/complete.ts'
 import { COMMANDS, MENU, menuText, parseLine, shellArgs } from '../../../src/cli/console/menu.ts'
 import { foldCaseAndAccents } from '../../../src/cli/input/values.ts'
@@ -71,8 +71,8 @@ describe('a console input line', () => {
     })
   }
 
-  it('is parsed without throwing for any input', () => {
-    fc.assert(
+  it('is parsed without throwing for any input', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'binary' }), line => {
         assert.ok(['nothing', 'command', 'ambiguous', 'unknown'].includes(parseLine(line, 'es').kind))
       })

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { Writable } from 'node:stream'
 import { stripVTControlCharacters } from 'node:util'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { formatBytes } from '../../../src/base/format-bytes.ts'
 import { logLine } from '../../../src/cli/render/log-line.ts'
 import { openProgress, progressText } from '../../../src/cli/render/progress.ts'
@@ -37,12 +37,12 @@ describe('terminal-safe text formatting', () => {
   for (const [text, columns] of widths)
     it(`counts ${columns} columns for ${text}`, () => assert.equal(displayWidth(text), columns))
 
-  it('leaves no control or bidirectional character in any input', () => {
-    fc.assert(fc.property(text, name => !UNSAFE_CHARACTER.test(escapeForTerminal(name))))
+  it('leaves no control or bidirectional character in any input', async () => {
+    await fc.assert(fc.property(text, name => !UNSAFE_CHARACTER.test(escapeForTerminal(name))))
   })
 
-  it('produces JSON that parses to the same value and has no raw control characters', () => {
-    fc.assert(
+  it('produces JSON that parses to the same value and has no raw control characters', async () => {
+    await fc.assert(
       fc.property(text, name => {
         const line = jsonLine({ name })
         assert.deepEqual(JSON.parse(line), { name })
@@ -51,8 +51,8 @@ describe('terminal-safe text formatting', () => {
     )
   })
 
-  it('never lets shortened text exceed the given width', () => {
-    fc.assert(
+  it('never lets shortened text exceed the given width', async () => {
+    await fc.assert(
       fc.property(
         text,
         fc.nat({ max: 20 }),

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { searchCoverageLine } from '../../../src/cli/render/coverage.ts'
 import { terminalLines } from '../../../src/cli/render/result-table.ts'
 import { displayWidth } from '../../../src/cli/render/safe-text.ts'
@@ -143,13 +143,13 @@ describe('Search results on a terminal', () => {
     })
   })
 
-  it('have one line for each row number, and no line that wraps', () => {
+  it('have one line for each row number, and no line that wraps', async () => {
     const text = fc.string({ unit: fc.constantFrom(...'ab 東é-'), minLength: 1, maxLength: 90 })
     const results = fc.array(
       fc.record({ name: text, folder: text, nickname: text, isFolder: fc.boolean() }),
       { maxLength: 6 }
     )
-    fc.assert(
+    await fc.assert(
       fc.property(results, fc.integer({ min: 50, max: 130 }), (given, columns) => {
         const rows = given.map(({ name, folder, nickname, isFolder }, i) => {
           const path = `${folder}/${name}`

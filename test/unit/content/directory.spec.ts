@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import * as dagPb from '@ipld/dag-pb'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   buildDirectory,
   ContentError,
@@ -135,7 +135,7 @@ describe('buildDirectory', () => {
     const path = fc.array(name, { minLength: 1, maxLength: 4 }).map(parts => parts.join('/'))
     const files = fc.array(fc.tuple(path, fc.uint8Array({ maxLength: 200 })), { minLength: 1, maxLength: 30 })
     await fc.assert(
-      fc.asyncProperty(files, async given => {
+      fc.property(files, async given => {
         const filesOnly = new Map(given)
         // A path cannot be both a folder and a file.
         for (const one of [...filesOnly.keys()]) {
@@ -317,8 +317,8 @@ describe('DirectoryVerifier, which checks the DAG nodes of a folder against its 
     )
   })
 
-  it('throws only ContentError on arbitrary input', () => {
-    fc.assert(
+  it('throws only ContentError on arbitrary input', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 200 }), fc.uint8Array({ maxLength: 60 }), (bytes, data) => {
         for (const node of [bytes, dagPb.encode({ Data: data, Links: [{ Hash, Name: 'x', Tsize: 1 }] })]) {
           assert.notEqual(

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { ContentError, formatLink, type Link, parseLink } from '../../../src/content/index.ts'
 import { isLink } from '../../../src/content/link.ts'
 
@@ -15,7 +15,7 @@ describe('link', () => {
     assert.equal(formatLink(restrictedLink), `p2p:${CID}?restricted=1&p=/ip4/10.0.0.1/tcp/4801`)
   })
 
-  it('round-trips through formatLink and parseLink', () => {
+  it('round-trips through formatLink and parseLink', async () => {
     const text = fc.string({ unit: 'grapheme', minLength: 1, maxLength: 20 })
     const links = fc.record(
       {
@@ -27,7 +27,9 @@ describe('link', () => {
       },
       { requiredKeys: ['cid', 'addresses'] }
     )
-    fc.assert(fc.property(links, (link: Link) => assert.deepEqual(parseLink(formatLink(link)), { ...link })))
+    await fc.assert(
+      fc.property(links, (link: Link) => assert.deepEqual(parseLink(formatLink(link)), { ...link }))
+    )
   })
 
   it('ignores unknown parameters and normalises the cid', () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import * as dagPb from '@ipld/dag-pb'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { CID } from 'multiformats/cid'
 import {
   ContentError,
@@ -218,8 +218,8 @@ describe("ManifestVerifier, which checks a file's DAG nodes and collects its blo
       ))
   }
 
-  it('throws only ContentError on arbitrary input', () => {
-    fc.assert(
+  it('throws only ContentError on arbitrary input', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 200 }), bytes => {
         assert.throws(() => verifyRoot(bytes), ContentError)
       })

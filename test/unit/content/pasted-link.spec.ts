@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   ContentError,
   formatLink,
@@ -22,7 +22,7 @@ describe('a pasted share link', () => {
     assert.deepEqual(parsePastedLink(formatPlainLink(restricted)), restricted)
   })
 
-  it('round-trips with any file name', () => {
+  it('round-trips with any file name', async () => {
     const links = fc.record(
       {
         cid: fc.constant(CID),
@@ -31,7 +31,7 @@ describe('a pasted share link', () => {
       },
       { requiredKeys: ['cid'] }
     )
-    fc.assert(
+    await fc.assert(
       fc.property(links, given => {
         const link: Link = { ...given, addresses: [ADDRESS, '/ip6/fe80::1/tcp/1'] }
         const text = formatPlainLink(link)

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { createCtrCipher } from '../../../src/encryption/index.ts'
 
 const bytesOf = (hex: string) => new Uint8Array(Buffer.from(hex, 'hex'))
@@ -22,10 +22,10 @@ describe('AES-256 in counter mode', () => {
       )
   })
 
-  it('decrypts from any offset independently', () => {
+  it('decrypts from any offset independently', async () => {
     const anyBytes = fc.uint8Array({ maxLength: 200 })
     const anyKey = fc.uint8Array({ minLength: 32, maxLength: 32 })
-    fc.assert(
+    await fc.assert(
       fc.property(anyKey, anyBytes, fc.nat(200), (key, plain, at) => {
         const part = createCtrCipher(key)(plain).subarray(at)
         assert.deepEqual(new Uint8Array(createCtrCipher(key, at)(part)), plain.subarray(at))

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { seededRandom } from '../../../src/base/random.ts'
 import { chooseHolders, inPlacementOrder } from '../../../src/replicas/index.ts'
 
@@ -13,8 +13,8 @@ const anyPeers = fc.uniqueArray(
 )
 
 describe('replica placement', () => {
-  it('ranks peers identically for any input order, and preserves the ranking of the remaining peers when one leaves', () => {
-    fc.assert(
+  it('ranks peers identically for any input order, and preserves the ranking of the remaining peers when one leaves', async () => {
+    await fc.assert(
       fc.property(anyOrder, anyPeers, fc.nat(), (order, peers, at) => {
         const ranked = inPlacementOrder(peers, order)
         assert.deepEqual(inPlacementOrder([...peers].reverse(), order), ranked)
@@ -30,8 +30,8 @@ describe('replica placement', () => {
     )
   })
 
-  it('chooses at most one unknown peer per network, and skips networks that already hold a replica', () => {
-    fc.assert(
+  it('chooses at most one unknown peer per network, and skips networks that already hold a replica', async () => {
+    await fc.assert(
       fc.property(anyOrder, anyPeers, (order, peers) => {
         const groups = chooseHolders(order, peers, new Set(['a'])).flatMap(({ group }) => group ?? [])
         assert.equal(new Set(groups).size, groups.length)

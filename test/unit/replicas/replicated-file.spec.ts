@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   applyPollResponse,
   expiryReasonOf,
@@ -32,8 +32,8 @@ describe('a replicated file', () => {
     { selector: ({ peer }) => peer }
   )
 
-  it('is repaired by one node at a time: its author, or else the first host with a complete replica', () => {
-    fc.assert(
+  it('is repaired by one node at a time: its author, or else the first host with a complete replica', async () => {
+    await fc.assert(
       fc.property(anyHolders, fc.constantFrom(0, HOUR_MS), (all, authorAwayMs) => {
         const online = all.filter(({ awayMs }) => awayMs === 0)
         const repairers = online.filter(({ peer, hasAll }) => {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { checkCapacity, type StorageClaim, totalClaimedBytes } from '../../../src/replicas/index.ts'
 
 const PLEDGE = { size: 1_000, forAll: true }
@@ -25,8 +25,8 @@ function acceptedClaims(
 }
 
 describe('a storage pledge (disk space offered for other peers’ replicas)', () => {
-  it('is never exceeded, and allots at most a tenth of its space to an unknown peer or that peer’s network', () => {
-    fc.assert(
+  it('is never exceeded, and allots at most a tenth of its space to an unknown peer or that peer’s network', async () => {
+    await fc.assert(
       fc.property(fc.array(anyOffer, { maxLength: 60 }), offers => {
         const claims = acceptedClaims(offers)
         assert.ok(totalClaimedBytes(claims) <= PLEDGE.size)

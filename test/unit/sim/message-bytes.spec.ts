@@ -2,7 +2,7 @@
  * Checks that the message sizes counted by the simulator equal the encoded sizes.
  */
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   indexRequestBytes,
   indexResponseBytes,
@@ -75,8 +75,8 @@ function framed(bytes: Uint8Array): number {
 }
 
 describe('simulated message sizes', () => {
-  it('match the codec for search messages', () => {
-    fc.assert(
+  it('match the codec for search messages', async () => {
+    await fc.assert(
       fc.property(message, one => assert.equal(searchMessageBytes(one), framed(encodeSearchMessage(one))))
     )
   })
@@ -120,13 +120,13 @@ describe('simulated message sizes', () => {
     assert.equal(libraryResponseBytes(page), framed(encodeLibraryMessage({ type: 'found', ...page })))
   })
 
-  it('match the codec for index messages @slow', () => {
+  it('match the codec for index messages @slow', async () => {
     const hits: fc.Arbitrary<IndexHit[]> = fc.array(
       fc.record({ entry: file, providers: fc.array(provider, { minLength: 1, maxLength: 8 }) }),
       { maxLength: 10 }
     )
     const contact = (peer: string) => ({ peer, addresses: SAMPLE_ADDRESSES })
-    fc.assert(
+    await fc.assert(
       fc.property(hits, fc.boolean(), fc.nat(8), text, (given, full, near, query) => {
         const closer = Array.from({ length: near }, (_, i) => contact(names.peerOf(100 + i)))
         const peers = new Set(given.flatMap(({ providers }) => providers.map(({ peer }) => peer)))

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { Bitset } from '../../../src/base/bitset.ts'
 import { seededRandom } from '../../../src/base/random.ts'
 import {
@@ -302,13 +302,13 @@ describe('Swarm', () => {
     )
   })
 
-  it('completes with any mix of sources, provided that one honest source has every block', () => {
+  it('completes with any mix of sources, provided that one honest source has every block', async () => {
     const answers = ['good', 'bad', 'silent', 'refused', 'busy'] as const
     const hostile = fc.record({
       rate: fc.integer({ min: 20_000, max: 20 * MIB }),
       kind: fc.constantFrom(...answers)
     })
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(hostile, { maxLength: 6 }),
         fc.integer({ min: 1, max: 60 }),

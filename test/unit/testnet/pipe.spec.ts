@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { type Packet, Pipe } from '../../../src/testnet/links/pipe.ts'
 import { Trace } from '../../../src/testnet/links/trace.ts'
 
@@ -38,10 +38,10 @@ describe('an emulated network link', () => {
     assert.deepEqual([read(pipe, 5_500), read(pipe, 6_000)], [50_000, 50_000])
   })
 
-  it('never loses or reorders data, however the link conditions change', () => {
+  it('never loses or reorders data, however the link conditions change', async () => {
     const conditions = fc.record({ delayMs: fc.nat(200), rate: fc.integer({ min: 100, max: 1e6 }) })
     const step = fc.oneof(fc.uint8Array({ maxLength: 300 }), conditions, fc.constantFrom('cut', 'restore'))
-    fc.assert(
+    await fc.assert(
       fc.property(conditions, fc.array(fc.tuple(fc.nat(50), step)), (first, steps) => {
         const pipe = new Pipe(first)
         const sent: Uint8Array[] = []

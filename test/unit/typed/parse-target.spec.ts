@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { createHash } from 'node:crypto'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { formatLink, formatPlainLink, parsePastedLink } from '../../../src/content/index.ts'
 import { formatEncryptedLink } from '../../../src/encryption/index.ts'
 import { classifyInput } from '../../../src/page/ui/input-action.ts'
@@ -154,7 +154,7 @@ describe('parsing typed or pasted text', () => {
     assert.deepEqual(classifyInput(`p2pnode get ${CODE} ${flag}`), { ...fetch, target: CODE })
   })
 
-  it('classifies arbitrary input without throwing', () => {
+  it('classifies arbitrary input without throwing', async () => {
     const pieces = fc.constantFrom(
       'p2p:',
       'p2pe%3A',
@@ -167,7 +167,7 @@ describe('parsing typed or pasted text', () => {
       CODE,
       'p2pnode-group:'
     )
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.oneof(pieces, fc.string({ unit: 'binary' }))), parts => {
         assert.equal(typeof parseTarget(parts.join('')).text, 'string')
       })

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { addDecimals, compareDecimals, parseDecimal, ZERO } from '../../../src/base/decimal.ts'
 import {
   type AggregateMessage,

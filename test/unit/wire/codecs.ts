@@ -1,7 +1,7 @@
 /**
  * A table of all codecs, for properties that must hold for each of them.
  */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { decodeAggregateMessage, encodeAggregateMessage } from '../../../src/wire/aggregate-message.ts'
 import { decodeAnnouncement, encodeAnnouncement } from '../../../src/wire/announcement.ts'
 import { decodeCatalogMessage, encodeCatalogMessage } from '../../../src/wire/catalog-message.ts'

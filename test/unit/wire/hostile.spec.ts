@@ -1,20 +1,20 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { WireError } from '../../../src/wire/errors.ts'
 import { type AnyCodec, CODECS } from './codecs.ts'
 
 describe('codecs', () => {
   for (const codec of CODECS) {
-    it(`round-trip ${codec.name}`, () => {
-      fc.assert(
+    it(`round-trip ${codec.name}`, async () => {
+      await fc.assert(
         fc.property(codec.any, message => {
           assert.deepEqual(codec.decode(codec.encode(message)), message)
         })
       )
     })
 
-    it(`decode ${codec.name} from a larger buffer without retaining a view of it`, () => {
-      fc.assert(
+    it(`decode ${codec.name} from a larger buffer without retaining a view of it`, async () => {
+      await fc.assert(
         fc.property(codec.any, message => {
           const encoded = codec.encode(message)
           const buffer = Buffer.concat([Buffer.alloc(3, 0xff), encoded, Buffer.alloc(3, 0xff)])
@@ -26,15 +26,15 @@ describe('codecs', () => {
       )
     })
 
-    it(`throw only WireError when decoding random bytes as ${codec.name}`, () => {
-      fc.assert(
+    it(`throw only WireError when decoding random bytes as ${codec.name}`, async () => {
+      await fc.assert(
         fc.property(fc.uint8Array({ maxLength: 200 }), bytes => decodesOrRefuses(codec, bytes)),
         { numRuns: 1_000 }
       )
     })
 
-    it(`throw only WireError for a corrupted encoding of ${codec.name} @slow`, () => {
-      fc.assert(
+    it(`throw only WireError for a corrupted encoding of ${codec.name} @slow`, async () => {
+      await fc.assert(
         fc.property(codec.any, damages, (message, list) => {
           decodesOrRefuses(codec, list.reduce(damage, codec.encode(message)))
         }),

@@ -1,7 +1,7 @@
 /**
  * One small sample of each word index message type, and a generator of arbitrary valid messages.
  */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { IndexMessage } from '../../../src/wire/index-message.ts'
 import { anyEntry } from './arbitraries.ts'
 import { CID_TEXT, ENTRY, PEER, peerOf } from './samples.ts'

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { WireError } from '../../../src/wire/errors.ts'
 import { formatInvitation, parseInvitation } from '../../../src/wire/group-message.ts'
 import {
@@ -45,8 +45,8 @@ describe('group member messages', () => {
     assert.deepEqual(decodeFolderAnnouncement(encodeFolderAnnouncement(folder)), folder)
   })
 
-  it('throw only WireError for arbitrary bytes', () => {
-    fc.assert(
+  it('throw only WireError for arbitrary bytes', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 64 }), input => {
         for (const decode of [
           decodeMembersMessage,

@@ -1,7 +1,7 @@
 /**
  * One small sample of each replica protocol message type, and a generator of arbitrary valid messages.
  */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { ReplicaMessage, ReplicaOrder } from '../../../src/wire/replica-message.ts'
 import { anyEntry } from './arbitraries.ts'
 import { CID_TEXT, PEER } from './samples.ts'

@@ -1,7 +1,7 @@
 /**
  * One small sample of each send protocol message type, and a generator of arbitrary valid messages.
  */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { changeMessage, introduction, type SendMessage, stopMessage } from '../../../src/wire/send-message.ts'
 import { anyEntry } from './arbitraries.ts'
 import { CID_TEXT, PEER } from './samples.ts'

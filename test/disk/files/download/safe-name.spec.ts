@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { mimeType, numberedName, safeName } from '../../../../src/adapters/files/index.ts'
 
 describe('safeName', () => {
@@ -40,8 +40,8 @@ describe('safeName', () => {
       assert.equal(safeName(given), safe))
   }
 
-  it('is idempotent, and returns a safe name of at most 255 bytes for any input', () => {
-    fc.assert(
+  it('is idempotent, and returns a safe name of at most 255 bytes for any input', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'binary', maxLength: 400 }), given => {
         const name = safeName(given)
         assert.ok(name !== '' && Buffer.byteLength(name) <= 255 && !/[/\\:\n]|^-|^\.\.?$|[. ]$/.test(name))

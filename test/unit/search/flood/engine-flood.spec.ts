@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { seededRandom } from '../../../../src/base/random.ts'
 import { type Edge, line, randomGraph, ring, star, VirtualNetwork } from './virtual-network.ts'
 
@@ -163,7 +163,7 @@ describe('SearchEngine: message budget', () => {
     }
   })
 
-  it('reaches exactly the nodes within its ttl, or reports truncation @slow', () => {
+  it('reaches exactly the nodes within its ttl, or reports truncation @slow', async () => {
     const floods = fc.record({
       seed: fc.nat(1_000_000),
       extraLinks: fc.nat(40),
@@ -173,7 +173,7 @@ describe('SearchEngine: message budget', () => {
     })
     const outcomes = new Set<boolean>()
 
-    fc.assert(
+    await fc.assert(
       fc.property(floods, ({ seed, extraLinks, ttl, budget, latencies }) => {
         const edges = randomGraph(30, extraLinks, seededRandom(seed))
         const latency = (a: number, b: number): number => latencies[(a + b) % latencies.length] as number

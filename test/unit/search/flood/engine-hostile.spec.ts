@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { seededRandom } from '../../../../src/base/random.ts'
 import { budgetShare } from '../../../../src/search/flood/budget.ts'
 import { SearchEngine } from '../../../../src/search/index.ts'
@@ -61,8 +61,8 @@ const steps: fc.Arbitrary<Step> = fc.oneof(
 )
 
 describe('SearchEngine among hostile neighbours', () => {
-  it('keeps its invariants for arbitrary message sequences @slow', () => {
-    fc.assert(
+  it('keeps its invariants for arbitrary message sequences @slow', async () => {
+    await fc.assert(
       fc.property(fc.array(steps, { maxLength: 80 }), plan => {
         let now = 0
         const respond = (): ReturnType<typeof hitOf>[] => [hitOf(99)]
@@ -144,8 +144,8 @@ describe('SearchEngine among hostile neighbours', () => {
 })
 
 describe('budgetShare', () => {
-  it('distributes exactly the remaining budget, in shares that differ by at most one', () => {
-    fc.assert(
+  it('distributes exactly the remaining budget, in shares that differ by at most one', async () => {
+    await fc.assert(
       fc.property(
         fc.integer({ min: 1, max: 32 }),
         fc.integer({ min: 0, max: 4_096 }),

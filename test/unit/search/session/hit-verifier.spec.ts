@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   DECOY_DELAY_MS,
   DECOY_TIMEOUT_MS,
@@ -236,9 +236,9 @@ describe('HitVerifier (a decoy is a query for a nonexistent file; a liar returns
     assert.deepEqual(open(), ['b', 'c', 'd'])
   })
 
-  it('eventually shows every cid from honest peers, and none returned only by a liar', () => {
+  it('eventually shows every cid from honest peers, and none returned only by a liar', async () => {
     const step = fc.record({ cid: fc.nat(8), from: fc.nat(4) })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step), fc.nat(3), (steps, liars) => {
         const { trust, send, due, answer } = search()
         const shown = new Set<string>()

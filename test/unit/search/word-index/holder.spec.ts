@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { matches, parseQuery } from '../../../../src/catalog/index.ts'
 import {
   type HolderLimits,
@@ -203,8 +203,8 @@ describe('MemoryRecordStore', () => {
     lifeMs: fc.nat({ max: 100 })
   })
 
-  it('keeps correct counts after any sequence of puts, removals and expiry', () => {
-    fc.assert(
+  it('keeps correct counts after any sequence of puts, removals and expiry', async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), fc.nat({ max: 120 }), (steps, end) => {
         const store = newStore()
         const model = new Map<string, Step>()

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { MAX_FAILED_SERVERS, PEERS_PER_BUCKET, ServerTable } from '../../../../src/search/word-index/index.ts'
 import { sharedBits, sortedBy, space } from './virtual-servers.ts'
 
@@ -13,9 +13,9 @@ const far = (count: number, from = 0): number[] =>
   Array.from({ length: count }, (_, i) => (0x8000_0000 + from + i) >>> 0)
 
 describe('ServerTable (a referred peer is known only from other servers’ responses)', () => {
-  it('returns the closest peers, closest first', () => {
+  it('returns the closest peers, closest first', async () => {
     const peerIds = fc.uniqueArray(fc.nat({ max: 0xffff_ffff }), { maxLength: 60 })
-    fc.assert(
+    await fc.assert(
       fc.property(
         peerIds,
         fc.nat({ max: 0xffff_ffff }),

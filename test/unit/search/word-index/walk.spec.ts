@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   HEDGE_DELAY_MS,
   IndexWalk,
@@ -208,7 +208,7 @@ describe('IndexWalk', () => {
     assert.equal(walk.responders.length, 0)
   })
 
-  it('always ends, queries no server twice, and stays within its request limit', () => {
+  it('always ends, queries no server twice, and stays within its request limit', async () => {
     const behaviour = fc.oneof(
       fc.record({
         kind: fc.constant('answer' as const),
@@ -218,7 +218,7 @@ describe('IndexWalk', () => {
       fc.record({ kind: fc.constant('error' as const), afterMs: fc.nat({ max: 2_000 }) }),
       fc.constant({ kind: 'silent' as const })
     )
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(behaviour, { minLength: 1, maxLength: 60 }),
         fc.nat({ max: 12 }),

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { hash } from 'node:crypto'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { matches, parseQuery } from '../../../../src/catalog/index.ts'
 import {
   indexWords,
@@ -52,11 +52,11 @@ describe('indexWords', () => {
     assert.deepEqual(indexWords(`share/${'a'.repeat(129)} ${'b'.repeat(128)}`), ['share', 'b'.repeat(128)])
   })
 
-  it('indexes any path under every word that a matching query looks up', () => {
+  it('indexes any path under every word that a matching query looks up', async () => {
     const names = fc
       .string({ unit: 'grapheme', minLength: 1, maxLength: 20 })
       .filter(name => !/[/\0]/.test(name))
-    fc.assert(
+    await fc.assert(
       fc.property(names, name => {
         const path = `share/${name}`
         for (const word of indexWords(path)) {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import type { Socket } from 'node:dgram'
 import { EventEmitter } from 'node:events'
 import { multiaddr } from '@multiformats/multiaddr'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import makeMdns, { type MulticastDNS } from 'multicast-dns'
 import { LanDiscovery, mdnsServiceName } from '../../../../../src/adapters/libp2p/discovery/lan-discovery.ts'
 import {
@@ -42,7 +42,7 @@ describe('mDNS packets', () => {
     const labels = fc.array(fc.stringMatching(/^[a-zñ]{1,31}$/), { maxLength: 80, size: 'max' })
 
     await fc.assert(
-      fc.asyncProperty(services, labels, async (service, all) => {
+      fc.property(services, labels, async (service, all) => {
         const known = all.map(label => ({ name: `${label}.${service}`, ttl: 4_500 }))
         const packets = queryPackets(service, known)
 
@@ -64,7 +64,7 @@ describe('mDNS packets', () => {
     const lengths = fc.array(fc.integer({ min: 70, max: 255 }), { minLength: 1, maxLength: 16, size: 'max' })
 
     await fc.assert(
-      fc.asyncProperty(services, lengths, async (service, all) => {
+      fc.property(services, lengths, async (service, all) => {
         const texts = all.map((length, i) => `${i}`.padEnd(length, 'x'))
         const own = { name: `${'a'.repeat(32)}.${service}`, ttl: 4_500 }
         const packet = responsePacket(service, own, texts) ?? assert.fail()

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import type { Connection, MultiaddrResolveOptions } from '@libp2p/interface'
 import { dns, RecordType } from '@multiformats/dns'
 import { multiaddr } from '@multiformats/multiaddr'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { isPublicOrAttached } from '../../../../../src/adapters/libp2p/host/addresses.ts'
 import { DialPolicy } from '../../../../../src/adapters/libp2p/host/dial-policy.ts'
 import type { AccessPolicy } from '../../../../../src/node/network/peers/access.ts'
@@ -53,8 +53,8 @@ describe('routed private addresses', () => {
     host: fc.constantFrom(...hosts)
   })
 
-  it('are dialable exactly if their owner connected from that IP, or a named peer reported them within the block', () => {
-    fc.assert(
+  it('are dialable exactly if their owner connected from that IP, or a named peer reported them within the block', async () => {
+    await fc.assert(
       fc.property(fc.array(report, { maxLength: 20 }), reports => {
         const policy = new DialPolicy({ dial: true, access: access as unknown as AccessPolicy })
         for (const { from, owner, fromHost, path, host } of reports) {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   type RequestedBlock,
   SendBufferPool
@@ -78,7 +78,7 @@ describe('SendBufferPool', () => {
     assert.ok(stream.allocated.size <= 5, `${stream.allocated.size} blocks of memory`)
   })
 
-  it('never reuses a buffer that may still be in flight to a well-behaved client @slow', () => {
+  it('never reuses a buffer that may still be in flight to a well-behaved client @slow', async () => {
     const step = fc.oneof(
       {
         weight: 4,
@@ -87,7 +87,7 @@ describe('SendBufferPool', () => {
       { weight: 1, arbitrary: fc.record({ cancel: fc.nat(20) }) },
       { weight: 12, arbitrary: fc.constantFrom('read' as const, 'send' as const, 'receive' as const) }
     )
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 400, size: 'max' }), steps => {
         const stream = new Stream()
         for (const each of steps) {

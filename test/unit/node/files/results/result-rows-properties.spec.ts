@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { isDeepStrictEqual } from 'node:util'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { ResultRow } from '../../../../../src/node/api/api.ts'
 import {
   cidOfText,
@@ -206,9 +206,9 @@ const RULES: Record<string, (shown: Shown, rows: Shown[], folders: Folder[]) => 
 describe('The rows of a search in generated libraries', function () {
   this.timeout(120_000)
 
-  it('follow the five rules for folders @slow', () =>
-    fc.assert(
-      fc.asyncProperty(libraries(FLAT), fc.boolean(), async (folders, isCached) => {
+  it('follow the five rules for folders @slow', async () =>
+    await fc.assert(
+      fc.property(libraries(FLAT), fc.boolean(), async (folders, isCached) => {
         const rows = (await peersWith(folders, isCached).rows('unit')).map(row => shownOf(row, folders))
         assert.ok(rows.length > 0)
         for (const shown of rows) for (const check of Object.values(RULES)) check(shown, rows, folders)
@@ -216,9 +216,9 @@ describe('The rows of a search in generated libraries', function () {
       RUNS
     ))
 
-  it('yield every matching file when all of them are downloaded as a range, on any number of pages @slow', () =>
-    fc.assert(
-      fc.asyncProperty(
+  it('yield every matching file when all of them are downloaded as a range, on any number of pages @slow', async () =>
+    await fc.assert(
+      fc.property(
         libraries([...FLAT, ...NESTED]),
         fc.boolean(),
         fc.constantFrom(1, 3, 50),

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { addHistoryPoint } from '../../../../../src/node/files/versions/history.ts'
 import {
   isAcceptable,
@@ -24,11 +24,11 @@ function versionsOf(steps: Array<'change' | 'restart' | number>) {
 }
 
 describe('A version from another peer than its owner', () => {
-  it('is acceptable exactly if it is the saved one or descends from it, whatever was restored', () => {
+  it('is acceptable exactly if it is the saved one or descends from it, whatever was restored', async () => {
     const steps = fc.array(fc.oneof(fc.constantFrom('change' as const, 'restart' as const), fc.nat()), {
       maxLength: 20
     })
-    fc.assert(
+    await fc.assert(
       fc.property(steps, given => {
         const versions = versionsOf(given)
         for (const held of versions)

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { Clock, PeerKey } from '../../../../../src/base/ports.ts'
 import { seededRandom } from '../../../../../src/base/random.ts'
 import { ConnectionSupervisor } from '../../../../../src/node/network/discovery/supervisor.ts'
@@ -411,7 +411,7 @@ describe('ConnectionSupervisor after an outage', () => {
     })
 
     await fc.assert(
-      fc.asyncProperty(fc.array(outage, { maxLength: 5 }), async outages => {
+      fc.property(fc.array(outage, { maxLength: 5 }), async outages => {
         await using network = new FakeNetwork()
         await network.start()
         const original = network.accept('own', 14)

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   internetConsent,
   stateAfterInvitation,
@@ -64,9 +64,9 @@ function record(name: string) {
 }
 
 describe('the roster of a group', () => {
-  it('marks exactly the transitively connected devices as online, and knows their nicknames @slow', () => {
+  it('marks exactly the transitively connected devices as online, and knows their nicknames @slow', async () => {
     const link = fc.shuffledSubarray(NAMES, { minLength: 2, maxLength: 2 })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.array(link, { maxLength: 6 }), { maxLength: 8 }), steps => {
         const mesh = new Mesh()
         for (const changes of steps) {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { join, sep } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { seededRandom } from '../../../../../../src/base/random.ts'
 import { type Schedule, schedule } from '../../../../../../src/node/files/download/scheduling/scheduler.ts'
 import type {
@@ -153,7 +153,7 @@ describe('the download scheduler', () => {
     assert.deepEqual([outcomes(at(80_000)).at(-1), outcomes(at(60_000)).at(-1)], ['no-source', 'search'])
   })
 
-  it('keeps its invariants through a long random simulation, and finishes every download @slow @long', () => {
+  it('keeps its invariants through a long random simulation, and finishes every download @slow @long', async () => {
     const seen = new Set<string>()
     const run = (seed: number): void => {
       const simulation = new DownloadSimulation(seededRandom(seed))
@@ -188,7 +188,7 @@ describe('the download scheduler', () => {
       assert.ok(simulation.finished > 100, `${simulation.finished} downloads`)
     }
     // The example reaches every decision, which a random seed may not.
-    fc.assert(fc.property(fc.noShrink(fc.nat()), run), { numRuns: 2, examples: [[1]] })
+    await fc.assert(fc.property(fc.noShrink(fc.nat()), run), { numRuns: 2, examples: [[1]] })
     const waits = ['disk', 'limit', 'no-source', 'same-path', 'source-busy'].map(reason => `wait ${reason}`)
     assert.deepEqual([...seen].sort(), [
       'bulk beside a reader',
