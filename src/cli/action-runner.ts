@@ -4,6 +4,8 @@
 
 import type { Command } from 'commander'
 import { groupNodeNames } from '../adapters/system/group-node-folders.ts'
+import { MAIN_NODE } from '../base/node-names.ts'
+import { errorReport } from '../client/errors.ts'
 import { EXIT_CODES } from '../client/exit-codes.ts'
 import {
   type ActionRunner,
@@ -12,6 +14,7 @@ import {
   type Context,
   contextOf
 } from './context.ts'
+import { t } from './language/language.ts'
 import type { Output } from './output.ts'
 import type { ProcessContext } from './process-context.ts'
 
@@ -45,8 +48,20 @@ export function createActionRunner(
         ? await (await import('./group-choice.ts')).chooseNode(main, { words: wordsOf(command), flags })
         : undefined
       const context = node === undefined ? main : open(node.name)
-      onExitCode((await action(context, ...(given as Args))) ?? EXIT_CODES.done)
+
+      try {
+        onExitCode((await action(context, ...(given as Args))) ?? EXIT_CODES.done)
+      } catch (error) {
+        if (flags.group === undefined && node?.name === MAIN_NODE && isUnknownTarget(error))
+          context.out.note(t('this command used the main node; for another group, add --group NAME'))
+        throw error
+      }
     }
+}
+
+function isUnknownTarget(error: unknown): boolean {
+  const { code, field } = errorReport(error)
+  return code === 'not-found' || (code === 'bad-input' && field === 'target')
 }
 
 function wordsOf(command: Command): string {

@@ -98,6 +98,25 @@ describe('A computer in several groups', () => {
       assert.match((await ana.command(command, '--group', 'class')).err, /leave out --group/)
   })
 
+  it('suggests --group when the main node does not know what a command names', async () => {
+    const commands = [
+      ['update', net.path('Notes')],
+      ['update', 'Notes'],
+      ['unshare', 'Notes'],
+      ['unfollow', 'Notes'],
+      ['group', 'folder', 'join', 'Homework']
+    ]
+    await net.write('Notes/week 1.txt')
+    for (const words of commands) assert.doesNotMatch((await ana.command(...words)).err, /--group/)
+
+    await joinClass()
+
+    for (const words of commands) {
+      assert.match((await ana.command(...words)).err, /for another group, add --group NAME/)
+      assert.doesNotMatch((await ana.command(...words, '--group', 'class')).err, /--group NAME/)
+    }
+  })
+
   it('starts the same node again, on its port and with its downloads folder, until it leaves', async () => {
     // The port derives from the name, so no concurrent test may use this one.
     const name = `class-${process.pid}`
