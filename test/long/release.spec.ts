@@ -13,7 +13,7 @@ import { packageVersion } from '../../src/adapters/system/version.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { internetHomes, whyNoHomes } from '../network/internet-homes.ts'
 import { aDesktop } from '../support/desktop.ts'
-import { pdf } from '../support/documents.ts'
+import { doc, pdf } from '../support/documents.ts'
 import { parsedPlist } from '../support/plist.ts'
 
 const ROOT = resolve(import.meta.dirname, '../..')
@@ -197,9 +197,14 @@ describe(`the release archive${missing.length > 0 ? ` (skipped: needs ${missing}
     await ana.p2pnode('share', 'recipe.txt')
     await finds(ben, 'recipe')
     await receives(ben, '1', 'for the family')
-    fs.writeFileSync(join(ana.home, 'cake.pdf'), pdf(['add saffron']))
-    await ana.p2pnode('share', '--text', '--wait', 'cake.pdf')
-    await finds(ben, 'text:saffron')
+    for (const [format, spice] of [
+      [pdf, 'saffron'],
+      [doc, 'cardamom']
+    ] as const) {
+      fs.writeFileSync(join(ana.home, `cake.${format.name}`), format([`add ${spice}`]))
+      await ana.p2pnode('share', '--text', '--wait', `cake.${format.name}`)
+      await finds(ben, `text:${spice}`)
+    }
     for (const user of [ana, ben]) await user.p2pnode('stop')
   })
 })

@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { eventually } from '../../src/testnet/index.ts'
-import { docx, html, pdf } from './documents.ts'
+import { doc, docx, html, pdf } from './documents.ts'
 import { picture } from './page-samples.ts'
 
 const run = promisify(execFile)
@@ -64,9 +64,9 @@ export class InstalledPackage implements AsyncDisposable {
     await this.#assertFindsText()
   }
 
-  /** Each of these formats loads other libraries. */
+  /** Each of these formats loads another reader. */
   async #assertFindsText(): Promise<void> {
-    for (const format of [docx, html, pdf])
+    for (const format of [doc, docx, html, pdf])
       await writeFile(join(this.folder, `shared/notes.${format.name}`), format(['violets are blue']))
     await this.#cli('ana', 'share', '--text', '--wait', join(this.folder, 'shared'))
 
@@ -74,6 +74,7 @@ export class InstalledPackage implements AsyncDisposable {
       async () => {
         const hits = await this.#cli('bob', 'search', 'text:violets')
         assert.deepEqual(hits.flatMap(hit => hit.name ?? []).sort(), [
+          'notes.doc',
           'notes.docx',
           'notes.html',
           'notes.pdf'
