@@ -16,6 +16,7 @@ import { userFacingDialError } from '../../src/adapters/libp2p/host/dial-failure
 import { DialPolicy } from '../../src/adapters/libp2p/host/dial-policy.ts'
 import { createHost } from '../../src/adapters/libp2p/host/host.ts'
 import { TrafficMeter } from '../../src/adapters/libp2p/host/traffic-meter.ts'
+import { openDataFolder } from '../../src/adapters/system/data-folder.ts'
 import { createNode, type RunningNode } from '../../src/daemon.ts'
 import { NodeError } from '../../src/node/api/errors.ts'
 import { PEER } from '../support/api-samples.ts'
@@ -74,9 +75,10 @@ describe('connect', () => {
 
   it('succeeds although the policy denies a concurrent automatic dial of the same peer', async () => {
     const policy = new DialPolicy({ dial: false })
+    const data = await openDataFolder(join(folder, 'host'))
     const host = await createHost({
       privateKey: await generateKeyPair('Ed25519'),
-      datastore: undefined as never,
+      datastore: data.datastore,
       listen: [],
       strictListen: false,
       dht: false,
@@ -98,6 +100,7 @@ describe('connect', () => {
       assert.deepEqual(named, { status: 'fulfilled', value: bob.peerId })
     } finally {
       await host.stop()
+      await data.close()
     }
   })
 
