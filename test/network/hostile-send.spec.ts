@@ -171,10 +171,11 @@ describe('a transfer code among hostile peers', function () {
     // The eavesdropper does receive the query for the code's address.
     const address = addressCid(parseSendCode(sent.code))
     await eventually(async () => Buffer.concat(recorded).includes(address), { what: 'the query' })
+    // A shorter word can appear in a PeerId or a cid by chance.
+    const words = sent.code.split('-').slice(2)
+    const codeSecrets = [words.join('-'), ...words.filter(word => word.length >= 5)]
     const secrets = [
-      ...['plans', 'dawn', done.cid, String(size), ...sent.code.split('-').slice(2)].map(text =>
-        Buffer.from(text)
-      ),
+      ...['plans', 'dawn', done.cid, String(size), ...codeSecrets].map(text => Buffer.from(text)),
       parseCid(done.cid).digest,
       varint(size)
     ]
