@@ -2,13 +2,36 @@ import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import type { Random } from '../../src/base/ports.ts'
+import type { PartialClock, Random, Timers } from '../../src/base/ports.ts'
+import { systemClock } from '../../src/node/timing/system-clock.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { LocalNodes } from './local-nodes.ts'
 import { getSent, send } from './send-nodes.ts'
 import { TWO_BLOCKS } from './transfer-outcomes.ts'
 
 const neverAborted = new AbortController().signal
+
+/** Returns a real clock, and the origins of its pending timers that keep the process alive. */
+function clockWithPendingTimers(): { clock: PartialClock; pending: Set<Error> } {
+  const pending = new Set<Error>()
+  const after: Timers['after'] = (ms, task, options) => {
+    const origin = new Error(`a timer of ${ms} ms`)
+    if (options?.keepAlive) pending.add(origin)
+    const cancel = systemClock.timers.after(
+      ms,
+      () => {
+        pending.delete(origin)
+        task()
+      },
+      options
+    )
+    return () => {
+      pending.delete(origin)
+      cancel()
+    }
+  }
+  return { clock: { now: Date.now, timers: { ...systemClock.timers, after }, exclusive: true }, pending }
+}
 
 describe('content sent with a transfer code', function () {
   this.timeout(60_000)
@@ -29,6 +52,28 @@ describe('content sent with a transfer code', function () {
       }
     }
   for (const [what, { paths, name, files }] of Object.entries(cases)) {
+    it(`leaves no timer that delays the exit of either side: ${what}`, async () => {
+      const { clock, pending } = clockWithPendingTimers()
+      await using nodes = await LocalNodes.inMemory()
+      const ann = await nodes.start('ann', [], { clock })
+      const bob = await nodes.start('bob', [ann], { clock })
+      for (const [path, content] of Object.entries(files)) await nodes.write(path, content)
+
+      const sent = await send(
+        ann,
+        paths.map(path => nodes.path(path))
+      )
+      await getSent(bob, sent.code)
+      await bob.stop()
+      await sent.ended
+      await ann.stop()
+
+      assert.deepEqual(
+        [...pending].map(({ stack }) => stack),
+        []
+      )
+    })
+
     it(`is delivered, and both sides report completion: ${what}`, async () => {
       await using nodes = await LocalNodes.inMemory()
       const ann = await nodes.start('ann')

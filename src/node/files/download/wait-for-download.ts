@@ -7,7 +7,7 @@ import { withReason } from '../../../base/reasons.ts'
 import type { GetEvent } from '../../api/api.ts'
 import { hasErrorCode, NodeError, noSourceError } from '../../api/errors.ts'
 import { timeLimit } from '../../timing/time-limit.ts'
-import { sleep } from '../../timing/timers.ts'
+import { disposableTimer, KEEP_ALIVE } from '../../timing/timers.ts'
 import type { DownloadItem } from './download-item.ts'
 import type { DownloadView } from './download-view.ts'
 
@@ -37,7 +37,12 @@ export async function* waitForDownload(
         item.job?.pool.awaitsNetworkPath === true && clock.steadyNow() - since >= UNDIALABLE_TIMEOUT_MS
       const waiting = isWaiting ? `${item.job?.problem.message}; retrying until the timeout` : undefined
       yield { type: 'progress', ...view.render(), ...(waiting !== undefined && { waiting }) }
-      await Promise.race([item.whenEnded, sleep(clock, view.progressIntervalMs)])
+
+      const interval = Promise.withResolvers<void>()
+      using _timer = disposableTimer(
+        clock.timers.after(view.progressIntervalMs, interval.resolve, KEEP_ALIVE)
+      )
+      await Promise.race([item.whenEnded, interval.promise])
     } else if (timeoutMs === undefined || (stalledSince(item) === Infinity && item.run === undefined))
       await item.changes.waitForChange(seen, signal)
     else {
