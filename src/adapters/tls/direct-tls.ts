@@ -6,6 +6,9 @@
  * plain TCP connection, `node:tls` can take over the socket, so that encryption and decryption stay in native
  * code. Other connections, such as relayed ones, are wrapped in a stream, and use the same certificate and
  * checks.
+ *
+ * In exchange, the package's TLS metrics are unavailable, and the bytes of a detached socket must be counted
+ * at the socket, because libp2p no longer sees them.
  */
 import { constants } from 'node:crypto'
 import type { Socket } from 'node:net'

@@ -1,5 +1,6 @@
 /**
- * The file metadata that is used to detect a change of content.
+ * The file metadata that is used to detect a change of content. Size, mtime and inode number are not enough,
+ * because rsync restores mtimes and ext4 reuses inodes (decision 21).
  */
 
 import { type BigIntStats, constants, openSync, readSync } from 'node:fs'

@@ -52,7 +52,8 @@ const ANNOUNCE_SCORE = createTopicScoreParams({
 /**
  * The gossipsub options that all hosts must share, and the peer scoring. An announcement contains its
  * author's signature, so gossipsub signing is disabled: gossipsub would verify its signature on every
- * duplicate before checking the seen cache.
+ * duplicate before checking the seen cache. As a result, a host with gossipsub's default options cannot use
+ * this topic.
  */
 export const ANNOUNCE_GOSSIP: Partial<GossipsubOpts> = {
   // Scoring uses a topic as the key of a plain object, so `__proto__` would alter Object.prototype. This

@@ -7,6 +7,8 @@
  * MAX_STREAM_IN_FLIGHT_BYTES. The client may skip a block that was in flight when it was cancelled, so that
  * buffer is not reused. A client that violates the rule receives only bytes of other blocks sent to itself,
  * because the pool never holds another peer's data.
+ *
+ * The cost is memory: each stream that serves large blocks keeps 3 to 5 MiB of buffers.
  */
 import {
   BLOCK_BYTES,

@@ -3,8 +3,8 @@
  * identify such a file by a permanent id, and its `FileLocation` maps the current inode number to that id.
  * Locations are refreshed from their paths.
  *
- * No operating system reports a remount reliably, so a sample of files on each disk is checked regularly, and
- * all files are checked if one has changed.
+ * No operating system reports a remount reliably, and device numbers and mount ids are reused. A sample of
+ * files on each disk is therefore checked regularly, and all files are checked if one has changed.
  */
 import { randomUUID } from 'node:crypto'
 import { basename } from 'node:path'
