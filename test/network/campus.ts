@@ -77,7 +77,7 @@ export async function startCampus(resources: AsyncDisposableStack) {
     }).map(pair => pair.join('='))
   ]
   const server = await net.start({ server: 0 }, 'server', undefined, {
-    listen: ['/ip4/0.0.0.0/tcp/4801', '/ip4/127.0.0.1/tcp/4802/ws'],
+    listen: /^listen: \[(.+\/ws)\]/m.exec(guide)![1]!.split(', '),
     announce: [ADDRESS],
     trustProxy: ['127.0.0.1']
   })
