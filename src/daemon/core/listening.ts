@@ -16,7 +16,7 @@ const EXAMPLES = {
 const LISTEN_ERRORS: Readonly<Record<string, string>> = {
   EADDRINUSE: 'the port is in use; port 0 picks a free one',
   ...MISSING_ADDRESS_CAUSES,
-  UnsupportedListenAddressError: `unsupported address type; a node listens on TCP, as in ${EXAMPLES.listen}, or on WebSockets without TLS, as in /ip4/127.0.0.1/tcp/4802/ws`
+  UnsupportedListenAddressError: `unsupported address type; a node listens on TCP, as in ${EXAMPLES.listen}, or on WebSockets without TLS, as in /ip4/127.0.0.1/tcp/4880/ws`
 }
 
 /** @throws NodeError `bad-input` that names the first invalid address */
