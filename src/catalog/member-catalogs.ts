@@ -2,6 +2,10 @@
  * The member catalogs: the catalogs that a group member stores for the other members. Tracks which head
  * applies, which pages are missing, and which heads to forward. The caller verifies signatures. Rules:
  * ../wire/SPEC.md, "Member catalogs".
+ *
+ * They are stored apart from the cache of peers' entries, which is small, expires, answers other nodes'
+ * queries and may live in memory. An online member's small catalog is therefore stored twice. Heads have
+ * their own file, so that deleting the database cannot restore a withdrawn catalog.
  */
 import type { PeerKey } from '../base/ports.ts'
 import { tryOrUndefined } from '../base/try-or-undefined.ts'

@@ -3,6 +3,9 @@
  *
  * Files are synced while the next blocks are hashed. All other calls are synchronous, because nothing else
  * runs in this thread and they take a third of the CPU time of asynchronous calls.
+ *
+ * Small files arrive in batches, which wait for their slowest file. A file is synced before it is named, so
+ * that a power failure leaves no empty files.
  */
 
 import { hash } from 'node:crypto'

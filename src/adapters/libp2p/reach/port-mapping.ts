@@ -1,6 +1,10 @@
 /**
  * Maps the port of this node at the home router, by NAT-PMP or UPnP, and advertises the resulting public
- * address.
+ * address. NAT-PMP is tried first, because it needs only one datagram in each direction.
+ *
+ * `@libp2p/upnp-nat` 4.0 is not used. It fetches every URL in any answer to a UPnP search, without a limit on
+ * size or time, so a stranger could make the node contact any host. It also maps no ports on routers that
+ * support only UPnP version 1, or for nodes that have their own IPv6 address.
  */
 
 import { isIPv4 } from 'node:net'

@@ -1,5 +1,8 @@
 /**
  * Extracts the text of a binary Word document, from Word 97 on ([MS-DOC] 2.4.1 and 2.4.6.2).
+ *
+ * Direct formatting is read too, to leave out deleted and hidden text. `word-extractor` 1.0.4 is not used,
+ * because it returns hidden text, adds seven packages, and fails on some valid files.
  */
 import { MAX_TEXT_LENGTH, type Section, UnreadError } from '../extraction.ts'
 import { openCompoundFile } from './compound-file.ts'

@@ -2,7 +2,8 @@
  * Tracks which blocks of a download are verified, and persists that state between runs.
  *
  * The flags are written after the data, without a sync. They are only a hint for the next run, which rehashes
- * the flagged blocks.
+ * the flagged blocks and refetches damaged ones. Resuming therefore reads all downloaded data once, but a
+ * sync before each update would slow every download.
  */
 
 import { Bitset } from '../../../../base/bitset.ts'
