@@ -67,6 +67,17 @@ describe(`a newcomer on the page${chromium === undefined ? ' [skipped: no chromi
     await inspect(ben, 'updated')
   })
 
+  it('sees that a file of a saved folder was deleted, and restores it', async () => {
+    await rm(pages.path(BEN, 'downloads/Course/exam.txt'))
+    await ben.reload()
+    await ben.getByText('Some files were moved or deleted').waitFor()
+    await listRow(ben, 'Course').getByText('Incomplete').waitFor()
+
+    await button(ben, 'Update: Course').click()
+    await listRow(ben, 'Course').getByText('You have it').waitFor()
+    assert.equal(await readFile(pages.path(BEN, 'downloads/Course/exam.txt'), 'utf8'), 'Friday')
+  })
+
   it('learns of a conflict on the page of the folder, and does not download a renamed folder again', async () => {
     await writeFiles(pages.path(BEN, 'downloads/Course'), { 'exam.txt': 'my note' })
     await writeFiles(pages.path(ANA, 'Course'), { 'exam.txt': 'Tuesday' })

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
 import { existsSync } from 'node:fs'
-import { mkdir, readdir, readFile, rename, rm, symlink } from 'node:fs/promises'
+import { mkdir, readdir, readFile, rename, rm, symlink, writeFile } from 'node:fs/promises'
 import { basename, join, relative } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { mock } from 'node:test'
@@ -322,6 +322,25 @@ describe('The download queue', function () {
     await isIncomplete(true)
     await get(ben, 'ana/Music/Barn')
     await isIncomplete(undefined)
+  })
+
+  it('tells deleted files from edited ones when it checks a finished folder, until they are restored', async () => {
+    await using net = await LocalNodes.onLoopback()
+    const [ana, ben] = [await net.join('ana'), await net.join('ben')]
+    await share(net, ana, 'Music', ['Edited/1.txt', 'Barn/2.txt', 'Barn/3.txt'])
+    const isPartlyDeleted = (expected: Array<true | undefined>) =>
+      eventually(() => {
+        const flags = ben.api.downloads({ check: true }).map(({ partlyDeleted }) => partlyDeleted)
+        assert.deepEqual(flags, expected)
+      }, WITHIN)
+    for (const name of ['Edited', 'Barn']) await get(ben, `ana/Music/${name}`)
+
+    await writeFile(net.path('ben/downloads/Edited/1.txt'), 'my note')
+    await rename(net.path('ben/downloads/Barn/2.txt'), net.path('ben/2.txt'))
+    await isPartlyDeleted([undefined, true])
+
+    await rename(net.path('ben/2.txt'), net.path('ben/downloads/Barn/2.txt'))
+    await isPartlyDeleted([undefined, undefined])
   })
 
   it('stops resharing a deleted folder without a warning, and can fetch it again', async () => {

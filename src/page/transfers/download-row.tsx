@@ -198,11 +198,13 @@ function savedParts(download: Listed, name: string, isFolder: boolean): RowParts
 
   return {
     href: isViewer.value ? undefined : pathToFolder(`download:${id}`),
-    detail: [version, change ?? w.f.bytes(size ?? 0)].filter(Boolean).join(' · '),
+    detail: [version, download.partlyDeleted ? w.saved.filesGone : (change ?? w.f.bytes(size ?? 0))]
+      .filter(Boolean)
+      .join(' · '),
     state: (
       <SavedChip
         conflicts={conflicts}
-        isIncomplete={isIncomplete}
+        isIncomplete={isIncomplete || download.partlyDeleted}
         hasUpdate={hasKnownUpdate(download.path)}
         isPart={!isFolder || Boolean(download.names || download.filtered)}
       />

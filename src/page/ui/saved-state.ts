@@ -15,7 +15,7 @@ export interface SavedFacts {
   hasUpdate?: boolean | undefined
   /** Whether it is no longer where it was saved. */
   isMissing?: boolean | undefined
-  /** Whether its download had to leave out files. */
+  /** Whether its download had to leave out files, or some were deleted since. */
   isIncomplete?: boolean | undefined
   /** Whether it is a single file, or only the chosen part of a folder. */
   isPart?: boolean | undefined

@@ -29,6 +29,7 @@ export const EN_VIEWS = {
     stopped: 'Updates stopped',
     partial: 'Incomplete',
     missing: 'Moved or deleted',
+    filesGone: 'Some files were moved or deleted',
     wasIn: (folder: string): string => `No longer in ${folder}`,
     again: 'Download again',
     outdated: 'Update available'

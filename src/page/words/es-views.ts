@@ -30,6 +30,7 @@ export const ES_VIEWS: typeof EN_VIEWS = {
     stopped: 'Ya no se actualiza',
     partial: 'Faltan archivos',
     missing: 'Movido o eliminado',
+    filesGone: 'Se movieron o eliminaron algunos archivos',
     wasIn: (folder: string): string => `Ya no está en ${folder}`,
     again: 'Descargar de nuevo',
     outdated: 'Hay cambios'
