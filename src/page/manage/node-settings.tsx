@@ -137,6 +137,12 @@ function AdminSettings() {
       <Options title={w.manage.speed}>{speed.map(fieldOf)}</Options>
       <Options title={w.frame.more}>
         <Doctor />
+        <Control />
+        <Fold label={w.manage.access} hint={w.manage.hints.access}>
+          <LanTrustList />
+          <BlockedPeerList />
+          <Accounts />
+        </Fold>
         <Fold
           label={w.manage.advanced}
           hint={w.manage.hints.advanced}
@@ -144,12 +150,6 @@ function AdminSettings() {
         >
           {advanced.map(fieldOf)}
         </Fold>
-        <Fold label={w.manage.access} hint={w.manage.hints.access}>
-          <LanTrustList />
-          <BlockedPeerList />
-          <Accounts />
-        </Fold>
-        <Control />
         <About />
       </Options>
       <form id={SETTINGS_FORM} class="save-bar" aria-label={w.manage.title} onSubmit={submit}>

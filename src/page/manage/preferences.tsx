@@ -51,7 +51,7 @@ export function LogOutButton() {
   const [problem, attempt] = useErrorCapture()
   return (
     <>
-      <button type="button" onClick={() => attempt(logout())}>
+      <button type="button" class="plain" onClick={() => attempt(logout())}>
         <Icon of={LogOut} />
         {w.leave}
       </button>

@@ -74,13 +74,17 @@ export function Setting({ setting, text, problem, onInput }: Props) {
     setPicking(false)
   }
 
+  // A path is too long for the column of controls, so its field takes the place of the hint.
+  const isFolder = name === 'downloads' && fixedBy === null
+  const line = isFolder ? <input {...field} {...typing} aria-describedby={undefined} title={hint} /> : hint
+
   const explanation = (
     <>
-      {fixedBy === null ? hint : w.manage.fixedBy(fixedBy)}{' '}
+      {fixedBy === null ? line : w.manage.fixedBy(fixedBy)}{' '}
       {canReset && (
         <button
           type="button"
-          class="link"
+          class="link reset"
           aria-label={`${w.manage.reset}: ${label}`}
           onClick={() => onInput('')}
         >
@@ -101,10 +105,10 @@ export function Setting({ setting, text, problem, onInput }: Props) {
         />
       )}
       {kind === 'list' && <textarea {...field} {...typing} rows={2} />}
-      {kind !== 'switch' && kind !== 'list' && (
+      {kind !== 'switch' && kind !== 'list' && !isFolder && (
         <input {...field} {...typing} placeholder={placeholders[kind]} />
       )}
-      {name === 'downloads' && fixedBy === null && (
+      {isFolder && (
         <button type="button" aria-haspopup="dialog" onClick={() => setPicking(true)}>
           <Icon of={FolderOpen} />
           {w.manage.choose}

@@ -160,7 +160,7 @@ export const en = {
     leavesOpen: 'This node leaves the open network. Unfinished downloads and automatic updates are paused.',
     backUp: 'Afterwards, choose “Save a backup” on this page.',
     backupTitle: 'Backup',
-    backupHelp: 'Only this computer has the group key. Without the key, nobody can be invited or removed.',
+    backupHelp: 'Only this computer can invite or remove members. A backup lets another computer replace it.',
     backupMember: 'With a backup, a new computer can replace this one.',
     hide: 'Hide',
     hideNamed: (name: string) => `Hide ${name}?`,
@@ -870,9 +870,9 @@ export const en = {
     speed: 'Speed',
     hints: {
       checks: 'Network, disks and shares',
-      advanced: 'Port mapping, resharing and space for backups',
-      access: 'Trusted networks, blocked people and accounts',
-      control: 'Whether p2pnode and its downloads are running',
+      advanced: 'Port mapping, resharing and storage for others',
+      access: 'Accounts, trusted networks and blocked people',
+      control: 'Pause downloads, stop p2pnode, or start it automatically',
       about: 'Version and addresses'
     },
     choose: 'Choose',
@@ -882,8 +882,8 @@ export const en = {
     title: 'Settings',
     /** The label and hint of each setting, keyed by the setting's name. */
     settings: {
-      name: ['Your name', 'The name that others see.'],
-      downloads: ['Downloads folder', 'A folder on the computer that runs the node.'],
+      name: ['Your name', 'The name that others see'],
+      downloads: ['Downloads folder', 'A folder on the computer that runs p2pnode'],
       'upload-rate': ['Upload limit', 'Per second, such as 2 MB'],
       'peer-upload-rate': ['Upload limit per peer', 'Per second, such as 500 KB'],
       'download-rate': ['Download limit', 'Per second, such as 10 MB'],
@@ -902,7 +902,7 @@ export const en = {
         'The private DHT’s bootstrap nodes as HOST:PORT, one per line. If empty, Internet codes and groups use the public DHT.'
       ]
     } as Readonly<Record<string, readonly [label: string, hint: string]>>,
-    unlimited: 'Unlimited',
+    unlimited: 'No limit',
     none: 'None',
     save: 'Save',
     unsaved: 'You have unsaved changes.',

@@ -157,7 +157,7 @@ export const es: UiStrings = {
     backUp: 'Después, elige «Guardar una copia» en esta página.',
     backupTitle: 'Copia de seguridad',
     backupHelp:
-      'Solo este equipo tiene la clave del grupo. Si se pierde y no hay copia, no se podrá invitar ni expulsar a nadie.',
+      'Solo este equipo puede invitar o expulsar a miembros. Con una copia de seguridad, otro equipo puede sustituirlo.',
     backupMember: 'Con una copia de seguridad, un equipo nuevo puede sustituir a este.',
     hide: 'Ocultar',
     hideNamed: name => `¿Ocultar ${name}?`,
@@ -876,7 +876,7 @@ export const es: UiStrings = {
       checks: 'Red, discos y carpetas compartidas',
       advanced: 'Redirección de puertos, descargas compartidas y espacio para copias de seguridad',
       access: 'Redes de confianza, personas bloqueadas y cuentas',
-      control: 'Si p2pnode y sus descargas están en marcha',
+      control: 'Pausar las descargas, detener p2pnode o iniciarlo automáticamente',
       about: 'Versión y direcciones'
     },
     choose: 'Elegir',
@@ -885,8 +885,8 @@ export const es: UiStrings = {
     browser: 'Este navegador',
     title: 'Ajustes',
     settings: {
-      name: ['Tu nombre', 'El nombre que ven los demás.'],
-      downloads: ['Carpeta de descargas', 'Una carpeta del equipo donde funciona el nodo.'],
+      name: ['Tu nombre', 'El nombre que ven los demás'],
+      downloads: ['Carpeta de descargas', 'Una carpeta del equipo donde funciona p2pnode'],
       'upload-rate': ['Límite de subida', 'Por segundo. Por ejemplo: 2 MB'],
       'peer-upload-rate': ['Límite de subida por nodo', 'Por segundo. Por ejemplo: 500 KB'],
       'download-rate': ['Límite de descarga', 'Por segundo. Por ejemplo: 10 MB'],
