@@ -345,7 +345,7 @@ describe('the web interface', () => {
     const page = test.use(await browser.newPage({ locale: 'es-ES' }))
     page.setDefaultTimeout(WITHIN_MS)
     await page.goto((objects[0] as unknown as { url: string }).url)
-    await page.getByText('Las personas de tu red aparecen').waitFor()
+    await page.getByText('Este nodo no busca personas en la red local').waitFor()
     await drop(page.locator('[data-sends]'), 'carta.txt')
     await page.locator('.spoken').waitFor()
     await first.end('SIGTERM')
