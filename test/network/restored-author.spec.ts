@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { randomBytes } from 'node:crypto'
 import { cp, readdir, readFile, rename, rm } from 'node:fs/promises'
 import { basename, join } from 'node:path'
 import type { RunningNode } from '../../src/daemon.ts'
@@ -136,7 +137,9 @@ describe('Restoring a group member from a backup', function () {
   })
 
   it("keeps recovering an album's files after the user moves the album, and saves only one numbered copy of a file whose name is taken @long", async () => {
-    const [name, film] = [process.platform === 'win32' ? 'film' : 'film 10:30', 'frame'.repeat(300_000)]
+    const name = process.platform === 'win32' ? 'film' : 'film 10:30'
+    // Repetitive content would be compressed, and so arrive at once despite the upload limit.
+    const film = randomBytes(1_000_000).toString('base64')
     const others = { may: 'may', [name.replace(':', '_')]: film }
     await writeTree(at(OWN), { [name]: film })
     await waitForFiles({ ...others, diary: 'short' })
