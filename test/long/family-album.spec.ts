@@ -281,7 +281,7 @@ describe(`the web UI for group folders${chromium === undefined ? ' [skipped: no 
     await ben.goto(ben.url().replace(/shares$/, 'settings'))
     await ben.setViewportSize({ width: 390, height: 500 })
     await see(ben, en.manage.hints.checks)
-    await ben.getByText(en.manage.control).click()
+    await button(ben, en.moreActions).click()
     await button(ben, en.manage.stop).click()
     await agree(ben)
     assert.ok(((await ben.getByText(en.stopped).boundingBox())?.y ?? -1) >= 0, 'the notice is in view')

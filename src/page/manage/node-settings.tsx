@@ -1,28 +1,30 @@
 /**
  * Settings: the node's settings and checks for an administrator, and the browser's for everyone.
  */
+import { Power } from 'lucide'
 import { useState } from 'preact/hooks'
 import type { SettingView } from '../../node/api/setting-shapes.ts'
 import { Accounts } from '../accounts.tsx'
 import { callApi, isAdmin, role } from '../api/client.ts'
 import { hasSeveralNodes } from '../api/group-nodes.ts'
 import { refreshState, status, wasNodeStopped } from '../api/live.ts'
-import { PauseResumeAllButtons } from '../transfers/pause-resume-all.tsx'
 import { ifAgreed } from '../ui/ask.tsx'
 import { ErrorMessage, useAsyncValue } from '../ui/async-value.tsx'
-import { type ErrorText, explainError, explainWarning, useErrorCapture } from '../ui/attempt.ts'
+import { type ErrorText, explainError, explainWarning } from '../ui/attempt.ts'
 import { Chip } from '../ui/chip.tsx'
 import { GroupChip } from '../ui/current-group.tsx'
+import { Icon } from '../ui/icon.tsx'
+import { Menu } from '../ui/menu.tsx'
 import { UntranslatedMessage } from '../ui/message-parts.tsx'
 import { Fold, Option, Options } from '../ui/option.tsx'
 import { ActivityIndicator } from '../ui/parts.tsx'
 import { pathTo } from '../ui/routes.ts'
-import { showToast } from '../ui/toast.tsx'
+import { showErrorToast, showToast } from '../ui/toast.tsx'
 import { Title } from '../ui/view.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
 import { BlockedPeerList, LanTrustList } from './access.tsx'
 import { StartAtLogin } from './login.tsx'
-import { About, LogOutButton, Preferences } from './preferences.tsx'
+import { About, LanguageOption, LogOutButton, ThemeOption } from './preferences.tsx'
 import { SETTINGS_FORM, Setting, saveSetting, textOf } from './setting.tsx'
 
 /** The section of each setting that is shown at once. The others are folded. */
@@ -44,12 +46,18 @@ export function NodeSettingsView() {
     <div class="narrow">
       <Title text={w.manage.title} detail={scope || (!isAdmin.value && w.roles[role.value])}>
         <LogOutButton />
+        {isAdmin.value && (
+          <Menu>
+            <StopButton />
+          </Menu>
+        )}
       </Title>
       {isAdmin.value ? (
         <AdminSettings />
       ) : (
         <Options title={w.manage.browser}>
-          <Preferences />
+          <LanguageOption />
+          <ThemeOption />
           <About />
         </Options>
       )}
@@ -132,12 +140,11 @@ function AdminSettings() {
     <>
       <Options title={w.manage.computer}>
         {computer.map(fieldOf)}
-        <Preferences />
+        <LanguageOption />
       </Options>
       <Options title={w.manage.speed}>{speed.map(fieldOf)}</Options>
       <Options title={w.frame.more}>
         <Doctor />
-        <Control />
         <Fold label={w.manage.access} hint={w.manage.hints.access}>
           <LanTrustList />
           <BlockedPeerList />
@@ -148,6 +155,8 @@ function AdminSettings() {
           hint={w.manage.hints.advanced}
           isOpen={advanced.some(({ name }) => name in problems)}
         >
+          <ThemeOption />
+          <StartAtLogin />
           {advanced.map(fieldOf)}
         </Fold>
         <About />
@@ -237,26 +246,18 @@ function Doctor() {
   )
 }
 
-function Control() {
+function StopButton() {
   const w = uiStrings.value
-  const [problem, attempt] = useErrorCapture()
   const leave = async (): Promise<void> => {
     await callApi('POST /leave')
     wasNodeStopped.value = true
     showToast(w.manage.stopping)
   }
   const question = hasSeveralNodes.value ? `${w.manage.stopSure} ${w.groups.stopsAll}` : w.manage.stopSure
-  const stop = (): void => attempt(ifAgreed(question, w.manage.stop, leave))
   return (
-    <Fold label={w.manage.control} hint={w.manage.hints.control}>
-      <StartAtLogin />
-      <div class="acts">
-        <PauseResumeAllButtons />
-        <button type="button" onClick={stop}>
-          {w.manage.stop}
-        </button>
-      </div>
-      <ErrorMessage text={problem} />
-    </Fold>
+    <button type="button" onClick={() => void ifAgreed(question, w.manage.stop, leave).catch(showErrorToast)}>
+      <Icon of={Power} />
+      {w.manage.stop}
+    </button>
   )
 }

@@ -12,37 +12,41 @@ import { Icon } from '../ui/icon.tsx'
 import { Fold, Option } from '../ui/option.tsx'
 import { LANGUAGES, language, setLanguage, uiStrings } from '../words/ui-strings.ts'
 
-export function Preferences() {
+export function LanguageOption() {
   const w = uiStrings.value
   return (
-    <>
-      <Option label={w.languageLabel} field="language">
-        <select
-          id="language"
-          value={language.value}
-          onChange={({ currentTarget }) => setLanguage(currentTarget.value)}
-        >
-          {Object.entries(LANGUAGES).map(([name, label]) => (
-            <option key={name} value={name} lang={name}>
-              {label}
-            </option>
-          ))}
-        </select>
-      </Option>
-      <Option label={w.colours} field="colours">
-        <select
-          id="colours"
-          value={colourScheme.value}
-          onChange={({ currentTarget }) => (colourScheme.value = currentTarget.value as ColourScheme)}
-        >
-          {Object.entries(w.colourNames).map(([name, label]) => (
-            <option key={name} value={name}>
-              {label}
-            </option>
-          ))}
-        </select>
-      </Option>
-    </>
+    <Option label={w.languageLabel} field="language">
+      <select
+        id="language"
+        value={language.value}
+        onChange={({ currentTarget }) => setLanguage(currentTarget.value)}
+      >
+        {Object.entries(LANGUAGES).map(([name, label]) => (
+          <option key={name} value={name} lang={name}>
+            {label}
+          </option>
+        ))}
+      </select>
+    </Option>
+  )
+}
+
+export function ThemeOption() {
+  const w = uiStrings.value
+  return (
+    <Option label={w.colours} field="colours">
+      <select
+        id="colours"
+        value={colourScheme.value}
+        onChange={({ currentTarget }) => (colourScheme.value = currentTarget.value as ColourScheme)}
+      >
+        {Object.entries(w.colourNames).map(([name, label]) => (
+          <option key={name} value={name}>
+            {label}
+          </option>
+        ))}
+      </select>
+    </Option>
   )
 }
 
@@ -71,7 +75,7 @@ export function About() {
   const { nickname, version, downloads, peerId, addresses, reach } = status.value
   const { by, test, hasRoutedPeers } = reach
   return (
-    <Fold label={w.settings} hint={w.manage.hints.about}>
+    <Fold label={w.manage.about} hint={w.manage.hints.about}>
       <p>
         <bdi>{nickname}</bdi> · {w.version} {version}
       </p>

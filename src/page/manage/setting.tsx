@@ -52,7 +52,6 @@ interface Props {
 export function Setting({ setting, text, problem, onInput }: Props) {
   const w = uiStrings.value
   const id = useId()
-  const [isPicking, setPicking] = useState(false)
   const { name, kind, help, fixedBy, isSaved } = setting
   // If the web interface has no text for a setting, the node's description is used.
   const [label, hint] = w.manage.settings[name] ?? [name, help]
@@ -69,33 +68,48 @@ export function Setting({ setting, text, problem, onInput }: Props) {
   const placeholders: Record<string, string> = { rate: w.manage.unlimited, size: w.manage.none }
   const canReset = isSaved && fixedBy === null && kind !== 'switch' && text !== ''
 
-  const pick = ({ path }: { path: string }): void => {
-    onInput(path)
-    setPicking(false)
+  const resetButton = canReset && (
+    <button
+      type="button"
+      class="link reset"
+      aria-label={`${w.manage.reset}: ${label}`}
+      onClick={() => onInput('')}
+    >
+      {w.manage.reset}
+    </button>
+  )
+  const error = <ErrorMessage text={problem} />
+
+  if (name === 'downloads' && fixedBy === null) {
+    // The default folder is known by its last two names. A chosen one could be anywhere.
+    const isDefault = !isSaved && text === textOf(setting)
+    const shown = isDefault ? text.split(/[/\\]/).slice(-2).join(' / ') : text
+    return (
+      <Option
+        label={label}
+        hint={
+          <>
+            <bdi title={text}>{shown || hint}</bdi> {resetButton}
+          </>
+        }
+        below={error}
+      >
+        <FolderButton label={label} onChange={onInput} />
+      </Option>
+    )
   }
 
-  // A path is too long for the column of controls, so its field takes the place of the hint.
-  const isFolder = name === 'downloads' && fixedBy === null
-  const line = isFolder ? <input {...field} {...typing} aria-describedby={undefined} title={hint} /> : hint
-
-  const explanation = (
-    <>
-      {fixedBy === null ? line : w.manage.fixedBy(fixedBy)}{' '}
-      {canReset && (
-        <button
-          type="button"
-          class="link reset"
-          aria-label={`${w.manage.reset}: ${label}`}
-          onClick={() => onInput('')}
-        >
-          {w.manage.reset}
-        </button>
-      )}
-    </>
-  )
-
   return (
-    <Option label={label} field={id} hint={explanation} below={<ErrorMessage text={problem} />}>
+    <Option
+      label={label}
+      field={id}
+      hint={
+        <>
+          {fixedBy === null ? hint : w.manage.fixedBy(fixedBy)} {resetButton}
+        </>
+      }
+      below={error}
+    >
       {kind === 'switch' && (
         <Switch
           id={id}
@@ -105,23 +119,43 @@ export function Setting({ setting, text, problem, onInput }: Props) {
         />
       )}
       {kind === 'list' && <textarea {...field} {...typing} rows={2} />}
-      {kind !== 'switch' && kind !== 'list' && !isFolder && (
+      {kind !== 'switch' && kind !== 'list' && (
         <input {...field} {...typing} placeholder={placeholders[kind]} />
       )}
-      {isFolder && (
-        <button type="button" aria-haspopup="dialog" onClick={() => setPicking(true)}>
-          <Icon of={FolderOpen} />
-          {w.manage.choose}
-        </button>
-      )}
+    </Option>
+  )
+}
+
+/** Lets the user browse to a folder, or enter the path of one that may not exist yet. */
+function FolderButton({ label, onChange }: { label: string; onChange(path: string): void }) {
+  const w = uiStrings.value
+  const [isPicking, setPicking] = useState(false)
+
+  const choose = (chosen: string): void => {
+    onChange(chosen)
+    setPicking(false)
+  }
+
+  return (
+    <>
+      <button
+        type="button"
+        aria-haspopup="dialog"
+        aria-label={`${w.manage.choose}: ${label}`}
+        onClick={() => setPicking(true)}
+      >
+        <Icon of={FolderOpen} />
+        {w.manage.choose}
+      </button>
       {isPicking && (
         <PathPicker
           title={label}
           label={w.folders.placeHere}
-          onFolder={pick}
+          onFolder={folder => choose(folder.path)}
           onClose={() => setPicking(false)}
+          onTypedPath={choose}
         />
       )}
-    </Option>
+    </>
   )
 }

@@ -109,6 +109,8 @@ interface PathPickerProps {
   onFolder?(folder: Folder): Promise<void> | void
   /** Called with the chosen file. If omitted, files are not listed. */
   onFile?: ((path: string) => Promise<void> | void) | undefined
+  /** Makes the path editable. Called instead of `onFolder` with a typed path, which may not exist yet. */
+  onTypedPath?(path: string): void
   onClose(): void
   /** Further controls, above the list. */
   children?: ComponentChildren
@@ -120,11 +122,13 @@ export function PathPicker({
   refusesHome,
   onFolder,
   onFile,
+  onTypedPath,
   onClose,
   children
 }: PathPickerProps) {
   const w = uiStrings.value
   const [path, setPath] = useState<string>()
+  const [typed, setTyped] = useState<string>()
   const [listing, setListing] = useState<Folder>()
   const [problem, setProblem] = useState<ErrorText>('')
   const list = useRef<HTMLUListElement>(null)
@@ -146,13 +150,42 @@ export function PathPicker({
     void Promise.resolve(choice).catch(error => setProblem(explainError(error)))
   const entries = listing?.entries.filter(({ isFolder }) => onFile !== undefined || isFolder) ?? []
 
+  const open = (folder: string): void => {
+    setPath(folder)
+    setTyped(undefined)
+  }
+  const typedName = typed?.trim().split(/[/\\]/).findLast(Boolean)
+  const canChoose =
+    listing !== undefined &&
+    (typed === undefined || typedName !== undefined) &&
+    !(refusesHome && listing.holdsHome)
+  const choose = (event: Event): void => {
+    event.preventDefault()
+    if (canChoose) reportFailure(typed === undefined ? onFolder?.(listing) : onTypedPath?.(typed.trim()))
+  }
+
   return (
     <Dialog title={title} onClose={onClose}>
       <h2>{title}</h2>
       {children}
-      <p class="code">
-        <bdi>{listing?.path}</bdi>
-      </p>
+      {onTypedPath === undefined ? (
+        <p class="code">
+          <bdi>{listing?.path}</bdi>
+        </p>
+      ) : (
+        <form class="typed-path" onSubmit={choose}>
+          <label>
+            {w.typePath}
+            <input
+              value={typed ?? listing?.path}
+              autocomplete="off"
+              autocapitalize="off"
+              spellcheck={false}
+              onInput={({ currentTarget }) => setTyped(currentTarget.value)}
+            />
+          </label>
+        </form>
+      )}
       {problem !== '' && (
         <p class="trouble" role="alert">
           {problem}
@@ -161,7 +194,7 @@ export function PathPicker({
       <ul class="files" ref={list}>
         {listing?.parent != null && (
           <li>
-            <button type="button" onClick={() => setPath(listing.parent as string)}>
+            <button type="button" onClick={() => open(listing.parent as string)}>
               ↑ {w.up}
             </button>
           </li>
@@ -170,7 +203,7 @@ export function PathPicker({
           <li key={entry.path}>
             <button
               type="button"
-              onClick={() => (entry.isFolder ? setPath(entry.path) : reportFailure(onFile?.(entry.path)))}
+              onClick={() => (entry.isFolder ? open(entry.path) : reportFailure(onFile?.(entry.path)))}
             >
               <Kind of={iconKindOf(entry.name, entry.isFolder)} />
               <bdi>{entry.name}</bdi>
@@ -183,13 +216,8 @@ export function PathPicker({
       </ul>
       <p class="acts">
         {listing !== undefined && onFolder !== undefined && (
-          <button
-            type="button"
-            class="main"
-            disabled={refusesHome && listing.holdsHome}
-            onClick={() => reportFailure(onFolder(listing))}
-          >
-            <bdi>{label?.(listing.name)}</bdi>
+          <button type="button" class="main" disabled={!canChoose} onClick={choose}>
+            <bdi>{label?.(typedName ?? listing.name)}</bdi>
           </button>
         )}
         <button type="button" onClick={onClose}>

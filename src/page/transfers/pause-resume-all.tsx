@@ -5,13 +5,13 @@ import { showErrorToast } from '../ui/toast.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
 
 /** Pauses or resumes every download. */
-export function PauseResumeAllButtons({ hidesUnusable = false }: { hidesUnusable?: boolean }) {
+export function PauseResumeAllButtons() {
   const w = uiStrings.value
   const applies = {
     pause: downloads.value.some(isTransferring),
     resume: downloads.value.some(({ state }) => state === 'paused')
   }
-  const verbs = (['pause', 'resume'] as const).filter(verb => applies[verb] || !hidesUnusable)
+  const verbs = (['pause', 'resume'] as const).filter(verb => applies[verb])
 
   return (
     <span class="acts">
@@ -20,8 +20,7 @@ export function PauseResumeAllButtons({ hidesUnusable = false }: { hidesUnusable
           // A button that turns into its opposite keeps the focus.
           key={verbs.indexOf(verb)}
           type="button"
-          aria-disabled={!applies[verb]}
-          onClick={() => applies[verb] && void pauseOrResumeAll(verb).catch(showErrorToast)}
+          onClick={() => void pauseOrResumeAll(verb).catch(showErrorToast)}
         >
           <Icon of={verb === 'pause' ? Pause : Play} />
           {w.all[verb]}

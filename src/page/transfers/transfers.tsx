@@ -57,9 +57,7 @@ export function Transfers() {
 
   return (
     <div class="transfers">
-      <Title text={w.transfers}>
-        {!showsUploads && isAdmin.value && <PauseResumeAllButtons hidesUnusable />}
-      </Title>
+      <Title text={w.transfers}>{!showsUploads && isAdmin.value && <PauseResumeAllButtons />}</Title>
       <div class="tab-bar">
         <nav class="tabs" aria-label={w.transfers}>
           <a href={pathTo('transfers')} aria-current={showsUploads ? undefined : 'page'}>

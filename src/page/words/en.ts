@@ -53,7 +53,6 @@ export const en = {
   password: 'Password',
   logIn: 'Log in',
 
-  settings: 'About this computer',
   reach: {
     routed: 'Others can reach this node from this network. It is also connected to other private networks.',
     lan: 'Others can reach this node only from this network. To reach other networks, send with a code for “Anywhere”, use a group with the Internet option, or connect to a node with a public address.',
@@ -870,20 +869,20 @@ export const en = {
     speed: 'Speed',
     hints: {
       checks: 'Network, disks and shares',
-      advanced: 'Port mapping, resharing and storage for others',
+      advanced: 'Theme, startup, ports and storage for others',
       access: 'Accounts, trusted networks and blocked people',
-      control: 'Pause downloads, stop p2pnode, or start it automatically',
       about: 'Version and addresses'
     },
     choose: 'Choose',
-    advanced: 'Advanced settings',
+    advanced: 'Advanced',
+    about: 'About',
     access: 'Access',
     browser: 'This browser',
     title: 'Settings',
     /** The label and hint of each setting, keyed by the setting's name. */
     settings: {
-      name: ['Your name', 'The name that others see'],
-      downloads: ['Downloads folder', 'A folder on the computer that runs p2pnode'],
+      name: ['Your name', 'What other people see'],
+      downloads: ['Downloads folder', 'The default folder'],
       'upload-rate': ['Upload limit', 'Per second, such as 2 MB'],
       'peer-upload-rate': ['Upload limit per peer', 'Per second, such as 500 KB'],
       'download-rate': ['Download limit', 'Per second, such as 10 MB'],
@@ -957,7 +956,6 @@ export const en = {
     blockHelp: 'Peer name, PeerId, IP address, subnet or cid',
     block: 'Block',
     unblock: 'Unblock',
-    control: 'Start, pause or stop',
     atLogin: 'Start p2pnode when I log in',
     atLoginHelp: 'Also adds p2pnode to the applications menu.',
     stop: 'Stop the node',
@@ -1191,6 +1189,7 @@ export const en = {
   pickFolder: 'Choose a folder to share',
   pickHere: (name: string) => `Share ${name}`,
   up: 'Up',
+  typePath: 'Enter a path, or browse below',
   emptyFolder: 'This folder is empty.',
   moreFiles: (n: number) => `And ${f.number(n)} more.`,
 

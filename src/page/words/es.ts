@@ -50,7 +50,6 @@ export const es: UiStrings = {
   password: 'Contraseña',
   logIn: 'Entrar',
 
-  settings: 'Acerca de este equipo',
   reach: {
     routed: 'Es accesible desde esta red. También está conectado a otras redes privadas.',
     lan: 'Solo es accesible desde esta red. Para llegar a otras redes, envía con un código para «Cualquier lugar», usa un grupo con la opción de Internet o conéctate a un nodo con dirección pública.',
@@ -874,19 +873,19 @@ export const es: UiStrings = {
     speed: 'Velocidad',
     hints: {
       checks: 'Red, discos y carpetas compartidas',
-      advanced: 'Redirección de puertos, descargas compartidas y espacio para copias de seguridad',
+      advanced: 'Tema, inicio, puertos y espacio para otros',
       access: 'Redes de confianza, personas bloqueadas y cuentas',
-      control: 'Pausar las descargas, detener p2pnode o iniciarlo automáticamente',
       about: 'Versión y direcciones'
     },
     choose: 'Elegir',
-    advanced: 'Ajustes avanzados',
+    advanced: 'Avanzado',
+    about: 'Acerca de',
     access: 'Acceso',
     browser: 'Este navegador',
     title: 'Ajustes',
     settings: {
       name: ['Tu nombre', 'El nombre que ven los demás'],
-      downloads: ['Carpeta de descargas', 'Una carpeta del equipo donde funciona p2pnode'],
+      downloads: ['Carpeta de descargas', 'La carpeta predeterminada'],
       'upload-rate': ['Límite de subida', 'Por segundo. Por ejemplo: 2 MB'],
       'peer-upload-rate': ['Límite de subida por nodo', 'Por segundo. Por ejemplo: 500 KB'],
       'download-rate': ['Límite de descarga', 'Por segundo. Por ejemplo: 10 MB'],
@@ -966,7 +965,6 @@ export const es: UiStrings = {
     blockHelp: 'Nombre del nodo, PeerId, dirección IP, subred o cid',
     block: 'Bloquear',
     unblock: 'Desbloquear',
-    control: 'Iniciar, pausar o detener',
     atLogin: 'Iniciar p2pnode al iniciar sesión',
     atLoginHelp: 'También lo añade al menú de aplicaciones.',
     stop: 'Detener el nodo',
@@ -1205,6 +1203,7 @@ export const es: UiStrings = {
   pickFolder: 'Elige una carpeta para compartir',
   pickHere: name => `Compartir ${name}`,
   up: 'Carpeta superior',
+  typePath: 'Escribe una ruta o elige una carpeta abajo',
   emptyFolder: 'No hay nada en esta carpeta.',
   moreFiles: n => `Y ${f.number(n)} más.`,
 

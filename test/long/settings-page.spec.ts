@@ -1,0 +1,76 @@
+/**
+ * Tests the settings that a testnet node locks with flags, on a node that a desktop user starts.
+ */
+import assert from 'node:assert/strict'
+import { mkdir, readFile } from 'node:fs/promises'
+import { join, resolve } from 'node:path'
+import type { Page } from 'playwright-core'
+import { en } from '../../src/page/words/en.ts'
+import { findChromium, launchChromium } from '../support/chromium.ts'
+import { aDesktop, ISOLATED_ENV } from '../support/desktop.ts'
+import { button, inspect } from '../support/group-pages.ts'
+import { requires } from '../support/platform.ts'
+
+const PROGRAM = resolve(import.meta.dirname, '../../bin/p2pnode')
+const chromium = await findChromium()
+
+describe(`the downloads folder in Settings${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}`, function () {
+  requires(this, 'Linux')
+  this.bail(true)
+  const resources = new AsyncDisposableStack()
+  let desktop: Awaited<ReturnType<typeof aDesktop>>
+  let page: Page
+
+  const p2pnode = (...args: string[]) => desktop.run(process.execPath, PROGRAM, ...args)
+  const choose = () => button(page, `${en.manage.choose}: Downloads folder`).click()
+  const shown = (text: string) => page.locator('.option').getByText(text, { exact: true }).waitFor()
+
+  async function save(): Promise<string | undefined> {
+    await button(page, en.manage.save).click()
+    await page.getByText(en.manage.saved).waitFor()
+    return JSON.parse(await readFile(join(desktop.data, 'settings.json'), 'utf8')).downloads
+  }
+
+  before(async function () {
+    if (chromium === undefined) this.skip()
+    desktop = resources.use(await aDesktop(undefined, ISOLATED_ENV))
+    for (const folder of ['Downloads', 'Music']) await mkdir(join(desktop.home, folder))
+    await p2pnode('open', '--desktop')
+
+    const browser = resources.use(await launchChromium(chromium))
+    page = await browser.newPage({ locale: 'en-GB', bypassCSP: true })
+    await page.goto(/http:[^"]+/.exec(await readFile(await desktop.nextTab(), 'utf8'))![0])
+    await page.getByRole('link', { name: 'Settings' }).click()
+  })
+
+  after(() => resources.disposeAsync())
+
+  it('is shown by its last two names until the user browses to another', async () => {
+    await shown('Downloads / p2pnode')
+    await choose()
+    await page.getByLabel(en.typePath).fill('/abandoned')
+    await button(page, 'Music').click()
+    await inspect(page, 'downloads folder')
+    await button(page, en.folders.placeHere('Music')).click()
+
+    assert.equal(await save(), join(desktop.home, 'Music'))
+    await shown(join(desktop.home, 'Music'))
+  })
+
+  it('can be typed, even if it does not exist yet', async () => {
+    const path = join(desktop.home, 'New disk/Downloads/p2pnode')
+    await choose()
+    await page.getByLabel(en.typePath).fill(path)
+    await button(page, en.folders.placeHere('p2pnode')).click()
+
+    assert.equal(await save(), path)
+    await shown(path)
+  })
+
+  it('can be restored to the default', async () => {
+    await button(page, `${en.manage.reset}: Downloads folder`).click()
+
+    assert.equal(await save(), undefined)
+    await shown('Downloads / p2pnode')
+  })
+})
