@@ -343,6 +343,21 @@ describe('The download queue', function () {
     await isPartlyDeleted([undefined, undefined])
   })
 
+  it('finds a deleted file in a folder of more than 1,000 files, and restores it', async () => {
+    await using net = await LocalNodes.onLoopback()
+    const [ana, ben] = [await net.join('ana'), await net.join('ben')]
+    await share(net, ana, 'Films', films(1_001))
+    const isPartlyDeleted = () => ben.api.downloads({ check: true })[0]?.partlyDeleted
+    await get(ben, 'ana/Films')
+
+    await rm(net.path('ben/downloads/Films/999.mkv'))
+    await eventually(() => assert.equal(isPartlyDeleted(), true), WITHIN)
+
+    await get(ben, 'ana/Films')
+    assert.equal(await readFile(net.path('ben/downloads/Films/999.mkv'), 'utf8'), '999.mkv')
+    await eventually(() => assert.equal(isPartlyDeleted(), undefined), WITHIN)
+  })
+
   it('stops resharing a deleted folder without a warning, and can fetch it again', async () => {
     await using net = await LocalNodes.onLoopback()
     const [ana, ben] = [await net.join('ana'), await net.join('ben')]

@@ -5,6 +5,7 @@
 import { basename, join } from 'node:path'
 import { setImmediate as yieldToOthers } from 'node:timers/promises'
 import { abortable } from '../../../base/abort.ts'
+import { batchesOf } from '../../../base/batches.ts'
 import type { PeerKey } from '../../../base/ports.ts'
 import type { ParsedQuery } from '../../../catalog/index.ts'
 import { NodeError, stoppingError } from '../../api/errors.ts'
@@ -230,7 +231,7 @@ export class CopyText implements SearchableCopies {
         nameAt: key => this.#documents.get(key)?.entry.name ?? '',
         formatAt: documentFormatOf,
         isShown: () => true,
-        rows: () => inBatches(this.#documents.values()),
+        rows: () => batchesOf(this.#documents.values(), BATCH_ROWS),
         rowAt: key => this.#documents.get(key),
         onUnreadable: key => void this.#verify(key)
       },
@@ -246,7 +247,7 @@ export class CopyText implements SearchableCopies {
     const { id } = saved.copy
     const listing = { state: this.#stateOf(saved), keys: new Set<string>() }
 
-    for (const rows of inBatches(this.#ports.downloadedFiles.rows(id))) {
+    for (const rows of batchesOf(this.#ports.downloadedFiles.rows(id), BATCH_ROWS)) {
       const documents = rows.flatMap(row => this.#documentOf(saved, row) ?? [])
       await forEachLimit(documents, CONCURRENT_FILES, async document => {
         const found = await this.#inspect(document, signal)
@@ -332,10 +333,4 @@ export class CopyText implements SearchableCopies {
     this.#indexer?.onRowChanged(key)
     this.#indexer?.resume()
   }
-}
-
-function* inBatches<Item>(items: Iterable<Item>): Generator<Item[]> {
-  const batch: Item[] = []
-  for (const item of items) if (batch.push(item) === BATCH_ROWS) yield batch.splice(0)
-  yield batch
 }
