@@ -2,7 +2,7 @@
  * What Home shows, and what the page says about restricted shares.
  */
 import assert from 'node:assert/strict'
-import { readFile, rename } from 'node:fs/promises'
+import { readFile, rename, rm } from 'node:fs/promises'
 import type { Page } from 'playwright-core'
 import { followConflictError } from '../../src/node/files/download/owners.ts'
 import { eventually, type ProcessNode } from '../../src/testnet/index.ts'
@@ -150,6 +150,22 @@ describe(`Home${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}
     assert.equal(await row.count(), 1)
     assert.equal(await readFile(pages.path(1, 'downloads/Notes/a.txt'), 'utf8'), 'theirs')
     assert.equal(await readFile(pages.path(1, 'Elsewhere/a.txt'), 'utf8'), 'mine')
+  })
+
+  it('downloads a deleted file again that was chosen from search results', async () => {
+    await post(ana, '/shares', { path: await writeFiles(pages.path(0, 'Poems'), { 'sonnet.txt': 'verse' }) })
+    await eventually(async () => (await ben.search('sonnet')).hits.length > 0, SOON)
+    await searchFor(page, 'sonnet')
+    await button(page, 'Download sonnet.txt').click()
+    const path = pages.path(1, 'downloads/sonnet.txt')
+    await eventually(() => rm(path).then(() => true), SOON)
+
+    await page.locator('.sidebar').getByRole('link', { name: 'Transfers' }).click()
+    const row = listRow(page, 'sonnet.txt')
+    await button(row, 'Download again: sonnet.txt').click()
+    await button(row, 'Download again: sonnet.txt').waitFor({ state: 'detached' })
+    await eventually(async () => assert.equal(await readFile(path, 'utf8'), 'verse'), SOON)
+    assert.equal(await row.count(), 1)
   })
 
   it('shows the cause of a refusal in both languages, without its command', async () => {

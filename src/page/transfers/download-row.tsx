@@ -237,7 +237,7 @@ function savedParts(download: Listed, name: string, isFolder: boolean): RowParts
 /** The row of a download that is no longer where it was saved. */
 function missingParts(download: Listed, name: string): RowParts {
   const w = uiStrings.value
-  const { id, path, place, names, filtered, readOnly, ids = [id] } = download
+  const { id, path, readOnly, ids = [id] } = download
 
   const remove = !readOnly && (
     <ActionButton
@@ -247,14 +247,13 @@ function missingParts(download: Listed, name: string): RowParts {
       run={() => Promise.all(ids.map(cancelDownload))}
     />
   )
-  const again = place && !names && !filtered && (
+  const target = repeatableTargetOf(download)
+  const again = target && (
     <ActionButton
       icon={DownloadIcon}
       label={w.saved.again}
       name={name}
-      run={() =>
-        startDownload(remoteFolderPath(place.peerId, place.path), isAdmin.value ? { output: path } : {})
-      }
+      run={() => startDownload(target, isAdmin.value ? { output: path } : {})}
     />
   )
 
@@ -264,6 +263,21 @@ function missingParts(download: Listed, name: string): RowParts {
     action: again || remove,
     menu: again && remove
   }
+}
+
+function repeatableTargetOf({
+  cid,
+  place,
+  names,
+  filtered,
+  restricted,
+  decrypted
+}: Download): string | undefined {
+  if (names || filtered) return undefined
+  if (place) return remoteFolderPath(place.peerId, place.path)
+
+  // Only an administrator can give a cid its former name, and a search for a private cid would reveal it.
+  return isAdmin.value && !restricted && !decrypted ? cid : undefined
 }
 
 function updateButtonOf({ name, path, place, latest, cid }: Listed) {
