@@ -6,6 +6,7 @@ import { mkdir, readFile } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
 import type { Page } from 'playwright-core'
 import { en } from '../../src/page/words/en.ts'
+import { eventually } from '../../src/testnet/index.ts'
 import { findChromium, launchChromium } from '../support/chromium.ts'
 import { aDesktop, ISOLATED_ENV } from '../support/desktop.ts'
 import { button, inspect } from '../support/group-pages.ts'
@@ -14,7 +15,7 @@ import { requires } from '../support/platform.ts'
 const PROGRAM = resolve(import.meta.dirname, '../../bin/p2pnode')
 const chromium = await findChromium()
 
-describe(`the downloads folder in Settings${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}`, function () {
+describe(`Settings on a desktop${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}`, function () {
   requires(this, 'Linux')
   this.bail(true)
   const resources = new AsyncDisposableStack()
@@ -25,11 +26,8 @@ describe(`the downloads folder in Settings${chromium === undefined ? ' [skipped:
   const choose = () => button(page, `${en.manage.choose}: Downloads folder`).click()
   const shown = (text: string) => page.locator('.option').getByText(text, { exact: true }).waitFor()
 
-  async function save(): Promise<string | undefined> {
-    await button(page, en.manage.save).click()
-    await page.getByText(en.manage.saved).waitFor()
-    return JSON.parse(await readFile(join(desktop.data, 'settings.json'), 'utf8')).downloads
-  }
+  const saved = async () => JSON.parse(await readFile(join(desktop.data, 'settings.json'), 'utf8'))
+  const isSavedAs = (path?: string) => eventually(async () => assert.equal((await saved()).downloads, path))
 
   before(async function () {
     if (chromium === undefined) this.skip()
@@ -45,7 +43,7 @@ describe(`the downloads folder in Settings${chromium === undefined ? ' [skipped:
 
   after(() => resources.disposeAsync())
 
-  it('is shown by its last two names until the user browses to another', async () => {
+  it('shows the downloads folder by its last two names until the user browses to another', async () => {
     await shown('Downloads / p2pnode')
     await choose()
     await page.getByLabel(en.typePath).fill('/abandoned')
@@ -53,24 +51,47 @@ describe(`the downloads folder in Settings${chromium === undefined ? ' [skipped:
     await inspect(page, 'downloads folder')
     await button(page, en.folders.placeHere('Music')).click()
 
-    assert.equal(await save(), join(desktop.home, 'Music'))
+    await isSavedAs(join(desktop.home, 'Music'))
     await shown(join(desktop.home, 'Music'))
+    await shown(en.manage.afterRestart)
   })
 
-  it('can be typed, even if it does not exist yet', async () => {
+  it('accepts a pasted path with quotes, even if the folder does not exist yet', async () => {
     const path = join(desktop.home, 'New disk/Downloads/p2pnode')
     await choose()
-    await page.getByLabel(en.typePath).fill(path)
+    await page.getByLabel(en.typePath).fill(`"${path}"`)
     await button(page, en.folders.placeHere('p2pnode')).click()
 
-    assert.equal(await save(), path)
+    await isSavedAs(path)
     await shown(path)
   })
 
-  it('can be restored to the default', async () => {
+  it('restores the default folder', async () => {
     await button(page, `${en.manage.reset}: Downloads folder`).click()
 
-    assert.equal(await save(), undefined)
+    await isSavedAs(undefined)
     await shown('Downloads / p2pnode')
+  })
+
+  it('names the cause if the folder is refused, and keeps showing the one in use', async () => {
+    await choose()
+    await page.getByLabel(en.typePath).fill('relative')
+    await page.keyboard.press('Enter')
+
+    await page
+      .getByRole('alert')
+      .getByText(/absolute path/)
+      .waitFor()
+    await shown('Downloads / p2pnode')
+  })
+
+  it('ends the welcome once a name is saved', async () => {
+    await page.getByLabel('Your name').fill('Ana')
+    await page.keyboard.press('Enter')
+    await page.getByText(en.manage.saved).waitFor()
+    await page.getByRole('link', { name: 'Home' }).click()
+
+    await page.getByText(en.nobodyWithoutLan).waitFor()
+    assert.equal(await page.getByText(en.welcome.name).count(), 0)
   })
 })

@@ -6,6 +6,7 @@ import { useState } from 'preact/hooks'
 import type { SettingView } from '../../node/api/setting-shapes.ts'
 import { Accounts } from '../accounts.tsx'
 import { callApi, isAdmin, role } from '../api/client.ts'
+import { checkFirstRun } from '../api/first-run.ts'
 import { hasSeveralNodes } from '../api/group-nodes.ts'
 import { refreshState, status, wasNodeStopped } from '../api/live.ts'
 import { ifAgreed } from '../ui/ask.tsx'
@@ -91,7 +92,7 @@ function AdminSettings() {
       await saveSetting(setting, texts[setting.name] ?? '').catch(error => {
         failed[setting.name] = explainError(error)
       })
-    await reload()
+    await Promise.all([reload(), checkFirstRun()])
 
     // A field keeps its text if the node has rejected it, or the user has typed more during the save.
     setDrafts(latest =>
@@ -115,7 +116,8 @@ function AdminSettings() {
   const edit = (setting: SettingView, text: string): void => {
     if (state === 'saved') setState('editing')
 
-    if (setting.kind === 'switch') trackAction(save([setting], { [setting.name]: text }))
+    if (setting.kind === 'switch' || setting.name === 'downloads')
+      trackAction(save([setting], { [setting.name]: text }))
     else setDrafts(latest => ({ ...latest, [setting.name]: text }))
   }
 

@@ -52,7 +52,7 @@ interface Props {
 export function Setting({ setting, text, problem, onInput }: Props) {
   const w = uiStrings.value
   const id = useId()
-  const { name, kind, help, fixedBy, isSaved } = setting
+  const { name, kind, help, fixedBy, isSaved, needsRestart } = setting
   // If the web interface has no text for a setting, the node's description is used.
   const [label, hint] = w.manage.settings[name] ?? [name, help]
 
@@ -78,21 +78,25 @@ export function Setting({ setting, text, problem, onInput }: Props) {
       {w.manage.reset}
     </button>
   )
-  const error = <ErrorMessage text={problem} />
+  const below = (
+    <>
+      {needsRestart && <p>{w.manage.afterRestart}</p>}
+      <ErrorMessage text={problem} />
+    </>
+  )
 
   if (name === 'downloads' && fixedBy === null) {
     // The default folder is known by its last two names. A chosen one could be anywhere.
-    const isDefault = !isSaved && text === textOf(setting)
-    const shown = isDefault ? text.split(/[/\\]/).slice(-2).join(' / ') : text
+    const shown = isSaved ? text : text.split(/[/\\]/).slice(-2).join(' / ')
     return (
       <Option
         label={label}
         hint={
           <>
-            <bdi title={text}>{shown || hint}</bdi> {resetButton}
+            <bdi title={text}>{shown}</bdi> {resetButton}
           </>
         }
-        below={error}
+        below={below}
       >
         <FolderButton label={label} onChange={onInput} />
       </Option>
@@ -108,7 +112,7 @@ export function Setting({ setting, text, problem, onInput }: Props) {
           {fixedBy === null ? hint : w.manage.fixedBy(fixedBy)} {resetButton}
         </>
       }
-      below={error}
+      below={below}
     >
       {kind === 'switch' && (
         <Switch

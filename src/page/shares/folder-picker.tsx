@@ -154,14 +154,16 @@ export function PathPicker({
     setPath(folder)
     setTyped(undefined)
   }
-  const typedName = typed?.trim().split(/[/\\]/).findLast(Boolean)
+  // File managers copy a path with quotes.
+  const typedPath = typed?.trim().replace(/^(["'])(.*)\1$/, '$2')
+  const typedName = typedPath?.split(/[/\\]/).findLast(Boolean)
   const canChoose =
     listing !== undefined &&
     (typed === undefined || typedName !== undefined) &&
     !(refusesHome && listing.holdsHome)
   const choose = (event: Event): void => {
     event.preventDefault()
-    if (canChoose) reportFailure(typed === undefined ? onFolder?.(listing) : onTypedPath?.(typed.trim()))
+    if (canChoose) reportFailure(typedPath === undefined ? onFolder?.(listing) : onTypedPath?.(typedPath))
   }
 
   return (

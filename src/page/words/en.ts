@@ -869,7 +869,7 @@ export const en = {
     speed: 'Speed',
     hints: {
       checks: 'Network, disks and shares',
-      advanced: 'Theme, startup, ports and storage for others',
+      advanced: 'Theme, startup, resharing and backup space',
       access: 'Accounts, trusted networks and blocked people',
       about: 'Version and addresses'
     },
@@ -882,7 +882,7 @@ export const en = {
     /** The label and hint of each setting, keyed by the setting's name. */
     settings: {
       name: ['Your name', 'What other people see'],
-      downloads: ['Downloads folder', 'The default folder'],
+      downloads: ['Downloads folder', 'A folder on the computer that runs p2pnode'],
       'upload-rate': ['Upload limit', 'Per second, such as 2 MB'],
       'peer-upload-rate': ['Upload limit per peer', 'Per second, such as 500 KB'],
       'download-rate': ['Download limit', 'Per second, such as 10 MB'],
@@ -910,6 +910,7 @@ export const en = {
     reset: 'Restore the default',
     examples: { rate: 'Enter a limit such as 10MB.', size: 'Enter a size such as 10GB.' },
     fixedBy: (source: string) => `Locked by ${source} at startup.`,
+    afterRestart: 'This change takes effect after a restart.',
     restartHelp: 'Some changes need a restart. Downloads resume afterwards; sends in progress are cancelled.',
     restart: 'Restart now',
     restarting: 'Restarting…',

@@ -873,19 +873,19 @@ export const es: UiStrings = {
     speed: 'Velocidad',
     hints: {
       checks: 'Red, discos y carpetas compartidas',
-      advanced: 'Tema, inicio, puertos y espacio para otros',
+      advanced: 'Tema, arranque, descargas compartidas y espacio para copias de seguridad',
       access: 'Redes de confianza, personas bloqueadas y cuentas',
       about: 'Versión y direcciones'
     },
     choose: 'Elegir',
-    advanced: 'Avanzado',
+    advanced: 'Opciones avanzadas',
     about: 'Acerca de',
     access: 'Acceso',
     browser: 'Este navegador',
     title: 'Ajustes',
     settings: {
       name: ['Tu nombre', 'El nombre que ven los demás'],
-      downloads: ['Carpeta de descargas', 'La carpeta predeterminada'],
+      downloads: ['Carpeta de descargas', 'Una carpeta del equipo donde funciona p2pnode'],
       'upload-rate': ['Límite de subida', 'Por segundo. Por ejemplo: 2 MB'],
       'peer-upload-rate': ['Límite de subida por nodo', 'Por segundo. Por ejemplo: 500 KB'],
       'download-rate': ['Límite de descarga', 'Por segundo. Por ejemplo: 10 MB'],
@@ -916,6 +916,7 @@ export const es: UiStrings = {
     reset: 'Restablecer',
     examples: { rate: 'Escribe un límite, por ejemplo 10MB.', size: 'Escribe un tamaño, por ejemplo 10GB.' },
     fixedBy: source => `Fijado con ${source} al iniciar.`,
+    afterRestart: 'Este cambio se aplica después de reiniciar.',
     restartHelp:
       'Algunos cambios requieren reiniciar. Las descargas se reanudan; los envíos en curso se cancelan.',
     restart: 'Reiniciar ahora',
