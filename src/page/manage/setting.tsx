@@ -66,7 +66,8 @@ export function Setting({ setting, text, problem, onInput }: Props) {
   }
   const typing = { autocomplete: 'off', autocapitalize: 'off', spellcheck: false } as const
   const placeholders: Record<string, string> = { rate: w.manage.unlimited, size: w.manage.none }
-  const canReset = isSaved && fixedBy === null && kind !== 'switch' && text !== ''
+  // Nearly everyone has saved a name. Emptying its field restores the default too.
+  const canReset = isSaved && fixedBy === null && kind !== 'switch' && name !== 'name' && text !== ''
 
   const resetButton = canReset && (
     <button
