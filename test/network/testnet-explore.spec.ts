@@ -140,7 +140,7 @@ describe('explore', () => {
     assert.equal((await exploring).message, 'the exploration has been stopped')
   })
 
-  it('shrinks a bug in the product, and prints a test that fails only with that bug', async () => {
+  it('shrinks a bug in the product, and prints a test that fails only with that bug @long', async () => {
     await using folder = await mkdtempDisposable(join(tmpdir(), 'p2pnode-explore-'))
     const run = async (test: string, flags: string[]): Promise<string> => {
       const path = join(folder.path, 'test.mjs')

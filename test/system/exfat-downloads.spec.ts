@@ -15,7 +15,7 @@ describe('A download to a disk that fills gaps with zeros', function () {
   requires(this, 'root and exfat-fuse')
 
   for (const target of ['Images/linux.img', 'Images'])
-    it(`of ${target} starts at the beginning, and resumes in the space that it occupies`, async () => {
+    it(`of ${target} starts at the beginning, and resumes in the space that it occupies${target === 'Images' ? '' : ' @long'}`, async () => {
       await using stack = new AsyncDisposableStack()
       const disk = await mountExfat(stack)
       const nodes = stack.use(await LocalNodes.inMemory())

@@ -166,7 +166,7 @@ describe(`an inbox in the web interface${chromium === undefined ? ' [skipped: no
   })
 
   for (const locale of ['en-GB', 'es-ES'])
-    it(`keeps every view and its menus inside the window (${locale})`, async () => {
+    it(`keeps every view and its menus inside the window (${locale})${locale === 'en-GB' ? '' : ' @long'}`, async () => {
       const course = await writeFiles(pages.path(TEACHER, LONG), {
         [`${LONG}.txt`]: 'a finger table',
         'b/c.md': 'c'

@@ -169,7 +169,7 @@ describe(`The reader and the video player${chromium === undefined ? ' [skipped: 
     await inspect(spanish, 'result')
   })
 
-  it(`shows subtitles, and names what it cannot decode${hasFfmpeg ? '' : ' [skipped: needs ffmpeg]'}`, async function () {
+  it(`shows subtitles, and names what it cannot decode @long${hasFfmpeg ? '' : ' [skipped: needs ffmpeg]'}`, async function () {
     if (!hasFfmpeg) this.skip()
     const notices = {
       'aac.mkv': '',

@@ -341,7 +341,7 @@ describe(`the web interface of a node among music-sharing peers${chromium === un
     await button(fresh, `Download folder ${album}`).waitFor()
   })
 
-  it('fits 12 results on the screen without overflow in Spanish @long', async () => {
+  it('fits 12 results on the screen without overflow in Spanish', async () => {
     await searchFor(page, 'harbour lights')
     await button(page, 'Find more').waitFor()
     await page.locator('.node').click()
