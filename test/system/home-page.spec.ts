@@ -168,6 +168,20 @@ describe(`Home${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}
     assert.equal(await row.count(), 1)
   })
 
+  it('does not offer to search for the cid of a deleted private file', async () => {
+    const folder = await writeFiles(pages.path(0, 'Letters'), { 'letter.txt': 'private' })
+    await post(ana, '/shares', { path: folder, to: [ben.peerId] })
+    await eventually(async () => (await ben.search('letter.txt')).hits.length > 0, SOON)
+    await searchFor(page, 'letter.txt')
+    await button(page, 'Download letter.txt').click()
+    await eventually(() => rm(pages.path(1, 'downloads/letter.txt')).then(() => true), SOON)
+
+    await page.locator('.sidebar').getByRole('link', { name: 'Transfers' }).click()
+    const row = listRow(page, 'letter.txt')
+    await row.getByText('Moved or deleted').waitFor()
+    assert.equal(await button(row, 'Download again: letter.txt').count(), 0)
+  })
+
   it('shows the cause of a refusal in both languages, without its command', async () => {
     await rename(pages.path(1, 'downloads/Notes'), pages.path(1, 'Elsewhere too'))
     const { code, message } = followConflictError('/Notes')
