@@ -10,6 +10,7 @@ export const PROTOCOL_IDS = {
   group: '/p2pnode/group/1.0.0',
   have: '/p2pnode/have/1.0.0',
   index: '/p2pnode/index/1.0.0',
+  internet: '/p2pnode/internet/1.0.0',
   kad: '/p2pnode/kad/1.0.0',
   library: '/p2pnode/library/1.0.0',
   members: '/p2pnode/members/1.0.0',

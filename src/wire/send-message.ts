@@ -8,6 +8,7 @@ import {
   CPACE_SHARE_BYTES,
   CPACE_TAG_BYTES,
   MAX_ADDRESS_BYTES,
+  MAX_NICKNAME_BYTES,
   MAX_SEND_FRAME_BYTES,
   MAX_SOURCE_ADDRESSES
 } from './limits.ts'
@@ -53,7 +54,7 @@ export type SendMessage =
       wantsInvitation?: true
     }
   | { type: 'share'; share: Uint8Array }
-  | { type: 'tag'; tag: Uint8Array }
+  | { type: 'tag'; tag: Uint8Array; nickname?: string | undefined }
   /**
    * Describes the content being sent. If `acknowledges` is set, the sender echoes each delivery receipt that
    * has an outcome.
@@ -100,7 +101,10 @@ const MESSAGE = form.oneOf<SendMessage, pb.SendMessage>({
     wantsInvitation: form.optionalFlag
   }),
   share: form.record({ share }),
-  tag: form.record({ tag: form.fixedBytes(CPACE_TAG_BYTES) }),
+  tag: form.record({
+    tag: form.fixedBytes(CPACE_TAG_BYTES),
+    nickname: form.optional(form.text(MAX_NICKNAME_BYTES))
+  }),
   offer: {
     toWire: (offer, field) => ({
       ...OFFER.toWire(offer, field),

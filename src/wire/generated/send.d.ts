@@ -42,6 +42,10 @@ export declare namespace SendMessage {
         field: '$.tag.tag';
         value: Uint8Array<ArrayBuffer>;
     }
+    interface SendMessageTagNicknameFieldEvent {
+        field: '$.tag.nickname';
+        value: Uint8Array<ArrayBuffer>;
+    }
     interface SendMessageOfferCidFieldEvent {
         field: '$.offer.cid';
         value: Uint8Array<ArrayBuffer>;
@@ -110,7 +114,7 @@ export declare namespace SendMessage {
     }
     function encode(obj: Partial<SendMessage>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<SendMessage>): SendMessage;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<SendMessage>): Generator<SendMessageAskAddressFieldEvent | SendMessageAskSidFieldEvent | SendMessageAskShareFieldEvent | SendMessageAskSkipsChangedFieldEvent | SendMessageAskWantsInvitationFieldEvent | SendMessageShareShareFieldEvent | SendMessageTagTagFieldEvent | SendMessageOfferCidFieldEvent | SendMessageOfferPathFieldEvent | SendMessageOfferSizeFieldEvent | SendMessageOfferAcknowledgesFieldEvent | SendMessageOfferIntroducesFieldEvent | SendMessageRefusedReasonFieldEvent | SendMessageRefusedChangedFieldEvent | SendMessageRefusedChangedTotalFieldEvent | SendMessageReceivedBytesFieldEvent | SendMessageReceivedAllFieldEvent | SendMessageReceivedOutcomeFieldEvent | SendMessageIntroducePeerFieldEvent | SendMessageIntroduceAddressesFieldEvent | SendMessageWithdrawPeerFieldEvent | SendMessageChangedPathFieldEvent | SendMessageChangedCidFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<SendMessage>): Generator<SendMessageAskAddressFieldEvent | SendMessageAskSidFieldEvent | SendMessageAskShareFieldEvent | SendMessageAskSkipsChangedFieldEvent | SendMessageAskWantsInvitationFieldEvent | SendMessageShareShareFieldEvent | SendMessageTagTagFieldEvent | SendMessageTagNicknameFieldEvent | SendMessageOfferCidFieldEvent | SendMessageOfferPathFieldEvent | SendMessageOfferSizeFieldEvent | SendMessageOfferAcknowledgesFieldEvent | SendMessageOfferIntroducesFieldEvent | SendMessageRefusedReasonFieldEvent | SendMessageRefusedChangedFieldEvent | SendMessageRefusedChangedTotalFieldEvent | SendMessageReceivedBytesFieldEvent | SendMessageReceivedAllFieldEvent | SendMessageReceivedOutcomeFieldEvent | SendMessageIntroducePeerFieldEvent | SendMessageIntroduceAddressesFieldEvent | SendMessageWithdrawPeerFieldEvent | SendMessageChangedPathFieldEvent | SendMessageChangedCidFieldEvent>;
 }
 export interface Ask {
     address: Uint8Array<ArrayBuffer>;
@@ -160,6 +164,7 @@ export declare namespace Share {
 }
 export interface Tag {
     tag: Uint8Array<ArrayBuffer>;
+    nickname?: Uint8Array<ArrayBuffer>;
 }
 export declare namespace Tag {
     const codec: () => Codec<Tag>;
@@ -167,9 +172,13 @@ export declare namespace Tag {
         field: '$.tag';
         value: Uint8Array<ArrayBuffer>;
     }
+    interface TagNicknameFieldEvent {
+        field: '$.nickname';
+        value: Uint8Array<ArrayBuffer>;
+    }
     function encode(obj: Partial<Tag>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Tag>): Tag;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Tag>): Generator<TagTagFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Tag>): Generator<TagTagFieldEvent | TagNicknameFieldEvent>;
 }
 export interface Offer {
     cid: Uint8Array<ArrayBuffer>;

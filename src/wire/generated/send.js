@@ -650,6 +650,10 @@ export var Tag;
                     w.uint32(10);
                     w.bytes(obj.tag);
                 }
+                if (obj.nickname != null) {
+                    w.uint32(18);
+                    w.bytes(obj.nickname);
+                }
                 if (opts.lengthDelimited !== false) {
                     w.ldelim();
                 }
@@ -663,6 +667,10 @@ export var Tag;
                     switch (tag >>> 3) {
                         case 1: {
                             obj.tag = reader.bytes();
+                            break;
+                        }
+                        case 2: {
+                            obj.nickname = reader.bytes();
                             break;
                         }
                         default: {
@@ -680,6 +688,13 @@ export var Tag;
                         case 1: {
                             yield {
                                 field: `${prefix}.tag`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
+                        case 2: {
+                            yield {
+                                field: `${prefix}.nickname`,
                                 value: reader.bytes()
                             };
                             break;

@@ -13,7 +13,7 @@ import type { FileMessage } from '../../../src/wire/file-message.ts'
 import type { Head } from '../../../src/wire/head.ts'
 import type { LibraryMessage } from '../../../src/wire/library-message.ts'
 import { HAVE_WINDOW_BLOCKS, MAX_FILE_BLOCKS, MAX_QUERY_HOPS } from '../../../src/wire/limits.ts'
-import { queryId, type SearchMessage } from '../../../src/wire/search-message.ts'
+import { queryId, type SearchMessage, STRANGER_REASONS } from '../../../src/wire/search-message.ts'
 import { cidOf, peerOf } from './samples.ts'
 
 export const bytes = (length: number) => fc.uint8Array({ minLength: length, maxLength: length })
@@ -134,10 +134,18 @@ export const anySearchMessage: fc.Arbitrary<SearchMessage> = fc.oneof(
   withSome(fc.record({ type: fc.constantFrom('hello' as const, 'welcome' as const), nickname: text(16) }), {
     library: flag
   }),
+  withSome(
+    fc.record({
+      type: fc.constant('refused' as const),
+      reason: fc.constantFrom('full' as const, 'blocked' as const, 'unwilling' as const),
+      addresses: addresses(3)
+    }),
+    { stranger: fc.constantFrom(...STRANGER_REASONS) }
+  ),
   fc.record({
-    type: fc.constant('refused' as const),
-    reason: fc.constantFrom('full' as const, 'blocked' as const, 'unwilling' as const),
-    addresses: addresses(3)
+    type: fc.constant('ping' as const),
+    nonce: counts,
+    relays: addresses(3).filter(all => all.length > 0)
   }),
   withSome(anyQuery, { waitMs: fc.integer({ min: 1, max: 30_000 }) }),
   withSome(

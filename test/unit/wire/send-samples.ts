@@ -34,7 +34,10 @@ export const anySendMessage: fc.Arbitrary<SendMessage> = fc.oneof(
     })
   ),
   fc.record({ type: fc.constant('share' as const), share: bytes(32) }),
-  fc.record({ type: fc.constant('tag' as const), tag: bytes(64) }),
+  fc.record(
+    { type: fc.constant('tag' as const), tag: bytes(64), nickname: fc.constantFrom('ana', 'Begoña') },
+    { requiredKeys: ['type', 'tag'] }
+  ),
   anyEntry.map(({ cid, name, size }) => ({ type: 'offer' as const, cid, name, size })),
   fc.record({
     type: fc.constant('refused' as const),
