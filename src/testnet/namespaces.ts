@@ -9,12 +9,14 @@ import { run } from '../adapters/os/programs.ts'
  * process.
  */
 const PREFIX = 'p2pn-'
+/** Numbers the trial namespaces, because several checks may run at once. */
+let probes = 0
 
 /** Returns the reason why network namespaces cannot be used on this machine, or undefined if they can. */
 export async function whyNoNamespaces(): Promise<string | undefined> {
   if (process.platform !== 'linux') return 'network namespaces need Linux'
   if (process.getuid?.() !== 0) return 'network namespaces need root'
-  const name = `${PREFIX}${process.pid}-probe`
+  const name = `${PREFIX}${process.pid}-probe${++probes}`
   try {
     await run('ip', ['netns', 'add', name])
     await run('ip', ['netns', 'delete', name])
