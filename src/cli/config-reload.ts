@@ -59,18 +59,16 @@ export function watchConfig(
 async function apply(
   options: DaemonOptions,
   before: DaemonOptions,
-  { node, applyLiveOptions, setShares }: RunningDaemon,
+  { applyLiveOptions, setShares }: RunningDaemon,
   context: Context
 ): Promise<void> {
-  const { out, signal } = context
+  const { out } = context
   applyLiveOptions(options)
   await warnOfSecrets(
     context,
     options.shares.filter(path => !before.shares.includes(path))
   )
-  const added = options.bootstrap.filter(address => !before.bootstrap.includes(address))
-  const work = [setShares(options.shares), ...added.map(address => node.connect(address, { signal }))]
-  await Promise.all(work.map(each => each.catch(error => log(out, 'warn', (error as Error).message))))
+  await setShares(options.shares).catch(error => log(out, 'warn', (error as Error).message))
 }
 
 /**

@@ -2,8 +2,11 @@
  * Tells a terminal whether a node that has just started has joined the network through its bootstrap
  * addresses.
  */
+
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Status } from '../node/api/api.ts'
+import { everyoneText } from '../node/network/peers/boundary-text.ts'
+import { noteStrangers } from './boundary-notes.ts'
 import type { Context } from './context.ts'
 import { withHostPorts } from './render/host-port.ts'
 import { escapeForTerminal } from './render/safe-text.ts'
@@ -26,12 +29,16 @@ export async function reportJoin(
   if (bootstrap.length === 0 || proc.stdout.isTTY !== true || out.json || out.quiet) return
 
   for (let polls = 1; !signal.aborted; polls++) {
-    const { neighbours, reach } = await statusOf()
+    const status = await statusOf()
+    const { neighbours, reach, boundary } = status
     const unreached = reach.unreachedBootstrap ?? []
     const isReached = unreached.length < bootstrap.length
-    if (isReached && neighbours > 0)
-      return out.wrappedNote(`joined the network: ${formatCount(neighbours, 'neighbour')}`)
+    const isRefused = boundary?.refusals.some(({ isNamed }) => isNamed) === true
+    const everyone = boundary?.everyone === 'internet' ? `; "everyone" means ${everyoneText(boundary)}` : ''
+    if (isReached && neighbours > 0 && !isRefused)
+      return out.wrappedNote(`joined the network: ${formatCount(neighbours, 'neighbour')}${everyone}`)
 
+    if (polls === MAX_POLLS && isRefused) return void noteStrangers(out, status)
     if (polls === MAX_POLLS) {
       const cause = isReached
         ? 'the bootstrap node has not accepted this node as a neighbour'

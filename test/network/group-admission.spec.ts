@@ -17,6 +17,7 @@ import { AccessPolicy } from '../../src/node/network/peers/access.ts'
 import { Blocklist } from '../../src/node/network/peers/blocklist.ts'
 import { withoutSecrets } from '../../src/node/secrets.ts'
 import { Testnet } from '../../src/testnet/index.ts'
+import { joinedNetworks } from '../support/access.ts'
 import { type Encrypter, GROUP_PROTOCOLS, membershipOf, statements } from '../support/group-tickets.ts'
 
 describe('admission to a group', () => {
@@ -68,6 +69,8 @@ describe('admission to a group', () => {
     await group.admit(peerIdFromPrivateKey(member!).toString(), (await membershipOf(member!, link)).ticket)
     const blocks = new Blocklist({ load: async () => [], save: async () => {} })
     const access = new AccessPolicy({
+      joined: joinedNetworks(),
+      hasStrangers: false,
       blocks,
       group,
       lan: undefined as never,

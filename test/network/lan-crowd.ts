@@ -78,7 +78,7 @@ async function startNode(i: number, folder: string, closing: AsyncDisposableStac
     random: { next: Math.random, bytes: (length: number) => new Uint8Array(length) },
     log: nodeLog(undefined)
   }
-  const network = await createNetwork(context, datastore)
+  const network = await createNetwork(context, datastore, () => {})
   const running = new AbortController()
   await startFeatures([network], closing, running.signal)
   closing.defer(() => running.abort())

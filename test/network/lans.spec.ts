@@ -9,6 +9,7 @@ import { seededRandom } from '../../src/base/random.ts'
 import { eventually, ring, Testnet } from '../../src/testnet/index.ts'
 
 const WITHIN = { within: 60_000 }
+const TRUSTING = { trustLan: ['any'] }
 
 async function expectNeighbours(net: Testnet, index: number, expected: number[]) {
   await eventually(async () => {
@@ -67,6 +68,8 @@ describe('In-memory LANs', () => {
     await eventually(async () => assert.deepEqual(await finds(net, 0), ['notes1.txt']), WITHIN)
 
     net.move(1, 1)
+    await net.sleep(10_000)
+    await net.node(1).connect(net.node(2).address)
     await expectNeighbours(net, 1, [2])
     await expectNeighbours(net, 0, [])
     assert.match(net.node(1).address, /^\/ip4\/10\.1\./)
@@ -113,7 +116,8 @@ describe('A node with two adapters', () => {
         [0, 1],
         [0, 2]
       ],
-      time: 'virtual'
+      time: 'virtual',
+      node: TRUSTING
     })
 
   it('uses both by default', async () => {
@@ -163,7 +167,7 @@ describe('A node with two adapters', () => {
   for (const chosen of [0, 1])
     it(`exchanges messages only on eth${chosen}, however the nodes move`, async () => {
       const random = seededRandom(Number(process.env.P2PNODE_FUZZ_SEED ?? 1) + chosen)
-      const node = (index: number) => (index === 0 ? { interface: [`eth${chosen}`] } : {})
+      const node = (index: number) => ({ ...TRUSTING, ...(index === 0 && { interface: [`eth${chosen}`] }) })
       await using net = await Testnet.start({ nodes: 4, lans: [[0, 1], [0, 2], [3]], time: 'virtual', node })
       const lanOf = [0, 0, 1, 2]
 

@@ -22,6 +22,7 @@ class Pair implements AsyncDisposable {
   readonly errors: unknown[] = []
   readonly #hosts: Libp2p[] = []
   readonly reservations = new RelayReservations({
+    isStranger: () => false,
     clock: completeClock({ now: () => this.now }),
     isKnownPeer: () => true,
     onReservation: () => {},

@@ -59,9 +59,10 @@ export async function startSearchNode(
   const store = new MemoryEntryStore()
   const sent: SearchMessage[] = []
   const protocols = openProtocols(host, (peer, reason) => links.strike(peer, reason))
-  const library = new LibraryStreams({ host, protocols, connect: undefined })
+  const library = new LibraryStreams({ isStranger: async () => false, host, protocols, connect: undefined })
   const ownCatalogSummary = () => ({ files: store.count(id), listing: 'whole' as const })
   const searches = new Searches({
+    isStranger: () => false,
     self: id,
     nickname,
     nicknameOf: peer => links.nickname(peer),

@@ -523,6 +523,11 @@ export class FakeNode implements NodeApi {
     return { peerId: PEER, address }
   }
 
+  async dial(address: string) {
+    this.calls.push(['dial', address])
+    return { peerId: PEER, address }
+  }
+
   async disconnect(peer: string) {
     this.calls.push(['disconnect', peer])
     return { peerId: PEER, address: aPeer().address }

@@ -23,7 +23,7 @@ const signal = new AbortController().signal
  * that table are deliberate.
  */
 const REFUSED =
-  `add addFile addValues addWant aggregate browse cat connect get getBatch watchDownload list news openContent resume resumeHashing scan search
+  `add addFile addValues addWant aggregate browse cat connect dial get getBatch watchDownload list news openContent resume resumeHashing scan search
   confirmShares moveShare recoverShare selectFiles thumbnail send inviteRoom setAudience share access.trustLan access.unblock dht.closest dht.providers drops.share follows.add
   follows.confirm follows.decline follows.resolve resolveConflict groupFolders.create groupFolders.join groupFolders.move groupTrash.restore
   offers.accept replicas.drop replicas.handOver replicas.put replicas.restore`.split(/\s+/)

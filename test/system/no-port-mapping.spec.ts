@@ -15,7 +15,7 @@ const WITHIN = { within: 40_000 }
 /** A node considers a port mapping every five seconds. */
 const ONE_ROUND_MS = 6_000
 const COUNT_REQUESTS = `add table inet count; add chain inet count out { type filter hook output priority 0; };
-  add rule inet count out ip daddr 192.168.1.1 counter; add rule inet count out udp dport { 1900, 5351 } counter`
+  add rule inet count out ip daddr 192.168.1.1 meta l4proto tcp counter; add rule inet count out udp dport { 1900, 5351 } counter`
 
 describe(`the setting port-mapping${whyNot === undefined ? '' : ` (skipped: ${whyNot})`}`, function () {
   this.timeout(120_000)
@@ -43,21 +43,23 @@ describe(`the setting port-mapping${whyNot === undefined ? '' : ` (skipped: ${wh
     return node
   }
 
-  it('stops all requests to the router when it is off, but not LAN discovery', async () => {
+  it('requests no mapping by default, which does not affect LAN discovery', async () => {
     const lan = test.use(await Lan.create({ hosts: 2, addresses: host => [`192.168.1.${host + 2}/24`] }))
-    const [quiet, usual] = lan.hosts as [LanHost, LanHost]
+    const [quiet, published] = lan.hosts as [LanHost, LanHost]
     for (const host of [0, 1]) await lan.ip(host, 'route', 'replace', 'default', 'via', '192.168.1.1')
-    const ana = await start(quiet, { portMapping: false })
-    const ben = await start(usual)
-    await eventually(async () => (await ben.peers()).some(({ peerId }) => peerId === ana.peerId), WITHIN)
-    await eventually(() => hasSentRequests(usual), WITHIN)
+    const ana = await start(quiet)
+    const ben = await start(published, { portMapping: true })
+    await eventually(async () => (await ana.status()).boundary?.strangers[0]?.peerId === ben.peerId, WITHIN)
+    await eventually(() => hasSentRequests(published), WITHIN)
     await sleep(ONE_ROUND_MS)
     assert.equal(await hasSentRequests(quiet), false)
   })
 
-  it('is on by default, shows the mapped port in the status, and can be saved @long', async () => {
+  it('shows the mapped port in the status, and can be saved @long', async () => {
     const internet = test.use(await Internet.create({ homes: ['mapping'], servers: 1 }))
     const node = await start(internet.homes[0] as LanHost)
+    await node.cli('config', 'set', 'port-mapping', 'on')
+    await node.cli('restart')
     await eventually(
       async () => assert.deepEqual((await node.status()).reach.mappedPort, { ip: '11.2.0.1', port: 4801 }),
       WITHIN

@@ -273,10 +273,13 @@ describe('the source code', () => {
 
   it('registers every protocol through the registry, which checks access', () => {
     const direct = all.filter(({ code }) => /(?<!protocols)\.handle\(/.test(code)).map(({ path }) => path)
-    // Identify is the library's protocol; its adapter only chooses between two of the library's handlers.
+    // Identify is the library's protocol; its adapter only chooses between two of the library's handlers. The
+    // guard registers only the marker of a node on the Internet, which serves nothing.
     assert.deepEqual(
       direct.sort(),
-      ['host/identify.ts', 'protocols.ts'].map(path => join('adapters/libp2p', path))
+      ['access/boundary-guard.ts', 'host/identify.ts', 'protocols.ts'].map(path =>
+        join('adapters/libp2p', path)
+      )
     )
   })
 

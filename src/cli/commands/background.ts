@@ -19,12 +19,12 @@ export async function startInBackground(context: Context, options: DaemonOptions
   const startedAt = Date.now()
   const path = logPath(dataFolder)
   await spawnNode(context, startArguments(options), startEnvVariables(options))
-  const { ready, shares, group } = await fetchStartupInfo(context)
+  const info = await fetchStartupInfo(context)
   const { SavedSettings } = await import('../../daemon/core/saved-settings.ts')
   const withSaved = { ...options, ...(await SavedSettings.open(options)).options() }
   const warnings = await fetchStartupWarnings(context)
-  out.result({ type: 'ready', ...ready, log: path, ...(warnings.length > 0 && { warnings }) }, () =>
-    startupBanner({ ready, shares, group, log: path }, withSaved, proc)
+  out.result({ type: 'ready', ...info.ready, log: path, ...(warnings.length > 0 && { warnings }) }, () =>
+    startupBanner({ ...info, log: path }, withSaved, proc)
   )
   for (const warning of warnings) out.warn(escapeForTerminal(warning))
   await printLanNotices(context, startedAt)
@@ -37,9 +37,9 @@ export async function startInBackground(context: Context, options: DaemonOptions
 /** Fetches the information that a node in another process would print when it is ready. */
 export async function fetchStartupInfo({ client, dataFolder }: Context): Promise<StartupInfo> {
   const node = await client()
-  const { peerId, nickname, addresses, group } = await node.request('GET /status')
+  const { peerId, nickname, addresses, group, boundary } = await node.request('GET /status')
   const { shares } = await node.request('GET /shares')
-  return { ready: { peerId, nickname, addresses, api: node.url, data: dataFolder }, shares, group }
+  return { ready: { peerId, nickname, addresses, api: node.url, data: dataFolder }, shares, group, boundary }
 }
 
 /**

@@ -1,10 +1,13 @@
 /**
  * Trusted networks: lan ls, lan trust, lan forget.
  */
+
 import type { Command } from 'commander'
 import { CliError } from '../../client/errors.ts'
 import type { Lan } from '../../node/api/api.ts'
+import { confirmJoin } from '../boundary-notes.ts'
 import type { ActionRunner, Context } from '../context.ts'
+import { t } from '../language/language.ts'
 import { undefinedIfUnavailable } from '../still-public.ts'
 
 export function addLanCommands(program: Command, run: ActionRunner): void {
@@ -18,11 +21,16 @@ export function addLanCommands(program: Command, run: ActionRunner): void {
     )
   lan
     .command('trust [subnet]')
-    .description('trust a network (default: the private networks that this machine is on)')
-    .action(run((context: Context, subnet?: string) => change(context, 'trust', subnet)))
+    .description(
+      'trust a network, and share with its nodes (default: the private networks that this machine is on)'
+    )
+    .option('--yes', 'do not ask before exposing shares')
+    .action(run(trust))
   lan
     .command('forget [subnet]')
-    .description('stop trusting a network (default: the networks that this machine is on)')
+    .description(
+      'stop trusting a network, and forget its nodes (default: the networks that this machine is on)'
+    )
     .action(run((context: Context, subnet?: string) => change(context, 'forget', subnet)))
 }
 
@@ -39,17 +47,32 @@ export async function printLanNotices({ client, out }: Context, startedAt: numbe
   for (const warning of warnings) out.note(`warning: ${warning}`)
 }
 
-async function change(
+async function trust(
   context: Context,
-  action: 'trust' | 'forget',
-  subnet: string | undefined
+  subnet: string | undefined,
+  { yes }: { yes?: boolean }
 ): Promise<void> {
-  if (action === 'trust' && subnet === 'any')
+  if (subnet === 'any')
     throw new CliError(
       'bad-input',
       'expected a subnet such as 192.168.1.0/24, got "any"; to trust every network, start the node with --trust-lan any',
       { field: 'subnet' }
     )
+
+  const node = await context.client()
+  const { networks } = await node.request('GET /lan')
+  const untrusted = networks.filter(({ isPresent, isTrusted }) => isPresent && !isTrusted)
+  const audience = t`everyone on ${subnet ?? untrusted.map(each => each.subnet).join(', ')}`
+  if (untrusted.length > 0) await confirmJoin(context, node, { audience, includesLan: true, yes })
+
+  await change(context, 'trust', subnet)
+}
+
+async function change(
+  context: Context,
+  action: 'trust' | 'forget',
+  subnet: string | undefined
+): Promise<void> {
   return print(context, await (await context.client()).request(`POST /lan/${action}`, { body: { subnet } }))
 }
 

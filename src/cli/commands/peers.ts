@@ -4,11 +4,14 @@
 
 import type { Command } from 'commander'
 import type { ApiClient } from '../../client/client.ts'
-import type { GroupMember, Peer } from '../../node/api/api.ts'
+import type { GroupMember, Peer, Status } from '../../node/api/api.ts'
+import { everyoneText } from '../../node/network/peers/boundary-text.ts'
 import { peerName } from '../../typed/peer-name.ts'
+import { confirmJoin, joinedAudience, noteStrangers } from '../boundary-notes.ts'
 import type { ActionRunner, Context } from '../context.ts'
 import { parseHostAddress } from '../input/host-address.ts'
 import { t } from '../language/language.ts'
+import type { OutputStream } from '../process-context.ts'
 import { withHostPorts } from '../render/host-port.ts'
 import { presenceText } from '../render/presence.ts'
 import { escapeForTerminal } from '../render/safe-text.ts'
@@ -17,16 +20,20 @@ import { formatDuration } from '../render/units.ts'
 import { browse } from './browse.ts'
 
 export function addPeerCommands(program: Command, run: ActionRunner): void {
-  program.command('peers').description('list connected peers and other group members').action(run(peers))
+  program
+    .command('peers')
+    .description('list connected peers, joined peers that are offline, and other group members')
+    .action(run(peers))
   program
     .command('connect <address>')
     .description(
-      'connect to a node by HOST:PORT or by its full address, which the "id" command prints on that node'
+      'join the network of a node until you disconnect it; takes HOST:PORT, or the full address that the "id" command prints on that node'
     )
+    .option('--yes', 'do not ask before exposing shares')
     .action(run(connect))
   program
     .command('disconnect <peer>')
-    .description('disconnect a peer, and do not reconnect to it automatically')
+    .description('disconnect a peer and leave its network, even while it is offline')
     .action(run(disconnect))
   program
     .command('browse <target>')
@@ -40,7 +47,9 @@ export function addPeerCommands(program: Command, run: ActionRunner): void {
 async function peers({ client, out, proc }: Context) {
   const node = await client()
   const list = await node.request('GET /peers')
-  const members = await otherMembers(node, list.peers)
+  const status = await node.request('GET /status')
+  const members = await otherMembers(node, status, list.peers)
+  const joined = joinedTable(status, list.peers, proc.stdout)
   const now = Date.now()
   const others = table(
     members ?? [],
@@ -52,7 +61,7 @@ async function peers({ client, out, proc }: Context) {
     proc.stdout
   )
   out.result(
-    { ...list, ...(members && { members }) },
+    { ...list, ...(members && { members }), ...(status.boundary && { boundary: status.boundary }) },
     () =>
       table(
         list.peers,
@@ -74,9 +83,11 @@ async function peers({ client, out, proc }: Context) {
           }
         ],
         proc.stdout
-      ) + (members?.length ? `${list.peers.length > 0 ? '\n' : ''}${others}` : '')
+      ) + (members?.length || joined ? `${list.peers.length > 0 ? '\n' : ''}${joined || others}` : '')
   )
-  if (list.peers.length === 0)
+
+  const hasStrangers = noteStrangers(out, status)
+  if (list.peers.length === 0 && !hasStrangers)
     out.wrappedNote(
       members
         ? t`no member is connected; see: p2pnode doctor`
@@ -84,12 +95,34 @@ async function peers({ client, out, proc }: Context) {
     )
 }
 
+/** Lists the peers that `connect` has named. Empty if there are none. */
+function joinedTable({ boundary }: Status, connected: readonly Peer[], screen: OutputStream): string {
+  const named = (boundary?.named ?? []).flatMap(({ by, peerId, ...rest }) =>
+    by === 'connect' && peerId !== undefined ? { ...rest, peerId } : []
+  )
+  if (named.length === 0) return ''
+
+  const stateOf = (id: string): string => {
+    if (connected.some(({ peerId }) => peerId === id)) return t`connected`
+    return boundary?.refusals.some(({ peerId }) => peerId === id) ? t`refuses this node` : t`offline`
+  }
+  return table(
+    named,
+    [
+      { title: 'JOINED', cellText: peer => peerName(peer), cut: 'middle' },
+      { title: 'STATE', cellText: ({ peerId }) => stateOf(peerId) },
+      { title: 'ADDRESS', cellText: ({ address }) => withHostPorts(address), cut: 'middle' }
+    ],
+    screen
+  )
+}
+
 /** Returns the group's devices that are not connected; undefined in the open network. */
 async function otherMembers(
   node: ApiClient,
+  { group, peerId: self }: Status,
   connected: readonly Peer[]
 ): Promise<GroupMember['devices'] | undefined> {
-  const { group, peerId: self } = await node.request('GET /status')
   if (!group) return undefined
   const listed = new Set([self, ...connected.map(({ peerId }) => peerId)])
   const { members } = await node.request('GET /group/members')
@@ -105,16 +138,24 @@ function addressText({ direction, address, peerId }: Peer): string {
   return direction === 'inbound' ? t`from ${endpoint}` : t`to ${endpoint}`
 }
 
-async function connect({ client, out, signal }: Context, address: string) {
+async function connect(context: Context, address: string, { yes }: { yes?: boolean }) {
+  const { client, out, signal } = context
   const body = { address: await parseHostAddress('address', address, signal) }
-  const contact = await (await client()).request('POST /peers', { body })
+  const node = await client()
+  await confirmJoin(context, node, { audience: joinedAudience(), includesLan: false, yes })
+
+  const contact = await node.request('POST /peers', { body })
   out.result(contact, () => `connected to ${escapeForTerminal(contact.peerId)}\n`)
+
+  const status = await node.request('GET /status')
+  if (status.boundary !== undefined) out.wrappedNote(t`"everyone" means: ${everyoneText(status.boundary, t)}`)
+  noteStrangers(out, status)
 }
 
 async function disconnect({ client, out }: Context, peer: string) {
   const contact = await (await client()).request('DELETE /peers/:peer', { params: { peer } })
   const id = escapeForTerminal(contact.peerId)
   out.result(contact, () => `disconnected from ${id}\n`)
-  out.note('the peer stays disconnected until this node restarts, or until you connect again:')
+  out.note('the peer is refused until this node restarts; to join its network again:')
   out.note(`  p2pnode connect /p2p/${id}`)
 }

@@ -13,6 +13,7 @@ import { badValueError } from '../../node/api/errors.ts'
 import { MAX_LISTED_ROWS, MAX_SEARCH_LIMIT, MAX_SEARCH_MS } from '../../node/api/limits.ts'
 import { parseChoice } from '../../node/api/typed-values.ts'
 import { MAX_QUERY_HOPS, MAX_TYPED_QUERY_BYTES } from '../../wire/limits.ts'
+import { noteStrangers } from '../boundary-notes.ts'
 import type { ActionRunner, Context } from '../context.ts'
 import { queryText } from '../input/argv.ts'
 import { parsePathInput } from '../input/paths.ts'
@@ -181,13 +182,14 @@ async function explainEnd(
   const isEmpty = !isFound && after === undefined
   const hasSimilar = similar !== undefined && hasResults(similar)
   const last = hasSimilar && !isFound ? similar : done
+  const status = await (await client()).request('GET /status')
 
   if (last === similar && done.similar !== undefined)
     out.wrappedNote(t`no exact match; download a similar result with: p2pnode get ROW`)
   else if (last === similar) out.wrappedNote(t`download one with: p2pnode get ROW`)
   else if (!isFound && inside && hasResults(inside))
     out.wrappedNote(t`no name matches; download a document with: p2pnode get ROW`)
-  else if (isEmpty && (await (await client()).request('GET /status')).neighbours === 0)
+  else if (isEmpty && status.neighbours === 0)
     out.wrappedNote(t`nothing found locally, and this node has no neighbours to query; see: p2pnode status`)
   else if (!isFound) out.wrappedNote(t`nothing found in ${formatDuration(elapsedMs)}`)
   else {
@@ -211,6 +213,7 @@ async function explainEnd(
     out.wrappedNote(
       t`--ttl limits only the flood; announced files are found at any distance. To limit results by hops, add --strategy flood`
     )
+  noteStrangers(out, status)
   const leftOut = isFound && similar ? similarGapLine(similar, done) : undefined
   if (leftOut !== undefined) out.wrappedNote(leftOut)
   // A node of an earlier release does not report the search's coverage.

@@ -32,7 +32,9 @@ export function addStartOptions(command: Command): Command {
     )
     command.addOption(isList ? option.argParser(collectRepeatedFlag) : option)
   }
-  command.addOption(new Option('--default-downloads <dir>').hideHelp())
+  // These carry a variable's or a file's value to a node in the background.
+  for (const flag of ['--default-downloads <dir>', '--port-mapping'])
+    command.addOption(new Option(flag).hideHelp())
   return command.addHelpText('after', `\n${ENV_VARIABLES_HELP}`)
 }
 
@@ -64,12 +66,14 @@ export function explicitSetting(
   const { key, name, argument } = row
   const flag = flags[key]
   if (flag === false) return { field: `--no-${name}`, value: 'off' }
+  if (flag === true && row.default === undefined) return { field: `--${name}`, value: 'on' }
   if (flag !== undefined && flag !== true) return { field: `--${name}`, value: flag }
   const negatedVariable = envVariableOf(`no-${name}`)
   const isDisabled =
     argument === undefined ? parseYesNo(negatedVariable, proc.env[negatedVariable]) : undefined
-  if (isDisabled === true || (isDisabled === false && !proc.env[envVariableOf(name)]))
-    return { field: negatedVariable, value: isDisabled ? 'off' : 'on' }
+  // A switch without a default publishes when it is on, which a double negative must not do.
+  const isEnabled = isDisabled === false && row.default === true && !proc.env[envVariableOf(name)]
+  if (isDisabled === true || isEnabled) return { field: negatedVariable, value: isDisabled ? 'off' : 'on' }
   return settingFromEnvOrConfig(envVariableOf(name), proc)
 }
 

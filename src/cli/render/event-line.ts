@@ -19,6 +19,8 @@ function text(event: NodeEvent): string {
       return `connected ${peerName(event)} at ${event.address}`
     case 'peer:disconnected':
       return `disconnected ${peerName(event)}`
+    case 'boundary:changed':
+      return 'the strangers or the joined networks have changed; see: p2pnode peers'
     case 'neighbour:joined':
       return `new neighbour ${peerName(event)}${'via' in event ? ` (${event.via})` : ''}`
     case 'neighbour:left':

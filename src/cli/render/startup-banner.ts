@@ -6,7 +6,8 @@ import { networkInterfaces } from 'node:os'
 import { formatBytes } from '../../base/format-bytes.ts'
 import { addressesForJoining } from '../../base/join-addresses.ts'
 import type { DaemonOptions, RunningDaemon } from '../../daemon.ts'
-import type { Group, Share } from '../../node/api/api.ts'
+import type { Group, Share, Status } from '../../node/api/api.ts'
+import { everyoneText } from '../../node/network/peers/boundary-text.ts'
 import { peerName } from '../../typed/peer-name.ts'
 import { commandLineFor, programInvocation } from '../invocation.ts'
 import type { ProcessContext } from '../process-context.ts'
@@ -27,13 +28,14 @@ export interface StartupInfo {
   ready: RunningDaemon['ready']
   shares: readonly Share[]
   group?: Group | null | undefined
+  boundary?: Status['boundary']
   /** The path of the log file, if the node runs without a terminal. */
   log?: string | undefined
 }
 
 /** A terminal gets what the user needs next. A pipe or log also gets the details that `status` shows. */
 export function startupBanner(
-  { ready, shares, group, log }: StartupInfo,
+  { ready, shares, group, boundary, log }: StartupInfo,
   options: DaemonOptions,
   proc: ProcessContext
 ): string {
@@ -46,7 +48,7 @@ export function startupBanner(
       : []
   const joining = group
     ? [group.isFounder ? `by invitation: ${command('group invite LABEL')}` : 'by invitation from the founder']
-    : joinLines(addresses, proc)
+    : joinLines(addresses, boundary === undefined || boundary.everyone === 'internet', proc)
 
   const node: Row = [
     'node',
@@ -63,6 +65,7 @@ export function startupBanner(
     shares.length > 0 ? [...paths, ...more] : ['nothing yet', `share a folder: ${command('share FOLDER')}`]
   ]
   const storage: Row[] = [
+    ...(boundary ? [['everyone', [everyoneText(boundary)]] satisfies Row] : []),
     [
       'downloads',
       [options.downloads, options.reshare ? 'reshared (disable with --no-reshare)' : 'not reshared']
@@ -80,8 +83,8 @@ export function startupBanner(
       node,
       ...(group ? [network] : []),
       ...join,
-      shared,
       page,
+      shared,
       ...storage,
       ...logs,
       ['details', [command('status')]],
@@ -191,11 +194,14 @@ function overIPv6(addresses: readonly string[], shown: string): string[] {
 }
 
 /** Returns the commands for joining this node, with a note on where each works. */
-function joinLines(addresses: readonly string[], proc: ProcessContext): string[] {
-  const { elsewhere, lan, loopback } = addressesForJoining(addresses)
+function joinLines(addresses: readonly string[], isOnInternet: boolean, proc: ProcessContext): string[] {
+  const found = addressesForJoining(addresses)
+  // Off the Internet, a public address admits only peers on its own LAN.
+  const elsewhere = isOnInternet ? found.elsewhere : undefined
+  const { lan = isOnInternet ? undefined : found.elsewhere, loopback } = found
   // A node whose first address is public is treated as a server. A server's private addresses usually belong
   // to virtual bridges, so they are not suggested for joining.
-  const isServer = addressesForJoining(addresses.slice(0, 1)).elsewhere !== undefined
+  const isServer = isOnInternet && addressesForJoining(addresses.slice(0, 1)).elsewhere !== undefined
   const address = (isServer ? elsewhere : lan) ?? elsewhere ?? loopback
   if (address === undefined) return ['unavailable: the node is not listening on any address']
   const image = proc.env.P2PNODE_IMAGE

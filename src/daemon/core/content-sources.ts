@@ -3,6 +3,7 @@
  */
 
 import type { Downloads } from '../../node/files/download/downloads.ts'
+import type { BlockSource } from '../../swarm/index.ts'
 import type { WireHit } from '../../wire/search-message.ts'
 
 export interface ContentSource {
@@ -10,6 +11,8 @@ export interface ContentSource {
   publicRootCids?(): string[]
   /** Returns the hit for a query about content that is in no catalog. */
   respond?(text: string): WireHit | undefined
+  /** Public content that a stranger may read all the same. */
+  forStrangers?: BlockSource
   /** Partially downloaded content, of which only some blocks exist locally. */
   partial?: Pick<Downloads, 'find' | 'pieceLogFor' | 'sourcesOf'>
 }

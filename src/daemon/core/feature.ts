@@ -37,6 +37,8 @@ interface FeatureHooks {
    * @param block - the block list entry that was added, removed or extended
    */
   onAccessChanged(block?: Block): void
+  /** Called at a new router, and on joining or leaving the Internet. Forget what other peers have said. */
+  onNetworkChanged(): void
   onMembershipChanged(change: MembershipChange): void
   /** Called when this node's public entries change. */
   onOwnEntriesChanged(): void

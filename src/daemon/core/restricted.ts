@@ -43,6 +43,7 @@ export function createRestrictedSharesFeature(
     clock: context.clock,
     client: streams,
     cids,
+    isStranger: access.isStranger,
     isHidden: entry => access.isHidden(entry),
     onError: err => log.debug({ err }, 'restricted shares')
   })

@@ -62,8 +62,8 @@ export function createNodeSummaryFeature(
   }
 }
 
-export function createSettingsFeature({ context, transfer }: FeatureBase): Feature {
-  const { settings: saved, options, log, node, signal } = context
+export function createSettingsFeature({ context, network, transfer }: FeatureBase): Feature {
+  const { settings: saved, options } = context
 
   const settings: SettingsApi = {
     list: () => saved.list(options),
@@ -72,11 +72,7 @@ export function createSettingsFeature({ context, transfer }: FeatureBase): Featu
       const { rates = {}, bootstrap = [] } = saved.options()
       transfer.setRates(rates)
 
-      if (name === 'bootstrap')
-        for (const address of bootstrap)
-          node()
-            .connect(address, { signal })
-            .catch(err => log.debug({ err }, 'bootstrap address'))
+      if (name === 'bootstrap') network.supervisor.setBootstrap(bootstrap)
 
       return saved.list(options).find(each => each.name === name) as SettingView
     }

@@ -23,6 +23,7 @@ import { BlockProofs } from '../../node/features/replicas/block-proofs.ts'
 import { EncryptedCopies } from '../../node/features/replicas/encrypted-copies.ts'
 import { OriginalFiles } from '../../node/features/replicas/original-files.ts'
 import { ReplicaEntries } from '../../node/features/replicas/replica-entries.ts'
+import { ReplicaReaders } from '../../node/features/replicas/replica-readers.ts'
 import { ReplicaRequests } from '../../node/features/replicas/replica-requests.ts'
 import { ReplicaService } from '../../node/features/replicas/replica-service.ts'
 import { ReplicaStorage } from '../../node/features/replicas/replica-storage.ts'
@@ -117,6 +118,14 @@ export function createReplicas(base: FeatureBase, added: IncomingFiles): Feature
   })
 
   catalog.library.add(entries)
+  base.contentSources.add({
+    forStrangers: new ReplicaReaders({
+      files: () => replicas.files.activeFiles(),
+      findPublic: cid => own.findPublic(cid),
+      clock,
+      signal: replicas.stopSignal
+    })
+  })
   for (const peer of options.pledge?.peers ?? []) access.pledgedFor.add(peer)
 
   const serve = async (): Promise<void> => {

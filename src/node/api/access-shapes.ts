@@ -1,7 +1,8 @@
 /**
- * JSON schemas of the blocklist and of trusted networks.
+ * JSON schemas of the blocklist, of trusted networks and of the network's boundary.
  */
 import * as z from 'zod'
+import { STRANGER_REASONS } from '../../wire/search-message.ts'
 
 export const blockSchema = z
   .object({
@@ -34,6 +35,40 @@ export const lanSchema = z
   })
   .meta({ id: 'Lan' })
 export type Lan = z.infer<typeof lanSchema>
+
+const stranger = z.object({
+  peerId: z.string(),
+  /** The peer's address or PeerId, as `connect` accepts it. */
+  address: z.string(),
+  reason: z.enum(STRANGER_REASONS)
+})
+
+export const boundarySchema = z
+  .object({
+    /** Where the audience `all` ends. With `trusted`, this machine is on no network that it has joined. */
+    everyone: z.enum(['trusted', 'lan', 'internet']),
+    /** The peers whose networks this node has joined, whether or not they are connected. */
+    named: z.array(
+      z.object({
+        peerId: z.string().optional(),
+        nickname: z.string().optional(),
+        address: z.string(),
+        by: z.enum(['bootstrap', 'connect'])
+      })
+    ),
+    /** The connected peers with which this node shares nothing public. */
+    strangers: z.array(
+      stranger.extend({
+        direction: z.enum(['inbound', 'outbound']),
+        /** The untrusted LAN through which the peer arrives. */
+        subnet: z.string().optional()
+      })
+    ),
+    /** The connected peers that treat this node as a stranger. */
+    refusals: z.array(stranger.extend({ isNamed: z.boolean() }))
+  })
+  .meta({ id: 'Boundary' })
+export type Boundary = z.infer<typeof boundarySchema>
 
 /** A change is durable once its promise resolves. All methods may throw NodeError. */
 export interface AccessApi {

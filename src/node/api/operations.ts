@@ -591,13 +591,19 @@ export const OPERATIONS = {
     ...listOf('peers', shapes.peerSchema)
   },
   'POST /peers': {
-    summary: 'connect to an address',
+    summary: 'connect to an address, and join its network until the peer is disconnected',
     call: ['wait, reveals', 'connect', 'body.address', 'options'],
     body: requests.connectBodySchema,
     output: shapes.contactSchema
   },
+  'POST /peers/dial': {
+    summary: 'dial an address that came with a code or link, without joining its network',
+    call: ['wait, reveals', 'dial', 'body.address', 'options'],
+    body: requests.connectBodySchema,
+    output: shapes.contactSchema
+  },
   'DELETE /peers/:peer': {
-    summary: 'disconnect from a peer',
+    summary: 'disconnect from a peer, and leave its network',
     call: ['wait', 'disconnect', 'params.peer'],
     params: peer,
     output: shapes.contactSchema

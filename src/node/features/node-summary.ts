@@ -33,6 +33,7 @@ export interface SummaryPorts
   reporters: readonly StatsReporter[]
   shares(): Share[]
   group(): Status['group']
+  boundary(): Status['boundary']
 }
 
 export class NodeSummary {
@@ -65,6 +66,7 @@ export class NodeSummary {
       data,
       downloads: downloadsFolder,
       group: this.#ports.group(),
+      boundary: this.#ports.boundary(),
       startedAt: this.#startedAt,
       peers: host.contacts().length,
       neighbours: links.neighbours().length,

@@ -18,6 +18,7 @@ export interface HostView {
   /** Returns the multiaddrs, including the PeerId, that other peers can dial. */
   addresses(): string[]
   adapters(): Array<{ name: string; addresses: string[]; isUsed: boolean }>
+  /** Returns the connected peers, without strangers. */
   contacts(): ContactView[]
   dht(): 'off' | 'client' | 'server'
   isPublic(): boolean

@@ -307,7 +307,7 @@ function applyQueuedEvents(): void {
       } else if (event.type === 'node:restarted')
         refreshState().catch(error => console.debug('the state could not be read after a restart', error))
       else if (event.type === 'upload:began') watchUploads(true)
-      else if (/^(peer|neighbour|catalogue):/.test(event.type)) hasNetworkChanged = true
+      else if (/^(peer|neighbour|catalogue|boundary):/.test(event.type)) hasNetworkChanged = true
     }
   })
   if (hasNetworkChanged) refreshNetworkSoon()

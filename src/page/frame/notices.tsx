@@ -8,19 +8,30 @@ import { DhtConsentPrompt } from '../group/consent.tsx'
 import { IncomingOfferPrompts } from '../group/offers.tsx'
 import { explainWarning } from '../ui/attempt.ts'
 import { TONE_ICONS } from '../ui/chip.tsx'
+import { lazy } from '../ui/lazy.tsx'
 import { currentRoute, pathTo } from '../ui/routes.ts'
 import { Notice } from '../ui/view.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
+
+const StrangerNotices = lazy(async () => (await import('./strangers.tsx')).StrangerNotices)
+/** The warnings that `StrangerNotices` shows with their action. */
+const OF_STRANGERS: ReadonlyArray<Problem['reason']> = [
+  'strangers-on-lan',
+  'strangers-on-internet',
+  'refused-by-named-peer'
+]
 
 /** Shows the notices that appear above every view. */
 export function Notices() {
   const w = uiStrings.value
   const [dismissed, setDismissed] = useState<readonly string[]>([])
   const internet = status.value?.group?.isRemoved ? undefined : status.value?.group?.internet
+  const { strangers = [], refusals = [] } = status.value?.boundary ?? {}
 
   const sharesWithError = (reason: string) =>
     shares.value.filter(({ errors }) => errors.some(error => error.reason === reason))
   const isNeeded = ({ message, reason }: Problem): boolean => {
+    if (OF_STRANGERS.includes(reason)) return false
     if (reason === 'not-in-backup')
       return sharesWithError(reason).length > 0 || shares.value.some(({ moreErrors }) => moreErrors > 0)
 
@@ -51,6 +62,7 @@ export function Notices() {
         <DhtConsentPrompt nodes={internet.rendezvous} />
       )}
       {isAdmin.value && <IncomingOfferPrompts />}
+      {strangers.length + refusals.length > 0 && <StrangerNotices />}
       {warnings.map(warning => (
         <Notice
           key={warning.message}

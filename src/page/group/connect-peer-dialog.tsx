@@ -7,6 +7,7 @@ import { useState } from 'preact/hooks'
 import { addressesForJoining } from '../../base/join-addresses.ts'
 import { callApi } from '../api/client.ts'
 import { status } from '../api/live.ts'
+import { askToJoin } from '../ui/ask-to-join.ts'
 import { type ErrorText, explainError } from '../ui/attempt.ts'
 import { CopyButton } from '../ui/copy.tsx'
 import { openIfInvitation } from '../ui/invitation.ts'
@@ -28,15 +29,15 @@ export function ConnectPeerButton({ class: className = '' }: { class?: string })
 export function ConnectPeerDialog({ onClose }: { onClose(): void }) {
   const w = uiStrings.value
   const [message, setMessage] = useState<ErrorText>('')
-  const { elsewhere, lan } = addressesForJoining(
-    status.value?.addresses ?? [],
-    status.value?.reach.by === 'address'
-  )
+  const isOffInternet = (status.value?.boundary?.everyone ?? 'internet') !== 'internet'
+  const found = addressesForJoining(status.value?.addresses ?? [], status.value?.reach.by === 'address')
+  const elsewhere = isOffInternet ? undefined : found.elsewhere
+  const { lan = isOffInternet ? found.elsewhere : undefined } = found
   const address = elsewhere ?? lan
   const join = async (event: SubmitEvent): Promise<void> => {
     event.preventDefault()
     const typed = new FormData(event.target as HTMLFormElement).get('address')
-    if (openIfInvitation(String(typed))) return
+    if (openIfInvitation(String(typed)) || !(await askToJoin('peer'))) return
     try {
       await callApi('POST /peers', { body: { address: addressIn(String(typed)) } })
       setMessage(w.joined)

@@ -180,7 +180,9 @@ async function invitationFrom(typed: string, node: string, closed: AbortSignal):
 
   const signal = AbortSignal.any([closed, AbortSignal.timeout(CODE_TIMEOUT_MS)])
   await Promise.allSettled(
-    bootstrapAddressesIn(typed).map(address => callApi('POST /peers', { body: { address }, signal, node }))
+    bootstrapAddressesIn(typed).map(address =>
+      callApi('POST /peers/dial', { body: { address }, signal, node })
+    )
   )
   return await receiveInvitation(text, signal, node)
 }

@@ -4,7 +4,7 @@
 
 import { useState } from 'preact/hooks'
 import { callApi } from '../api/client.ts'
-import { ifAgreed } from '../ui/ask.tsx'
+import { askToJoin } from '../ui/ask-to-join.ts'
 import { ErrorMessage, useAsyncValue } from '../ui/async-value.tsx'
 import { Option, Options } from '../ui/option.tsx'
 import { PaginationButtons, paginate } from '../ui/pagination.tsx'
@@ -15,7 +15,9 @@ export function LanTrustList() {
   const { value, problem, trackAction, reload } = useAsyncValue(signal => callApi('GET /lan', { signal }))
   const change = (verb: 'trust' | 'forget', subnet: string): void => {
     const send = () => callApi(`POST /lan/${verb}`, { body: { subnet } }).then(reload)
-    trackAction(verb === 'forget' ? send() : ifAgreed(w.manage.trustSure(subnet), w.manage.trust, send))
+    trackAction(
+      verb === 'forget' ? send() : askToJoin('lan').then(isAgreed => (isAgreed ? send() : undefined))
+    )
   }
   return (
     <Options title={w.manage.networks}>

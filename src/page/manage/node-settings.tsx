@@ -1,6 +1,7 @@
 /**
  * Settings: the node's settings and checks for an administrator, and the browser's for everyone.
  */
+
 import { Power } from 'lucide'
 import { useState } from 'preact/hooks'
 import type { SettingView } from '../../node/api/setting-shapes.ts'
@@ -10,6 +11,7 @@ import { checkFirstRun } from '../api/first-run.ts'
 import { hasSeveralNodes } from '../api/group-nodes.ts'
 import { refreshState, status, wasNodeStopped } from '../api/live.ts'
 import { ifAgreed } from '../ui/ask.tsx'
+import { askToJoin } from '../ui/ask-to-join.ts'
 import { ErrorMessage, useAsyncValue } from '../ui/async-value.tsx'
 import { type ErrorText, explainError, explainWarning } from '../ui/attempt.ts'
 import { Chip } from '../ui/chip.tsx'
@@ -116,7 +118,13 @@ function AdminSettings() {
   const edit = (setting: SettingView, text: string): void => {
     if (state === 'saved') setState('editing')
 
-    if (setting.kind === 'switch' || setting.name === 'downloads')
+    if (setting.name === 'port-mapping' && text === 'on')
+      trackAction(
+        askToJoin('internet').then(isAgreed =>
+          isAgreed ? save([setting], { [setting.name]: text }) : undefined
+        )
+      )
+    else if (setting.kind === 'switch' || setting.name === 'downloads')
       trackAction(save([setting], { [setting.name]: text }))
     else setDrafts(latest => ({ ...latest, [setting.name]: text }))
   }

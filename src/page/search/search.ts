@@ -230,7 +230,7 @@ export async function fetchTarget({ target, isCode, bootstrap, rendezvous }: Fet
   const { signal } = begin('fetching')
   // A failed dial is not fatal, because the sender may be reachable without these addresses.
   const dials = await Promise.allSettled(
-    bootstrap.map(address => callApi('POST /peers', { body: { address }, signal }))
+    bootstrap.map(address => callApi('POST /peers/dial', { body: { address }, signal }))
   )
   const failedDial = dials.find(dial => dial.status === 'rejected')
 

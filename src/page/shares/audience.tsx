@@ -1,7 +1,9 @@
 /**
  * Controls for choosing the audience of a share.
  */
+
 import { useEffect, useState } from 'preact/hooks'
+import type { Boundary } from '../../node/api/access-shapes.ts'
 import type { Audience } from '../../node/api/api.ts'
 import { isAdmin, streamEvents } from '../api/client.ts'
 import { devices, invitedNameOf, peerNameOf, peers, status, withoutSuffix } from '../api/live.ts'
@@ -40,6 +42,12 @@ export function audienceLabel(to: Audience): string {
   if (group && typeof to === 'string')
     return to === 'all' ? w.audience.group(group.name) : w.audience.groupLan
   return typeof to === 'string' ? w.audience[to] : w.onlyFor(w.f.list(to.map(peerNameOf)))
+}
+
+function everyoneHelp({ everyone, named }: Boundary): string {
+  const { boundary } = uiStrings.value
+  const hasJoined = everyone !== 'internet' && named.length > 0
+  return hasJoined ? `${boundary.everyone[everyone]} ${boundary.alsoJoined}` : boundary.everyone[everyone]
 }
 
 async function containsDocuments(path: string, signal: AbortSignal): Promise<boolean> {
@@ -87,6 +95,7 @@ export function AudienceDialog({
   const [problem, attempt] = useErrorCapture()
 
   const network = status.value?.group?.id
+  const boundary = status.value?.boundary
   const [initialNetwork] = useState(network)
   // Close the dialog if the network changes, because "Everyone" would then mean different people.
   useEffect(() => {
@@ -132,7 +141,11 @@ export function AudienceDialog({
             />
             <span>
               <bdi>{audienceLabel(value)}</bdi>
-              <small>{(network === undefined ? w.ask : w.ask.inGroup)[value]}</small>
+              <small>
+                {value === 'all' && boundary
+                  ? everyoneHelp(boundary)
+                  : (network === undefined ? w.ask : w.ask.inGroup)[value]}
+              </small>
             </span>
           </label>
         ))}

@@ -12,6 +12,7 @@ const REMEDIES: Partial<Record<Reason, 'settings' | 'myShares' | 'group'>> = {
   'blocked-content': 'settings',
   'downloads-on-hold': 'settings',
   'untrusted-network': 'settings',
+  'not-on-internet': 'settings',
   'temporary-trust': 'settings',
   'public-network-trusted': 'settings',
   'peers-full': 'settings',

@@ -46,6 +46,7 @@ export const CAUSES: Readonly<Partial<Record<Reason, string>>> = {
   'wrong-clock': 'This computer’s clock differs from the others: correct its date, time and time zone',
   'peers-full': 'All reachable computers are at their limit of connections, so this one cannot search',
   'untrusted-network': 'Shares for the local network are not offered, because this network is not trusted',
+  'not-on-internet': 'A computer on the Internet was refused, because you do not share with the Internet',
   'temporary-trust': 'This network is trusted only until this computer leaves it or sleeps',
   'public-network-trusted': 'A public network is trusted, and may include unknown devices',
   'duplicate-identity': 'Another running node has the same identity as this one: stop one of them',

@@ -143,7 +143,7 @@ export const en = {
     named: (name: string) => `Group: ${name}`,
     removedFrom: (name: string) => `Removed from ${name}`,
     openHelp:
-      'You are not in a group, so anyone can connect to you and find what you share with everyone. In a group, only invited members can.',
+      'You are not in a group, so anyone on your networks can find what you share with everyone. In a group, only invited members can.',
     memberHelp: 'Only members can connect. “Everyone” means all members.',
     removedHelp:
       'The founder has removed this node from the group, so the node cannot connect to any member. Your files are kept. Join with a new invitation, or leave the group.',
@@ -887,8 +887,8 @@ export const en = {
       'peer-upload-rate': ['Upload limit per peer', 'Per second, such as 500 KB'],
       'download-rate': ['Download limit', 'Per second, such as 10 MB'],
       'port-mapping': [
-        'Port mapping',
-        'Asks your router to forward a port, so that peers on the Internet can connect.'
+        'Share with the Internet',
+        'Lets anyone on the Internet read what you share with everyone, through a port of your router.'
       ],
       reshare: ['Reshare downloads', 'Lets peers download public files that you have downloaded.'],
       pledge: [
@@ -944,13 +944,11 @@ export const en = {
     ok: 'OK',
     problem: 'Problem',
     networks: 'Trusted networks',
-    networksHelp: 'Shares for “Local network” are offered only on a trusted network.',
+    networksHelp: 'Your shares are offered only on the networks that you trust or have joined.',
     noNetworks: 'No local network was found.',
     network: (isTrusted: boolean, isPresent: boolean) =>
       `${isTrusted ? 'trusted' : 'not trusted'}, ${isPresent ? 'connected' : 'not connected'}`,
     trust: 'Trust',
-    trustSure: (subnet: string) =>
-      `Trust ${subnet}? Every computer on it can read your shares for “Local network”.`,
     forget: 'Stop trusting',
     blocks: 'Blocked people',
     noBlocks: 'Nobody is blocked.',
@@ -1024,6 +1022,37 @@ export const en = {
   shareHelp: 'Share a folder in place, or drop files anywhere to share a copy.',
   shareStates: { hashing: 'Hashing', attention: 'Needs attention' },
   seenBy: 'Visible to',
+  boundary: {
+    everyone: {
+      trusted: 'Anyone on your trusted networks can find and download it, but nobody on this one.',
+      lan: 'Anyone on this network can find it, download it and share it with others.',
+      internet: 'Anyone on the Internet can find it, download it and share it with others.'
+    },
+    alsoJoined: 'This includes the networks that you have joined by address.',
+    strangers: (n: number, isOnInternet: boolean) =>
+      isOnInternet
+        ? `${n === 1 ? '1 computer here shares' : `${f.number(n)} computers here share`} with the Internet. You share nothing with them until you join.`
+        : `${n === 1 ? '1 other computer here runs' : `${f.number(n)} other computers here run`} p2pnode. You share nothing on this network until you join it.`,
+    refusals: {
+      'untrusted-lan': (n: number) =>
+        `${n === 1 ? '1 computer has' : `${f.number(n)} computers have`} not joined this network yet. Ask the people there to choose “Join this network”.`,
+      'peer-on-internet': (n: number) =>
+        `${n === 1 ? '1 computer here shares' : `${f.number(n)} computers here share`} nothing with you, because you share with the Internet. The people there can choose “Join this network”.`,
+      'public-peer': (n: number) =>
+        `${n === 1 ? '1 computer does' : `${f.number(n)} computers do`} not share with the Internet. The people there can turn on “Share with the Internet” in Settings.`
+    },
+    join: 'Join this network',
+    audiences: {
+      lan: 'Everyone on this local network',
+      peer: 'Everyone in that computer’s network, which may reach the Internet,',
+      internet: 'Anyone on the Internet'
+    },
+    exposes: (audience: string, names: string) => `${audience} will be able to find and download: ${names}.`,
+    exposesNothing: (audience: string) =>
+      `${audience} will be able to find and download what you later share with everyone, and what you reshare.`,
+    reshared: (name: string) => `${name} (reshared downloads)`,
+    more: (n: number) => `${f.number(n)} more`
+  },
   audience: {
     all: 'Everyone',
     lan: 'Local network',

@@ -138,7 +138,7 @@ export const es: UiStrings = {
     named: name => `Grupo: ${name}`,
     removedFrom: name => `Expulsado de ${name}`,
     openHelp:
-      'No estás en ningún grupo, así que cualquiera puede conectarse y encontrar lo que compartes con todos. En un grupo, solo pueden los miembros invitados.',
+      'No estás en ningún grupo, así que cualquiera en tus redes puede encontrar lo que compartes con todos. En un grupo, solo pueden los miembros invitados.',
     memberHelp: 'Solo los miembros pueden conectarse, así que «todos» significa todos los miembros.',
     removedHelp:
       'Quien fundó el grupo ha expulsado a este nodo, que ya no puede conectarse a ningún miembro. Conservas tus archivos. Únete con una invitación nueva o sal del grupo.',
@@ -890,8 +890,8 @@ export const es: UiStrings = {
       'peer-upload-rate': ['Límite de subida por nodo', 'Por segundo. Por ejemplo: 500 KB'],
       'download-rate': ['Límite de descarga', 'Por segundo. Por ejemplo: 10 MB'],
       'port-mapping': [
-        'Redirección de puertos',
-        'Pide al router que redirija un puerto para que otros nodos se conecten desde Internet.'
+        'Compartir con Internet',
+        'Permite que cualquiera en Internet lea lo que compartes con todos, por un puerto de tu router.'
       ],
       reshare: [
         'Compartir las descargas',
@@ -953,13 +953,11 @@ export const es: UiStrings = {
     ok: 'Correcto',
     problem: 'Problema',
     networks: 'Redes de confianza',
-    networksHelp: 'Lo que compartes con «Red local» solo se ofrece en una red de confianza.',
+    networksHelp: 'Lo que compartes solo se ofrece en las redes en las que confías o a las que te has unido.',
     noNetworks: 'No se encontró ninguna red local.',
     network: (isTrusted, isPresent) =>
       `${isTrusted ? 'de confianza' : 'no es de confianza'}, ${isPresent ? 'conectada' : 'no conectada'}`,
     trust: 'Confiar',
-    trustSure: subnet =>
-      `¿Confiar en ${subnet}? Cualquier equipo de esa red podrá leer lo que compartes con «Red local».`,
     forget: 'Dejar de confiar',
     blocks: 'Personas bloqueadas',
     noBlocks: 'No hay nadie bloqueado.',
@@ -1038,6 +1036,37 @@ export const es: UiStrings = {
   shareHelp: 'Comparte una carpeta donde está, o suelta archivos para compartir una copia.',
   shareStates: { hashing: 'Leyendo', attention: 'Requiere atención' },
   seenBy: 'Quién lo ve',
+  boundary: {
+    everyone: {
+      trusted: 'Cualquiera en tus redes de confianza puede encontrarlo y descargarlo, pero nadie en esta.',
+      lan: 'Cualquiera en esta red puede encontrarlo, descargarlo y compartirlo con otros.',
+      internet: 'Cualquiera en Internet puede encontrarlo, descargarlo y compartirlo con otros.'
+    },
+    alsoJoined: 'Esto incluye las redes a las que te has unido por dirección.',
+    strangers: (n, isOnInternet) =>
+      isOnInternet
+        ? `${n === 1 ? '1 equipo de aquí comparte' : `${f.number(n)} equipos de aquí comparten`} con Internet. No compartes nada con ellos hasta que te unas.`
+        : `${n === 1 ? 'Otro equipo de aquí usa' : `Otros ${f.number(n)} equipos de aquí usan`} p2pnode. No compartes nada en esta red hasta que te unas a ella.`,
+    refusals: {
+      'untrusted-lan': n =>
+        `${n === 1 ? '1 equipo aún no se ha unido' : `${f.number(n)} equipos aún no se han unido`} a esta red. Pide que elijan allí «Unirme a esta red».`,
+      'peer-on-internet': n =>
+        `${n === 1 ? '1 equipo de aquí no comparte' : `${f.number(n)} equipos de aquí no comparten`} nada contigo, porque tú compartes con Internet. Allí pueden elegir «Unirme a esta red».`,
+      'public-peer': n =>
+        `${n === 1 ? '1 equipo no comparte' : `${f.number(n)} equipos no comparten`} con Internet. Allí pueden activar «Compartir con Internet» en Ajustes.`
+    },
+    join: 'Unirme a esta red',
+    audiences: {
+      lan: 'Cualquiera en esta red local',
+      peer: 'Cualquiera en la red de ese equipo, que puede llegar a Internet,',
+      internet: 'Cualquiera en Internet'
+    },
+    exposes: (audience, names) => `${audience} podrá encontrar y descargar: ${names}.`,
+    exposesNothing: audience =>
+      `${audience} podrá encontrar y descargar lo que más adelante compartas con todos, y lo que vuelvas a compartir.`,
+    reshared: name => `${name} (descargas compartidas)`,
+    more: n => `${f.number(n)} más`
+  },
   audience: {
     all: 'Todos',
     lan: 'Red local',

@@ -127,6 +127,7 @@ describe('console localisation', () => {
   it('has a Spanish translation for every string tagged with `t`, and no unused translations', () => {
     const sources = readdirSync(CLI, { recursive: true, encoding: 'utf8' })
       .filter(path => path.endsWith('.ts') && !path.endsWith('spanish.ts'))
+      .concat('../node/network/peers/boundary-text.ts')
       .map(path => readFileSync(join(CLI, path), 'utf8'))
     const tagged = sources.flatMap(taggedTexts)
     assert.ok(tagged.includes('Connected to {}, which has {}.'))

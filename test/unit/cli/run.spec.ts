@@ -279,7 +279,7 @@ describe('the CLI', () => {
         const value = target[method]
         if (typeof value !== 'function') return value
         return (first: unknown, options?: AskOptions) => {
-          terminals.push(options?.terminal)
+          if (method !== 'status') terminals.push(options?.terminal)
           return Reflect.apply(value, target, [first, options])
         }
       }

@@ -28,6 +28,13 @@ describe('the send command', () => {
   it("suggests that the receiver use the sender's --bootstrap addresses, but omits those addresses from the command in --json output", async () => {
     const line = 'send photo.jpg --bootstrap 127.0.0.1:4801 --bootstrap [::1]:4801'
     const command = `p2pnode get ${EXAMPLE_CODE}`
+    // Outside a group, a temporary node would send instead of this one.
+    const status = {
+      ...cli.node.status(),
+      group: { id: 'a', name: 'class', isFounder: true, isRemoved: false }
+    }
+    Object.assign(cli.node, { status: () => status })
+
     const { out, err } = await cli.command(line, { platform: 'linux' })
     assert.equal(out, `${command}\n`)
     assert.ok(err.includes(`${command} --bootstrap 127.0.0.1:4801 --bootstrap '[::1]:4801'\n`), err)

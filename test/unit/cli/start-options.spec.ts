@@ -26,7 +26,6 @@ describe('daemonOptions', () => {
       lan: true,
       dht: true,
       dial: true,
-      portMapping: true,
       aggregate: true,
       rates: { upload: null, peerUpload: null, download: null },
       logLevel: 'info'

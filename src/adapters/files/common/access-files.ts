@@ -1,9 +1,11 @@
 /**
  * The stored access policy. A damaged file never widens access.
  */
+
 import * as z from 'zod'
 import { type Block, blockSchema } from '../../../node/api/access-shapes.ts'
 import { NodeError } from '../../../node/api/errors.ts'
+import type { SavedBoundary } from '../../../node/network/peers/joined-networks.ts'
 import type { SavedTrust } from '../../../node/network/peers/lan-trust.ts'
 import { parseSubnet } from '../../../node/network/peers/subnet.ts'
 import { JsonFile, type StateFileOptions } from './state-files.ts'
@@ -61,5 +63,59 @@ export class TrustFile extends JsonFile<SavedTrust | undefined> {
   override quarantine(error: unknown): void {
     this.#wasDamaged = true
     super.quarantine(error)
+  }
+}
+
+const BOUNDARY = z.object({
+  named: z.array(
+    z.object({
+      address: z.string(),
+      peer: z.string().optional(),
+      nickname: z.string().optional(),
+      ip: z.string().optional(),
+      isPublic: z.boolean(),
+      by: z.enum(['bootstrap', 'connect'])
+    })
+  ),
+  neighbours: z.array(
+    z.object({ peer: z.string(), subnet: z.string(), isInherited: z.boolean().optional() })
+  ),
+  hasMetRouter: z.boolean(),
+  mappedPorts: z.array(z.number()).nullable()
+})
+
+/** The stored networks that a node has joined. If the file is damaged, it has joined none, and is no server. */
+export class BoundaryFile {
+  readonly #file: JsonFile<SavedBoundary | undefined>
+  readonly #first: () => Promise<SavedBoundary>
+  readonly #onError: (error: unknown) => void
+  #wasDamaged = false
+
+  /** @param options.first - returns the content for a data folder that has never had this file */
+  constructor(
+    path: string,
+    options: StateFileOptions & { first(): Promise<SavedBoundary>; onError(error: unknown): void }
+  ) {
+    const onCorrupt: StateFileOptions['onCorrupt'] = (...damage) => {
+      this.#wasDamaged = true
+      options.onCorrupt?.(...damage)
+    }
+    this.#file = new JsonFile(path, { schema: BOUNDARY, empty: undefined }, { onCorrupt })
+    this.#first = options.first
+    this.#onError = options.onError
+  }
+
+  async load(): Promise<SavedBoundary> {
+    const saved = await this.#file.load()
+    if (saved !== undefined) return saved
+
+    const nothing = { named: [], neighbours: [], hasMetRouter: true, mappedPorts: null }
+    const created = this.#wasDamaged ? nothing : await this.#first()
+    await this.save(created).catch(this.#onError)
+    return created
+  }
+
+  save(saved: SavedBoundary): Promise<void> {
+    return this.#file.save(saved)
   }
 }

@@ -2,18 +2,22 @@
  * Identifies the networks that this machine is attached to, and the network that each connection originates
  * from.
  */
+
 import type { Connection } from '@libp2p/interface'
 import { backoffMs } from '../../../base/backoff.ts'
 import type { ConnectionOrigin } from '../../../node/network/peers/access.ts'
+import type { Arrival } from '../../../node/network/peers/boundary.ts'
 import type { LocalNetwork } from '../../../node/network/peers/lan-trust.ts'
 import { inSubnets, parseSubnet } from '../../../node/network/peers/subnet.ts'
 import {
   hidesPeerLocation,
   type InterfaceAddress,
   ipOf,
+  isHolePunched,
   isInNetworkOf,
   isLanInterface,
   isLinkLocal,
+  isTunnel,
   scopeOf,
   scopeOfIp
 } from '../host/addresses.ts'
@@ -41,7 +45,7 @@ const MAX_INTERVAL_MS = 600_000
 export interface LocalNetworksOptions {
   machine: Machine
   connections(): Connection[]
-  /** Whether a packet may be sent to the gateway to learn its hardware address. */
+  /** Whether a packet may be sent to the gateway to learn its hardware address, before any peer has come. */
   mayProbe: boolean
   onError(error: unknown): void
 }
@@ -64,9 +68,12 @@ export class LocalNetworks {
   #readAt = Number.NEGATIVE_INFINITY
   #unchangedReadings = 0
   #hasChanged = false
+  /** Whether the gateway may be probed. Once a peer connects through a LAN, the node is no longer silent. */
+  mayProbe: boolean
 
   constructor(options: LocalNetworksOptions) {
     this.#options = options
+    this.mayProbe = options.mayProbe
   }
 
   /** Detects interface changes and system sleep, without starting a process. Call it every few seconds. */
@@ -103,8 +110,10 @@ export class LocalNetworks {
   /** Whether the routing and ARP tables must be read again to classify a peer that connects from `ip` now. */
   needsRefreshFor(ip: string): boolean {
     this.detectChanges()
-    if (!isInNetworkOf(ip, this.#lanInterfaces())) return false
-    const isUnread = this.#attachments.values().some(({ network }) => network === undefined)
+    if (scopeOfIp(ip) !== 'private' && !isInNetworkOf(ip, this.#lanInterfaces())) return false
+    const isUnprobed = !this.mayProbe && this.list().some(({ isGatewayUnknown }) => isGatewayUnknown)
+    const isUnread = isUnprobed || this.#attachments.values().some(({ network }) => network === undefined)
+    this.mayProbe = true
     // The routing and ARP tables must still be fresh when the connection's handshake ends, so the check uses
     // a later time.
     return isUnread || !this.isFreshForConnection(Date.now() + MAX_READING_AGE_MS / 2)
@@ -143,7 +152,7 @@ export class LocalNetworks {
    * routes cannot be read.
    */
   async #readTables(own: InterfaceAddress[]): Promise<{ gateway: string | undefined; table: ArpTable }> {
-    const { mayProbe, onError } = this.#options
+    const { onError } = this.#options
     const { hardware } = this.#options.machine
     const gateway = await hardware.defaultGateway().then(
       ip => ip ?? '',
@@ -152,7 +161,7 @@ export class LocalNetworks {
     let table: ArpTable = new Map()
     try {
       table = await hardware.readArpTable()
-      if (mayProbe && gateway && !table.has(gateway) && isInNetworkOf(gateway, own))
+      if (this.mayProbe && gateway && !table.has(gateway) && isInNetworkOf(gateway, own))
         table = await hardware.solicitArp(gateway)
     } catch (error) {
       onError(error)
@@ -212,6 +221,30 @@ export class LocalNetworks {
         this.isFreshForConnection(connection.timeline.open)
       )
     }
+  }
+
+  arrivalOf(connection: Connection): Arrival {
+    const { remoteAddr, timeline } = connection
+    const { ip, networks } = this.originOf(connection)
+    if (networks === 'this-machine') return { place: networks, networks: [], ip }
+    if (networks.length > 0) return { place: 'private', networks, ip }
+
+    const through = this.networksAt(localAddressOf(connection), this.isFreshForConnection(timeline.open))
+    const isHidden = hidesPeerLocation(remoteAddr) || isHolePunched(remoteAddr)
+    const isPrivate = ip !== undefined && !isHidden && scopeOfIp(ip) === 'private'
+    if (through === 'tunnel') return { place: isPrivate ? through : 'public', networks: [], ip }
+    return { place: isPrivate ? 'private' : 'public', networks: through, ip }
+  }
+
+  /** Returns the networks of one of this machine's addresses. */
+  networksAt(localIp: string | undefined, isCovered = true): LocalNetwork[] | 'tunnel' {
+    const own = this.#options.machine.interfaces().find(({ address }) => address === localIp)
+    if (own === undefined) return []
+    if (isTunnel(own)) return 'tunnel'
+
+    // A carrier's network is no LAN, so only a named peer or an option joins it.
+    if (!isLanInterface(own)) return [{ ...unidentifiedNetwork(own), attachment: 0, isGatewayUnknown: true }]
+    return this.#networksOf([own], isCovered)
   }
 
   #networksOf(own: readonly InterfaceAddress[], isCovered = true): LocalNetwork[] {

@@ -173,6 +173,16 @@ export function isLanInterface({ address, internal, mac }: InterfaceAddress): bo
   return internal || (mac !== NO_HARDWARE && !CARRIER.check(address))
 }
 
+export function isTunnel({ internal, mac }: InterfaceAddress): boolean {
+  return !internal && mac === NO_HARDWARE
+}
+
+/** Whether an address leads to the Internet. A host name counts only once it has been resolved. */
+export function leadsToInternet(address: Multiaddr, own: readonly InterfaceAddress[]): boolean {
+  const ip = dialledIp(address)
+  return ip !== undefined && scopeOfIp(ip) === 'public' && !isOnOurLan(ip, own)
+}
+
 /**
  * Returns the zone id that follows `%` in an IPv6 link-local address: the scope id on Windows, and the
  * interface name elsewhere.

@@ -8,7 +8,13 @@ import type { PeerKey } from '../../../base/ports.ts'
 import { setMostRecent } from '../../../base/set-most-recent.ts'
 import type { ContactView } from '../../../node/network/node-ports.ts'
 import type { AddressScope } from '../../../node/network/peers/address-scope.ts'
-import type { Contacts, DialTarget, NeighbourRole, StoredPeer } from '../../../node/network/peers/ports.ts'
+import type {
+  AddressLocation,
+  Contacts,
+  DialTarget,
+  NeighbourRole,
+  StoredPeer
+} from '../../../node/network/peers/ports.ts'
 import { UnsupportedTransportError } from '../../../node/network/peers/ports.ts'
 import { KeyedTaskQueue } from '../../../node/timing/keyed-task-queue.ts'
 import { MAX_SOURCE_ADDRESSES } from '../../../wire/limits.ts'
@@ -16,12 +22,14 @@ import { directConnection } from '../connected.ts'
 import { HostService } from '../host-service.ts'
 import { toPeerId } from '../peer-ids.ts'
 import {
+  dialledIp,
   hasIpv6Zone,
   ipOf,
   isCircuit,
   isHolePunched,
   isLocalAddress,
   isPublicDirectAddress,
+  leadsToInternet,
   scopeOf
 } from './addresses.ts'
 import { hasUnsupportedTransport, userFacingDialError } from './dial-failure.ts'
@@ -136,7 +144,7 @@ export class HostContacts extends HostService<HostContactsOptions> implements Co
         const isDuplicate = kept.get(peer) !== connection && !earlier.includes(connection)
         if (isDuplicate)
           connection.abort(new Error('another address of the same name reached this peer first'))
-        else target.onReached?.(peer)
+        else target.onReached?.(peer, this.#locationOf(each, connection))
         return peer
       })
       return await Promise.any(dials)
@@ -144,6 +152,18 @@ export class HostContacts extends HostService<HostContactsOptions> implements Co
       if (hasUnsupportedTransport(address)) throw new UnsupportedTransportError({ cause: error })
       throw userFacingDialError(error)
     }
+  }
+
+  locate(text: string): AddressLocation {
+    const address = multiaddr(text)
+    return { ip: ipOf(address), isPublic: leadsToInternet(address, this.options.policy.machine.interfaces()) }
+  }
+
+  /** A WebSocket's host name is resolved out of sight, possibly by a proxy, so it counts as public. */
+  #locationOf(dialled: Multiaddr, { remoteAddr }: Connection): AddressLocation {
+    const address = dialledIp(dialled) === undefined ? remoteAddr : dialled
+    if (dialledIp(address) !== undefined) return this.locate(address.toString())
+    return { ip: undefined, isPublic: scopeOf(address) === 'public' }
   }
 
   /**
@@ -238,6 +258,11 @@ export class HostContacts extends HostService<HostContactsOptions> implements Co
     return [...relays.map(([, address]) => address), ...dialled]
       .filter(address => mayDisclose(multiaddr(address), scopes))
       .slice(0, count)
+  }
+
+  /** Returns the addresses, with PeerIds, of the connected public relays that belong to this network. */
+  relayAddresses(isStranger: (peer: PeerKey) => boolean): string[] {
+    return [...this.#relays].flatMap(([peer, address]) => (isStranger(peer) ? [] : address)).sort()
   }
 
   /**

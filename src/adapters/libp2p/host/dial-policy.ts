@@ -17,6 +17,7 @@ import {
   isHolePunched,
   isLinkLocal,
   isPublicOrAttached,
+  leadsToInternet,
   scopeOfIp
 } from './addresses.ts'
 import { Machine } from './machine.ts'
@@ -106,7 +107,7 @@ export class DialPolicy {
       .filter(connection => isInRoutedBlock(directIpOf(connection) ?? ''))
       .map(({ remotePeer }) => remotePeer.toString())
       .filter(peer => access.mayVouchForAddresses(peer))
-    return [...new Set([...peers.filter(peer => access.named.has(peer)), ...peers])]
+    return [...new Set([...peers.filter(peer => access.isNamed(peer)), ...peers])]
   }
 
   /**
@@ -114,7 +115,7 @@ export class DialPolicy {
    * would dial, because it would report a stranger's address back, which would make that address dialable.
    */
   mayForward(address: Multiaddr, to: PeerKey): boolean {
-    return this.#access?.named.has(to) !== true || this.isDialable(address)
+    return this.#access?.isNamed(to) !== true || this.isDialable(address)
   }
 
   /**
@@ -160,6 +161,14 @@ export class DialPolicy {
         if (
           isCircuit(address) &&
           !this.#relayed.values().some(({ peer }) => peer === trailingPeerId(address))
+        )
+          return true
+        // Off the Internet, a public peer is a stranger, and is dialled only for a request that aims at it.
+        const isAimed = this.#relayed.size > 0
+        if (
+          access?.admitsPublicPeers === false &&
+          !isAimed &&
+          leadsToInternet(address, this.machine.interfaces())
         )
           return true
         return !this.#dial || !this.isDialable(address)

@@ -6,6 +6,7 @@ import { type Multiaddr, multiaddr } from '@multiformats/multiaddr'
 import type { Clock } from '../../../base/ports.ts'
 import type { Problem, Reason } from '../../../base/reasons.ts'
 import type { ContactView, HostView } from '../../../node/network/node-ports.ts'
+import type { AccessPolicy } from '../../../node/network/peers/access.ts'
 import type { HostStatus } from '../../../node/network/reach/reachability-view.ts'
 import {
   type DhtRole,
@@ -39,6 +40,9 @@ const PROXY_VARIABLES = ['HTTPS_PROXY', 'HTTP_PROXY', 'ALL_PROXY'].flatMap(name 
 interface HostViewOptions {
   host: Host
   contacts: HostContacts
+  access: Pick<AccessPolicy, 'isStranger' | 'admitsPublicPeers'>
+  /** Whether the node must keep no DHT records for others. */
+  isTemporary?: boolean | undefined
   clock: Pick<Clock, 'now'>
   /** The addresses that are dialled at startup. */
   bootstrap: readonly string[]
@@ -128,7 +132,7 @@ export class Libp2pHostView extends HostService<HostViewOptions> implements Host
   }
 
   contacts(): ContactView[] {
-    return this.options.contacts.list()
+    return this.options.contacts.list().filter(({ peer }) => !this.options.access.isStranger(peer))
   }
 
   dht(): 'off' | 'client' | 'server' {
@@ -136,7 +140,8 @@ export class Libp2pHostView extends HostService<HostViewOptions> implements Host
   }
 
   isPublic(): boolean {
-    return this.options.host.getMultiaddrs().some(isPublicDirectAddress)
+    const { host, access } = this.options
+    return access.admitsPublicPeers && host.getMultiaddrs().some(isPublicDirectAddress)
   }
 
   warnings(): Problem[] {
@@ -237,6 +242,8 @@ export class Libp2pHostView extends HostService<HostViewOptions> implements Host
    * there are no connections yet. Host names are ignored, because they are resolved only when dialled.
    */
   async #expectsPublicPeers(): Promise<boolean> {
+    if (!this.options.access.admitsPublicPeers) return false
+
     const recent = await recentPeers(this.options.host, MAX_RECENT_PEERS)
     const known = recent.flatMap(({ addresses }) => addresses.map(({ multiaddr: address }) => address))
     return [...this.options.bootstrap.map(text => multiaddr(text)), ...known].some(
@@ -248,10 +255,11 @@ export class Libp2pHostView extends HostService<HostViewOptions> implements Host
     const { dht } = this.options.host.services
     const hasPublicAddress = this.isPublic()
     const knowsPublicPeer =
-      expectsPublicPeers ||
-      this.options.contacts.list().some(({ address }) => scopeOf(multiaddr(address)) === 'public')
-    const role = this.#rule.decide({ hasPublicAddress, knowsPublicPeer }, this.options.clock.now())
-    if (dht !== undefined && dht.getMode() !== role) await dht.setMode(role)
+      expectsPublicPeers || this.contacts().some(({ address }) => scopeOf(multiaddr(address)) === 'public')
+    const { isTemporary, clock } = this.options
+    const role = this.#rule.decide({ hasPublicAddress, knowsPublicPeer }, clock.now())
+    const mode = isTemporary ? 'client' : role
+    if (dht !== undefined && dht.getMode() !== mode) await dht.setMode(mode)
     await this.#onRole(role)
     this.#roleFailure = undefined
   }

@@ -3,11 +3,14 @@
  * served by a second pair of identify services, which see only the public addresses.
  */
 import { type IdentifyPushComponents as Components, identify, identifyPush } from '@libp2p/identify'
-import type { StreamHandler } from '@libp2p/interface'
+import type { Connection, StreamHandler } from '@libp2p/interface'
 import { withOverrides } from '../../../base/with-overrides.ts'
 import { isWebSocket, scopeOf } from './addresses.ts'
 
-export function identifyServices(): Record<string, (components: Components) => unknown> {
+/** @param onFailed - called if a new connection cannot be identified, which libp2p would not report */
+export function identifyServices(
+  onFailed?: (connection: Connection, error: Error) => void
+): Record<string, (components: Components) => unknown> {
   /**
    * The handlers of the identify services that disclose only public addresses, by protocol. They are
    * dispatched here because libp2p allows one handler per protocol.
@@ -40,7 +43,13 @@ export function identifyServices(): Record<string, (components: Components) => u
       })
     })
   return {
-    identify: components => identify()(full(components)),
+    identify: components => {
+      const service = identify({ runOnConnectionOpen: false })(full(components))
+      components.events.addEventListener('connection:open', ({ detail: connection }) => {
+        service.identify(connection).catch(error => onFailed?.(connection, error))
+      })
+      return service
+    },
     identifyPush: components => identifyPush()(full(components)),
     publicIdentify: components => identify({ runOnConnectionOpen: false })(publicOnly(components)),
     publicIdentifyPush: components => identifyPush()(publicOnly(components))

@@ -34,8 +34,13 @@ export interface NatTraversalOptions {
   dial: boolean
   /** The protocol id of file transfers. */
   bulk: string
-  /** Whether to request a port mapping from the router. */
-  mapPorts: boolean
+  /** Whether to hold a port mapping at the router now. */
+  mapsPorts(): boolean
+  /** Must resolve before a mapping is requested for a local port. */
+  beforeMapping(port: number): Promise<void>
+  /** Whether public peers can belong to this node's network. If not, a public address is of no use. */
+  admitsPublicPeers(): boolean
+  isStranger(peer: PeerKey): boolean
   /** The number of bytes per day that this node relays for other peers. */
   relayBytes: number
   /** Whether this node is in a group. All peers are then members, and only the total relay quota applies. */
@@ -66,14 +71,21 @@ export class NatTraversal extends HostService<NatTraversalOptions> {
 
   constructor(options: NatTraversalOptions) {
     super(options)
-    const { clock, relayBytes, mayRelay, isNeighbour, onError, onDebug } = options
+    const { clock, relayBytes, mayRelay, isNeighbour, isStranger, beforeMapping, onError, onDebug } = options
     const isKnownPeer = (peer: PeerKey): boolean => isNeighbour(peer) || mayRelay(peer)
     const onReservation = (): void => void this.#dialer?.redialDeadHolePunches()
-    this.#reservations = new RelayReservations({ clock, isKnownPeer, onReservation, onError, onDebug })
+    this.#reservations = new RelayReservations({
+      clock,
+      isKnownPeer,
+      isStranger,
+      onReservation,
+      onError,
+      onDebug
+    })
     const quota = relayBytes > 0 ? new RelayQuota(relayBytes, clock.now(), options.isGroup) : undefined
     this.#quota = quota
     this.#server = new RelayServer({ quota, clock, mayRelay, onDebug })
-    this.#mapping = new PortMapping(onDebug)
+    this.#mapping = new PortMapping(onDebug, beforeMapping)
     this.#stun = new StunServer(clock)
   }
 
@@ -175,9 +187,10 @@ export class NatTraversal extends HostService<NatTraversalOptions> {
       findsPaths: CAN_FIND_PATHS,
       randomPorts: this.#punches?.symmetricNatPeer(),
       mappedPort: this.#mapping.publicEndpoint(),
-      isMappingOff: !this.options.mapPorts,
+      isMappingOff: !this.options.mapsPorts(),
+      isOffInternet: !this.options.admitsPublicPeers(),
       router: this.#mapping.problem(),
-      isOnline: hasInternetPeer(host)
+      isOnline: this.options.admitsPublicPeers() && hasInternetPeer(host)
     }
   }
 
@@ -199,6 +212,8 @@ export class NatTraversal extends HostService<NatTraversalOptions> {
    * campus, for example, a machine may have a public address and still reach relays only by WebSocket.
    */
   #publicAddresses(): Multiaddr[] {
+    if (!this.options.admitsPublicPeers()) return []
+
     const addresses = this.#host?.getMultiaddrs().filter(isPublicDirectAddress) ?? []
     const relays = this.#reservations.relays()
     const isFirewalled =
@@ -235,6 +250,11 @@ export class NatTraversal extends HostService<NatTraversalOptions> {
     return this.#tests?.ownAddresses() ?? []
   }
 
+  /** Called when the node has joined or left the Internet, or a peer has been judged. */
+  onBoundaryChanged(): void {
+    this.#triggerCheck()
+  }
+
   readonly #onIdentify = ({ detail }: CustomEvent<IdentifyResult>): void => {
     this.#tests?.onIdentify(detail)
     this.#triggerCheck()
@@ -253,10 +273,11 @@ export class NatTraversal extends HostService<NatTraversalOptions> {
   async #check(): Promise<void> {
     if (this.#host?.status !== 'started') return
     this.#dialer?.retryDirectUpgrades()
-    if (this.options.mapPorts) this.#mapping.update(this.#host, this.options.clock.now())
+    this.#mapping.update(this.#host, this.options.clock.now(), this.options.mapsPorts())
     // Not awaited, because a reachability test takes seconds and relay clients must be served in the
     // meantime.
-    this.#testing ??= this.#tests
+    const tests = this.options.admitsPublicPeers() ? this.#tests : undefined
+    this.#testing ??= tests
       ?.run(this.stopped)
       .catch(this.options.onError)
       .finally(() => {

@@ -44,18 +44,26 @@ export class PortMapping {
   #mapped: Mapped | undefined
   #addresses: AddressManager | undefined
   readonly #onDebug: (error: unknown, what: string) => void
+  readonly #beforeMapping: (port: number) => Promise<void>
 
-  constructor(onDebug: (error: unknown, what: string) => void) {
+  /** @param beforeMapping - must resolve before a mapping is requested for a local port */
+  constructor(
+    onDebug: (error: unknown, what: string) => void,
+    beforeMapping: (port: number) => Promise<void>
+  ) {
+    this.#beforeMapping = beforeMapping
     this.#onDebug = onDebug
     this.#keeper = new PortMappingRenewer(onDebug)
   }
 
   /**
    * Requests a port mapping if a refresh is due, the listen addresses have changed or the clock was set back.
-   * Call it every few seconds.
+   * Releases a mapping that is no longer wanted. Call it every few seconds.
    */
-  update(host: Host, now: number): void {
-    const own = listenAddresses(host)
+  update(host: Host, now: number, isWanted: boolean): void {
+    if (!isWanted && this.#lastRequest.own === '') return
+
+    const own = isWanted ? listenAddresses(host) : []
     const key = own.join()
     const isDue = now >= this.#keeper.dueAt || now < this.#lastRequest.at || key !== this.#lastRequest.own
     if (this.#pendingRequest !== undefined || !isDue || this.#stopped.signal.aborted) return
@@ -87,6 +95,12 @@ export class PortMapping {
 
   async #request(own: readonly Multiaddr[], now: number): Promise<void> {
     const { signal } = this.#stopped
+    if (own.length === 0) {
+      this.#advertise(undefined)
+      await this.#keeper.release()
+      return await this.#keeper.refresh(undefined, now, signal)
+    }
+
     // Only a public IPv4 address makes a mapping unnecessary, because some peers have no IPv6.
     const isPublic = own.some(address => isPublicDirectAddress(address) && isIPv4(ipOf(address) ?? ''))
     const home = isPublic
@@ -95,6 +109,7 @@ export class PortMapping {
           this.#onDebug(error, 'default gateway')
           return this.#keeper.held?.home
         })
+    if (home !== undefined) await this.#beforeMapping(home.port)
     await this.#keeper.refresh(home, now, signal)
     const { held } = this.#keeper
     this.#advertise(held && { home: held.home, ip: held.router.ip, port: held.port })

@@ -72,6 +72,7 @@ interface Reservation {
 interface RelayReservationsOptions {
   clock: Clock
   isKnownPeer(peer: PeerKey): boolean
+  isStranger(peer: PeerKey): boolean
   onReservation(): void
   onDebug(error: unknown, what: string): void
   onError(error: unknown): void
@@ -171,7 +172,7 @@ export class RelayReservations extends HostService<RelayReservationsOptions> {
   async #reconcile(): Promise<void> {
     const before = this.addresses().join()
     for (const [peer, { connection }] of this.#reservations)
-      if (connection.status !== 'open') this.#reservations.delete(peer)
+      if (connection.status !== 'open' || this.options.isStranger(peer)) this.#reservations.delete(peer)
     if (!this.#isReserving) {
       this.#isReserving = true
       await this.#reserve().finally(() => {
@@ -194,6 +195,7 @@ export class RelayReservations extends HostService<RelayReservationsOptions> {
       const [address] = connection === undefined ? [] : circuitAddressOf(connection)
       if (address === undefined || this.#reservations.has(peer) || at > this.options.clock.steadyNow())
         continue
+      if (this.options.isStranger(peer)) continue
       // A public node still reserves on a relay that has a WebSocket address, because the relay's WebSocket
       // clients may be unable to dial the node directly.
       const hasWebSocket = isWebSocket(address) || this.#alternatives.has(connection as Connection)

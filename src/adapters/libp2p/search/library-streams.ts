@@ -8,7 +8,7 @@ import type { PeerKey } from '../../../base/ports.ts'
 import type { LibraryLinks, LibraryServer } from '../../../node/network/search/ports.ts'
 import { systemClock } from '../../../node/timing/system-clock.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
-import { type FindHandlers, type FindResponse, SilenceDetector } from '../../../search/index.ts'
+import { type FindResponse, SilenceDetector } from '../../../search/index.ts'
 import {
   decodeLibraryMessage,
   encodeLibraryMessage,
@@ -54,6 +54,7 @@ export interface LibraryStreamsInit {
   protocols: Protocols
   /** Dials a peer. If undefined, only connected peers can be queried. */
   connect: ((peer: PeerKey, signal: AbortSignal) => Promise<Connection>) | undefined
+  isStranger(connection: Connection): Promise<boolean>
 }
 
 export class LibraryStreams extends HostService<LibraryStreamsInit> implements LibraryLinks {
@@ -94,10 +95,12 @@ export class LibraryStreams extends HostService<LibraryStreamsInit> implements L
   async find(
     peer: PeerKey,
     request: FindRequest,
-    { signal, onSent, dialMs }: Omit<FindHandlers, 'onResponse'> & { dialMs: number }
+    { signal, onSent, dialMs, isAimed }: Parameters<LibraryLinks['find']>[2]
   ): Promise<FindResponse> {
     const connection = directConnection(this.options.host, peer) ?? (await this.#dial(peer, dialMs, signal))
     if (connection === undefined) return { kind: 'unreachable' }
+    if (!isAimed && (await this.options.isStranger(connection))) return { kind: 'unreachable' }
+
     const message = { type: 'find' as const, ...request }
     let bytes = 0
     const decode = (received: Uint8Array): LibraryMessage => {

@@ -58,6 +58,8 @@ export interface FileClientOptions {
    * temporary.
    */
   isLinkedTo?: ((peer: PeerKey) => boolean) | undefined
+  /** A stranger is not asked for other sources. */
+  isStranger?: (peer: PeerKey) => boolean
   /** A stream with open requests is aborted after this time without data, in ms. */
   responseTimeoutMs?: number
   /** Called when a peer sends a malformed message. */
@@ -289,6 +291,10 @@ class ChannelPool {
     }
   }
 
+  get isStranger(): boolean {
+    return this.#options.isStranger?.(this.peer) === true
+  }
+
   #openFailureCode(error: Error): NoRouteError['code'] | 'dial-timeout' | 'not-dialled' | 'closed' {
     if (error instanceof NoRouteError) return error.code
     if (error.name === 'TimeoutError') return 'dial-timeout'
@@ -397,8 +403,9 @@ class Session implements BlockSession {
     return this.#pool.bytesRead + (this.#express?.bytesRead ?? 0)
   }
 
-  sources(root: string, options: RequestOptions): Promise<KnownSource[]> {
-    return this.#request(0, options, (channel, own) => channel.requestSources(root, own))
+  async sources(root: string, options: RequestOptions): Promise<KnownSource[]> {
+    if (this.#pool.isStranger) return []
+    return await this.#request(0, options, (channel, own) => channel.requestSources(root, own))
   }
 
   async close(): Promise<void> {

@@ -229,6 +229,8 @@ export class HeldReplicas {
         : await this.#acceptAgain(known as FileWithReplica, from, signed)
     const trust = links.proximityOf(from)
     const isKnown = trust.isNear || named.has(order.author)
+    // Space that is pledged for everyone is not pledged for a stranger.
+    if (!isKnown && trust.isStranger) return 'unwilling'
     const group = isKnown ? undefined : trust.group
     const refusal = this.#checkOffer(order, { isKnown, group }, freeBytes)
     if (refusal !== undefined) return refusal
@@ -357,6 +359,6 @@ export class HeldReplicas {
 }
 
 /** Whether a peer is the author of a file or stores a replica of it. */
-function isAuthorOrHolder({ order, holders }: ReplicatedFile, peer: PeerKey): boolean {
+export function isAuthorOrHolder({ order, holders }: ReplicatedFile, peer: PeerKey): boolean {
   return peer === order.author || holders.some(holder => holder.peer === peer)
 }

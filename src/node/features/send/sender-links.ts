@@ -142,6 +142,7 @@ export class SenderLinks {
     return new SenderSearch({
       ...ports,
       self: codeRendezvous.self,
+      nickname: undefined,
       links: codeRendezvous.links,
       find: (_address, signal) => codeRendezvous.find(signal),
       joins: codeRendezvous.changes,

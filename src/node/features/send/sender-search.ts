@@ -38,14 +38,18 @@ const MAX_BACKOFF_MS = 8_000
 
 export interface SenderSearchPorts {
   self: PeerKey
+  /** Sent to the sender, which has no other way to learn it if the two are strangers. */
+  nickname: string | undefined
+  onNickname(peer: PeerKey, nickname: string): void
   /** Whether a sender of anything but an invitation should refuse, so that its code stays unused. */
   wantsInvitation?: boolean | undefined
   links: Pick<SendLinks, 'open'>
   sends: Pick<Sends, 'openLocalStream'>
   /** Finds the peers that may have a cid. */
   find(cid: string, signal: AbortSignal): AsyncIterable<PeerKey>
+  /** Returns the number of peers that can be asked. */
   neighbourCount(): number
-  /** Notified when a neighbour joins. */
+  /** Notified when another peer can be asked. */
   joins: ChangeSignal
   /** Returns the number of connected peers. */
   connectedPeerCount(): number
@@ -149,11 +153,12 @@ export class SenderSearch {
       if (share === undefined) return 'unreachable'
       const tag = initiator.prove(share.share)
       tried?.add(peer)
-      await stream.write({ type: 'tag', tag })
+      await stream.write({ type: 'tag', tag, nickname: this.#ports.nickname })
       const proof = await stream.read(readOptions)
       if (proof === undefined) return 'unreachable'
       if (proof.type === 'refused') return proof.reason
       isProved = proof.type === 'tag' && initiator.isValidSenderTag(proof.tag)
+      if (isProved && proof.type === 'tag' && proof.nickname) this.#ports.onNickname(peer, proof.nickname)
       return isProved ? stream : 'wrong'
     } catch (error) {
       signal.throwIfAborted()

@@ -38,7 +38,7 @@ const MAX_CHILDREN = 200
 export interface ThumbnailPorts {
   self: PeerKey
   maker: ThumbnailMaker
-  library: Pick<Library, 'list'>
+  library: Pick<Library, 'list' | 'isStranger'>
   localContent: Pick<LocalContentRegistry, 'find' | 'findPublic' | 'isShared'>
   downloaded: Pick<DownloadedFiles, 'open'>
   listings: Pick<Listings, 'list' | 'resolveSource'>
@@ -98,7 +98,9 @@ export class Thumbnails {
     const open = { peer }
     this.#peerRequests.add(open)
     try {
-      const { cid, folder = '', size, publicOnly } = request
+      const { cid, folder = '', size } = request
+      // Nothing is public to a stranger, so it gets only its own view.
+      const publicOnly = request.publicOnly && !library.isStranger(peer)
       const view: RequesterView = {
         requester: peer,
         childrenOf: async path =>

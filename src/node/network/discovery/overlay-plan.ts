@@ -45,7 +45,7 @@ export interface OverlayFacts {
   candidates: readonly DialCandidate[]
   /** The keys of the candidates with a dial in flight. */
   dialling: ReadonlySet<string>
-  /** This node, and the peers that the user has disconnected. */
+  /** This node, connected strangers, and the peers that the user has disconnected. */
   excluded: ReadonlySet<PeerKey>
   lost: ReadonlyMap<PeerKey, Loss>
   /** When a plan last had a `retry`. */

@@ -5,10 +5,14 @@
 
 import type { Clock, DebugLog, PeerKey, Random } from '../../../base/ports.ts'
 import type { Warning } from '../../../base/reasons.ts'
+import { setMostRecent } from '../../../base/set-most-recent.ts'
+import type { StrangerReason } from '../../../wire/search-message.ts'
 import { OnDemandInterval } from '../../timing/on-demand-interval.ts'
 import { timeLimit } from '../../timing/time-limit.ts'
 import type { AccessPolicy } from '../peers/access.ts'
+import type { JoinedNetworks, NamedPeer } from '../peers/joined-networks.ts'
 import {
+  type AddressLocation,
   type Contacts,
   type DialTarget,
   type SupervisedLinks,
@@ -16,7 +20,13 @@ import {
 } from '../peers/ports.ts'
 import { type CandidateSource, DialBook, type DialCandidate } from './dial-book.ts'
 import { NeighbourHistory } from './neighbour-history.ts'
-import { type OverlayFacts, type PlannedLink, planOverlay, TARGET_NEIGHBOURS } from './overlay-plan.ts'
+import {
+  MAX_DIALS,
+  type OverlayFacts,
+  type PlannedLink,
+  planOverlay,
+  TARGET_NEIGHBOURS
+} from './overlay-plan.ts'
 
 const DIAL_TIMEOUT_MS = 10_000
 const TICK_MS = 1_000
@@ -34,6 +44,10 @@ const MAX_REFUSED_RETRY_MS = 10 * 60_000
 const LAN_JOIN_MS = 3_000
 const BOOTSTRAP_JOIN_MS = 30_000
 
+/** How long an address that came with a code is used to look for that code, in ms, and how many are. */
+const VISIT_MS = 60_000
+const MAX_VISITS = 16
+
 const SOURCE_TEXTS: Readonly<Record<CandidateSource, string>> = {
   user: 'manual',
   neighbour: 'former neighbour',
@@ -44,10 +58,8 @@ const SOURCE_TEXTS: Readonly<Record<CandidateSource, string>> = {
 
 export interface SupervisorOptions {
   self: PeerKey
-  /** Addresses that are redialled indefinitely. */
-  bootstrap: string[]
   /**
-   * Addresses from a group's invitation. Dialed like `bootstrap`, but members are often offline, so failures
+   * Addresses from a group's invitation. Dialed like bootstrap addresses, but members are often offline, so failures
    * are not reported.
    */
   members?: string[] | undefined
@@ -58,7 +70,11 @@ export interface SupervisorOptions {
   /** The number of neighbours that this node aims for. Default: TARGET_NEIGHBOURS. */
   maxChosen?: number | undefined
   /** Records the peers that the owner has specified by address, or has disconnected. */
-  access?: Pick<AccessPolicy, 'named' | 'disconnected'>
+  access: Pick<AccessPolicy, 'disconnected' | 'isStranger'> & {
+    joined: Pick<JoinedNetworks, 'named' | 'isNamed' | 'name' | 'unname' | 'setBootstrap'>
+  }
+  /** Called when a peer starts or stops treating this node as a stranger. */
+  onRefusalsChanged?(): void
   contacts: Contacts
   links: SupervisedLinks
   clock: Clock
@@ -87,6 +103,11 @@ export class ConnectionSupervisor {
   readonly #full = new Set<PeerKey>()
   /** Why the last dial of each bootstrap address, and of each member in the invitation, failed. */
   readonly failures = new Map<string, Error>()
+  /** The connected peers that treat this node as a stranger. */
+  readonly refusals = new Map<PeerKey, StrangerReason>()
+  #bootstrap: readonly string[] = []
+  /** The addresses that came with a code or link, each with its peer and the time of its dial. */
+  readonly #visited = new Map<string, { peer: PeerKey; at: number }>()
   #signal: AbortSignal | undefined
   #wasRefused = false
   #startedAt = 0
@@ -98,7 +119,7 @@ export class ConnectionSupervisor {
 
   constructor(options: SupervisorOptions) {
     this.#options = options
-    this.#disconnected = options.access?.disconnected ?? new Set()
+    this.#disconnected = options.access.disconnected
     this.#book = new DialBook(options.random)
     this.#draw = options.random.next()
     this.#ticks = new OnDemandInterval(options.clock, {
@@ -108,12 +129,30 @@ export class ConnectionSupervisor {
     })
   }
 
+  /** Replaces the bootstrap addresses. Call it before `start`, so that the node knows its network at once. */
+  setBootstrap(addresses: readonly string[]): void {
+    const { access, contacts, peerOf } = this.#options
+    for (const address of this.#bootstrap.filter(each => !addresses.includes(each)))
+      this.#book.removeAddress(peerOf(address) ?? address, address)
+    this.#bootstrap = addresses
+
+    access.joined.setBootstrap(
+      addresses
+        .filter(address => peerOf(address) !== this.#options.self)
+        .map(address => ({ address, peer: peerOf(address), ...contacts.locate(address), by: 'bootstrap' }))
+    )
+    if (this.#signal === undefined) return
+
+    this.#scheduleNamedPeers()
+    this.tick()
+  }
+
   async start(signal: AbortSignal): Promise<void> {
     this.#signal = signal
     this.#startedAt = this.#options.clock.timers.uptime()
 
     const now = this.#options.clock.steadyNow()
-    for (const address of this.#options.bootstrap) this.#addAddress(address, now)
+    this.#scheduleNamedPeers()
 
     // Add members by PeerId, so that all their addresses are tried, including those learned later.
     for (const [peer, addresses] of Map.groupBy(this.#options.members ?? [], this.#options.peerOf)) {
@@ -148,9 +187,9 @@ export class ConnectionSupervisor {
     // A node that gets no neighbour can still search through the word index.
     if (this.#wasRefused || this.#maxChosen === 0) return 0
 
-    const { bootstrap, discovers } = this.#options
+    const { discovers } = this.#options
     const lanWindowMs = discovers === true ? LAN_JOIN_MS : 0
-    const windowMs = bootstrap.length > 0 ? BOOTSTRAP_JOIN_MS : lanWindowMs
+    const windowMs = this.#bootstrap.length > 0 ? BOOTSTRAP_JOIN_MS : lanWindowMs
     const isConnecting =
       this.#linking.size > 0 ||
       (this.#dialling.size > 0 && this.#options.clock.timers.uptime() - this.#startedAt < LAN_JOIN_MS)
@@ -185,38 +224,82 @@ export class ConnectionSupervisor {
     this.tick()
   }
 
-  /** Dials an address that the user supplied, and redials the peer whenever it disconnects. */
+  /** Dials the relays that a neighbour uses, so that this node can reach every peer that the neighbour can. */
+  async onRelays(addresses: readonly string[], from: PeerKey): Promise<void> {
+    const { contacts, clock, peerOf } = this.#options
+
+    for (const address of addresses) {
+      const peer = peerOf(address)
+      if (peer === undefined || this.#disconnected.has(peer)) continue
+      await this.onDiscovered(peer, [address], from)
+
+      const [candidate, signal] = [this.#book.candidateFor(peer), this.#signal]
+      const isBusy = this.#dialling.size >= MAX_DIALS || contacts.list().some(each => each.peer === peer)
+      if (candidate === undefined || signal === undefined || isBusy) continue
+      if (candidate.dialAt <= clock.steadyNow() && !this.#dialling.has(candidate.key))
+        this.#run(this.#dial(candidate, signal))
+    }
+  }
+
+  /** Dials an address that the user supplied, names its peer, and redials that peer whenever it disconnects. */
   async connect(address: string, signal: AbortSignal): Promise<PeerKey> {
-    const known = this.#options.peerOf(address)
+    const { access, contacts, clock, peerOf, log } = this.#options
+    const known = peerOf(address)
     if (known !== undefined) this.#disconnected.delete(known)
 
-    const onReached = (peer: PeerKey): void => {
+    // With its PeerId, the address cannot lead to someone else on another network.
+    const pinned = (peer: PeerKey): string => (known === undefined ? `${address}/p2p/${peer}` : address)
+    const named = new Set(access.joined.named.map(({ peer }) => peer))
+    let saving: Promise<void> | undefined
+    const onReached = (peer: PeerKey, at: AddressLocation): void => {
       this.#disconnected.delete(peer)
-      this.#onNamedPeer(peer)
+      saving = access.joined.name({ address: pinned(peer), peer, ...at, by: 'connect' })
+      saving.catch(error => log(`naming ${peer}, failed`, error))
     }
     const peer = await this.#dialAndLog({ address, onReached }, SOURCE_TEXTS.user, signal)
-    await this.#openLink(peer, signal)
 
-    // A peer that rejects this node closes the connection once the handshake has identified it.
-    const isStillConnected = this.#options.contacts.list().some(contact => contact.peer === peer)
-    if (!isStillConnected) {
-      throw new Error(
-        'it closed the connection immediately; its user may have disconnected or blocked this node'
-      )
+    try {
+      await saving
+      await this.#openLink(peer, signal)
+      // A peer that rejects this node closes the connection once the handshake has identified it.
+      if (!contacts.list().some(contact => contact.peer === peer))
+        throw new Error(
+          'it closed the connection immediately; its user may have disconnected or blocked this node'
+        )
+    } catch (error) {
+      if (!named.has(peer)) await access.joined.unname(peer)
+      throw error
     }
 
-    // The peer store has the IP address that worked, but a host name may lead to another one later.
-    const withPeerId = known === undefined ? `${address}/p2p/${peer}` : address
-    const name = address.startsWith('/dns') ? withPeerId : undefined
-    this.#book.add({ peer, address: name, source: 'user' }, this.#options.clock.steadyNow())
+    this.#book.add({ peer, address: dialledName(pinned(peer)), source: 'user' }, clock.steadyNow())
     return peer
+  }
+
+  /** Dials an address that came with a code or link. Its peer is not named, so it may be a stranger. */
+  async visit(address: string, signal: AbortSignal): Promise<PeerKey> {
+    const peer = await this.#dialAndLog({ address }, SOURCE_TEXTS.user, signal)
+    setMostRecent(this.#visited, address, { peer, at: this.#options.clock.steadyNow() }, MAX_VISITS)
+    return peer
+  }
+
+  /** Returns the peers that `visit` has reached lately, and their addresses. */
+  visits(): Array<{ peer: PeerKey; address: string }> {
+    const since = this.#options.clock.steadyNow() - VISIT_MS
+    return [...this.#visited].flatMap(([address, { peer, at }]) => (at > since ? { peer, address } : []))
   }
 
   async disconnect(peer: PeerKey): Promise<void> {
     this.#disconnected.add(peer)
     this.#book.remove(peer)
     this.#forgetNeighbour(peer)
-    await this.#options.contacts.hangUp(peer)
+    await Promise.all([this.#options.contacts.hangUp(peer), this.#options.access.joined.unname(peer)])
+  }
+
+  /** Called when a peer has been found to be a stranger, or to belong. */
+  onVerdict(peer: PeerKey, isReversal: boolean): void {
+    if (isReversal) for (const peers of [this.#linkAt, this.#answered]) peers.delete(peer)
+    if (this.#options.access.isStranger(peer)) this.#setRefusal(peer, undefined)
+    this.tick()
   }
 
   /** Called for every connection, because a link can end with its connection while another one stays open. */
@@ -230,6 +313,7 @@ export class ConnectionSupervisor {
   onDisconnected(peer: PeerKey): void {
     this.#linkAt.delete(peer)
     this.#full.delete(peer)
+    this.#setRefusal(peer, undefined)
     this.#book.onDisconnected(peer, this.#options.clock.steadyNow())
     this.#ticks.wake()
   }
@@ -254,12 +338,13 @@ export class ConnectionSupervisor {
     // Two nodes on a LAN discover each other, and either may dial first.
     if (isInbound && candidate?.source !== 'lan') return 'inbound'
     if (candidate !== undefined) return this.#sourceText(candidate)
-    return access?.named.has(peer) ? SOURCE_TEXTS.user : 'outbound'
+    return access.joined.isNamed(peer) ? SOURCE_TEXTS.user : 'outbound'
   }
 
   onNeighbour(peer: PeerKey): void {
     const { dial, clock } = this.#options
     this.#answered.add(peer)
+    this.#setRefusal(peer, undefined)
     if (!dial || this.#disconnected.has(peer)) return
 
     this.#book.add({ peer, source: 'neighbour' }, clock.steadyNow())
@@ -305,9 +390,12 @@ export class ConnectionSupervisor {
   }
 
   #takeFacts(): OverlayFacts {
-    const { self, contacts, links, clock } = this.#options
+    const { self, access, contacts, links, clock } = this.#options
+    const connected = contacts.list()
+    const strangers = connected.flatMap(({ peer }) => (access.isStranger(peer) ? peer : []))
+
     return {
-      contacts: contacts.list().map(({ peer, direction, speaks, path, since }) => ({
+      contacts: connected.map(({ peer, direction, speaks, path, since }) => ({
         peer,
         direction,
         speaks,
@@ -321,7 +409,7 @@ export class ConnectionSupervisor {
       linking: new Set(this.#linking.keys()),
       candidates: this.#book.candidates(),
       dialling: this.#dialling,
-      excluded: new Set([self, ...this.#disconnected]),
+      excluded: new Set([self, ...this.#disconnected, ...strangers]),
       lost: this.#history.lost,
       retriedAt: this.#retriedAt,
       replacements: this.#history.replacements,
@@ -346,16 +434,25 @@ export class ConnectionSupervisor {
     return this.#options.maxChosen ?? TARGET_NEIGHBOURS
   }
 
-  #addAddress(address: string, now: number): void {
-    const peer = this.#options.peerOf(address)
-    if (peer !== undefined) this.#options.access?.named.add(peer)
-    this.#book.add({ peer, address, source: 'user' }, now)
+  #scheduleNamedPeers(): void {
+    const { access, clock, peerOf } = this.#options
+    const given = this.#bootstrap.map(address => ({ peer: peerOf(address), address }))
+    // Connections made in this run, and the members in an invitation, are already scheduled.
+    const saved = access.joined.named.filter(({ by, peer = '' }) => by === 'connect' && !this.#book.has(peer))
+
+    for (const { peer, address } of [...given, ...saved])
+      this.#book.add({ peer, address, source: 'user' }, clock.steadyNow())
   }
 
-  #onNamedPeer(peer: PeerKey): void {
-    this.#options.access?.named.add(peer)
+  /** @param address - the dialled address, or the PeerId of a member in the invitation */
+  #onNamedPeer(peer: PeerKey, address: string, at: AddressLocation): void {
+    const { access, contacts } = this.#options
+    const by: NamedPeer['by'] = this.#bootstrap.includes(address) ? 'bootstrap' : 'connect'
+    const isMember = this.#options.members !== undefined && !access.joined.isNamed(peer)
+
     // An address without a PeerId may lead to a peer that the user disconnected.
-    if (this.#disconnected.has(peer)) this.#track(this.#options.contacts.hangUp(peer))
+    if (this.#disconnected.has(peer)) this.#track(contacts.hangUp(peer))
+    else if (by === 'bootstrap' || isMember) this.#track(access.joined.name({ address, peer, ...at, by }))
   }
 
   async #dialAndLog(target: DialTarget, source: string, signal: AbortSignal): Promise<PeerKey> {
@@ -372,8 +469,8 @@ export class ConnectionSupervisor {
   }
 
   #sourceText({ peer, addresses, source }: DialCandidate): string {
-    const { bootstrap, members = [], peerOf } = this.#options
-    if (addresses.some(address => bootstrap.includes(address))) return 'bootstrap'
+    const { members = [], peerOf } = this.#options
+    if (addresses.some(address => this.#bootstrap.includes(address))) return 'bootstrap'
     return members.some(member => peerOf(member) === peer) ? 'invitation' : SOURCE_TEXTS[source]
   }
 
@@ -433,7 +530,9 @@ export class ConnectionSupervisor {
   ): Promise<PeerKey | undefined> {
     const { key, source } = candidate
     const { address = key } = target
-    const naming = source === 'user' && { onReached: (peer: PeerKey) => this.#onNamedPeer(peer) }
+    const naming = source === 'user' && {
+      onReached: (peer: PeerKey, at: AddressLocation) => this.#onNamedPeer(peer, address, at)
+    }
 
     try {
       using limit = timeLimit(this.#options.clock, DIAL_TIMEOUT_MS, signal)
@@ -453,9 +552,8 @@ export class ConnectionSupervisor {
    * empty network.
    */
   #warnOfFailures({ addresses }: DialCandidate): void {
-    const { bootstrap, warn } = this.#options
-    for (const address of addresses.filter(each => bootstrap.includes(each)))
-      warn(`cannot connect to ${address} yet, retrying: ${this.failures.get(address)?.message}`)
+    for (const address of addresses.filter(each => this.#bootstrap.includes(each)))
+      this.#options.warn(`cannot connect to ${address} yet, retrying: ${this.failures.get(address)?.message}`)
   }
 
   async #openPlannedLink({ peer, isReplacement }: PlannedLink, signal: AbortSignal): Promise<void> {
@@ -492,6 +590,7 @@ export class ConnectionSupervisor {
       else this.#full.delete(peer)
       this.#linkAt.set(peer, this.#options.clock.steadyNow() + delayMs)
 
+      this.#setRefusal(peer, outcome === 'neighbour' ? undefined : outcome.stranger)
       if (outcome !== 'neighbour') await this.#onRefused(peer, outcome.refused, outcome.addresses)
     } catch (err) {
       this.#linkAt.set(peer, this.#options.clock.steadyNow() + LINK_RETRY_MS)
@@ -511,6 +610,14 @@ export class ConnectionSupervisor {
     }
   }
 
+  #setRefusal(peer: PeerKey, reason: StrangerReason | undefined): void {
+    if (this.refusals.get(peer) === reason) return
+
+    if (reason === undefined) this.refusals.delete(peer)
+    else this.refusals.set(peer, reason)
+    this.#options.onRefusalsChanged?.()
+  }
+
   /** Tracks work that changes the facts, and plans again when it ends. */
   #run(work: Promise<void>): void {
     this.#track(work.finally(() => this.tick()))
@@ -523,6 +630,11 @@ export class ConnectionSupervisor {
       .finally(() => this.#work.delete(done))
     this.#work.add(done)
   }
+}
+
+/** The peer store has the IP address that worked, but a host name may lead to another one later. */
+function dialledName(address: string): string | undefined {
+  return address.startsWith('/dns') ? address : undefined
 }
 
 function refusalDelayMs(retryAfterS: number | undefined): number {

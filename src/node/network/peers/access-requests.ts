@@ -82,7 +82,8 @@ export class AccessRequests implements AccessApi {
   }
 
   async forgetLan(subnet?: string): Promise<Lan> {
-    await this.#ports.access.lan.forget(subnet)
+    const { lan, joined } = this.#ports.access
+    await lan.forget(subnet, subnets => joined.forgetNeighbours(subnets))
     return await this.lan()
   }
 }

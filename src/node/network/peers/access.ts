@@ -4,9 +4,11 @@
  */
 
 import type { PeerKey } from '../../../base/ports.ts'
+import { PROTOCOL_IDS } from '../../../wire/protocol-ids.ts'
 import type { Audience, Block } from '../../api/api.ts'
 import type { Membership } from '../group/membership.ts'
 import type { Blocklist } from './blocklist.ts'
+import type { JoinedNetworks } from './joined-networks.ts'
 import type { LanTrust, LocalNetwork } from './lan-trust.ts'
 import { StrikeList } from './strike-list.ts'
 
@@ -24,18 +26,43 @@ export interface ConnectionOrigin {
 export interface PeerTrust {
   peer: PeerKey
   isBlocked: boolean
+  isStranger: boolean
   /** Undefined for a peer that is not on a local network. */
   lan: 'trusted' | 'untrusted' | undefined
 }
 
-export function allows(audience: Audience, { peer, isBlocked, lan }: PeerTrust): boolean {
+export function allows(audience: Audience, { peer, isBlocked, isStranger, lan }: PeerTrust): boolean {
   if (isBlocked) return false
-  return audience === 'all' || (audience === 'lan' ? lan === 'trusted' : audience.includes(peer))
+  if (audience === 'all') return !isStranger
+  return audience === 'lan' ? lan === 'trusted' : audience.includes(peer)
+}
+
+const { send, file, have, library, restricted, follow, replicas, replicasWithList } = PROTOCOL_IDS
+/** The servers of these protocols check the audience of whatever they return. */
+const SERVED_TO_STRANGERS = [send, file, have, library, restricted, follow, replicas, replicasWithList]
+/** These protocols reach one peer through its relay, and then find a direct path to it. */
+const ROUTING = [
+  '/libp2p/circuit/relay/0.2.0/hop',
+  PROTOCOL_IDS.call,
+  PROTOCOL_IDS.punch,
+  PROTOCOL_IDS.direct
+]
+const OPEN_TO_STRANGERS = {
+  inbound: new Set<string>(SERVED_TO_STRANGERS),
+  outbound: new Set<string>([...SERVED_TO_STRANGERS, ...ROUTING])
+}
+
+/** Every protocol that is not listed here is closed to strangers, including those of an embedding program. */
+export function isOpenToStrangers(protocol: string, direction: 'inbound' | 'outbound'): boolean {
+  return OPEN_TO_STRANGERS[direction].has(protocol)
 }
 
 export interface AccessPorts {
   blocks: Blocklist
   lan: LanTrust
+  joined: JoinedNetworks
+  /** False in a group and for a temporary node. */
+  hasStrangers: boolean
   /** The group membership. Undefined in the open network. */
   group?: Pick<Membership, 'isMember' | 'isRemoved' | 'onChange'> | undefined
   /** Returns the origins of the peer's open connections. */
@@ -49,19 +76,36 @@ export class AccessPolicy {
   readonly blocks: Blocklist
   readonly lan: LanTrust
   readonly strikes = new StrikeList()
-  /** Peers that the owner named with `--bootstrap`, `connect` or an invitation. */
-  readonly named = new Set<PeerKey>()
+  readonly joined: JoinedNetworks
+  readonly hasStrangers: boolean
+  /** The connected peers that do not belong to this node's network, or have not been judged yet. */
+  readonly strangers = new Set<PeerKey>()
   /** The peers in `--pledge-for`. */
   readonly pledgedFor = new Set<PeerKey>()
   /** Peers that the owner has disconnected and has not reconnected since. */
   readonly disconnected = new Set<PeerKey>()
   readonly #ports: AccessPorts
+  readonly #verdictListeners: Array<() => void> = []
 
   constructor(ports: AccessPorts) {
     this.#ports = ports
     this.blocks = ports.blocks
     this.lan = ports.lan
+    this.joined = ports.joined
+    this.hasStrangers = ports.hasStrangers
   }
+
+  /** Whether public peers can belong to this node's network. */
+  get admitsPublicPeers(): boolean {
+    return !this.hasStrangers || this.joined.isOnInternet
+  }
+
+  /** Whether the owner named a peer with `--bootstrap`, `connect` or an invitation. */
+  isNamed(peer: PeerKey): boolean {
+    return this.joined.isNamed(peer)
+  }
+
+  readonly isStranger = (peer: PeerKey): boolean => this.strangers.has(peer)
 
   trustOf(peer: PeerKey): PeerTrust {
     const local = this.#ports
@@ -74,6 +118,7 @@ export class AccessPolicy {
     return {
       peer,
       isBlocked: this.isBlocked(peer) || !this.isAdmitted(peer),
+      isStranger: this.isStranger(peer),
       lan: isTrusted ? 'trusted' : local.length > 0 ? 'untrusted' : undefined
     }
   }
@@ -115,14 +160,16 @@ export class AccessPolicy {
 
   /** Whether a peer may be chosen to hold replicas. */
   mayHoldReplicas(peer: PeerKey): boolean {
-    const { isBlocked, lan } = this.trustOf(peer)
-    const isChosen = this.named.has(peer) || this.pledgedFor.has(peer)
-    return !isBlocked && (lan !== 'untrusted' || this.#ports.group !== undefined || isChosen)
+    const { isBlocked, isStranger, lan } = this.trustOf(peer)
+    const isChosen = this.isNamed(peer) || this.pledgedFor.has(peer)
+    return (
+      !isBlocked && (isChosen || (!isStranger && (lan !== 'untrusted' || this.#ports.group !== undefined)))
+    )
   }
 
   /** Whether a peer's report is enough for this node to dial a private address in another subnet. */
   mayVouchForAddresses(peer: PeerKey): boolean {
-    return this.#ports.group?.isMember(peer) ?? this.named.has(peer)
+    return this.#ports.group?.isMember(peer) ?? this.isNamed(peer)
   }
 
   /**
@@ -135,16 +182,27 @@ export class AccessPolicy {
   }
 
   mayRelay(peer: PeerKey): boolean {
-    return this.mayConnect(peer) && this.isAdmitted(peer) && this.#ports.runsP2pnode(peer)
+    return (
+      this.mayConnect(peer) &&
+      this.isAdmitted(peer) &&
+      !this.isStranger(peer) &&
+      this.#ports.runsP2pnode(peer)
+    )
   }
 
   /**
-   * Registers a listener for changes to the blocklist, LAN trust or group removals, so that running work can
+   * Registers a listener for changes to the blocklist, LAN trust, strangers or group removals, so that running work can
    * be rechecked.
    */
   onChange(listener: (block?: Block) => void): void {
     this.blocks.onChange(listener)
     this.lan.onChange(listener)
     this.#ports.group?.onChange(change => change === 'removals' && listener())
+    this.#verdictListeners.push(listener)
+  }
+
+  /** Called when a connected peer has become a stranger, or is no longer one. */
+  onVerdictReversed(): void {
+    for (const listener of this.#verdictListeners) listener()
   }
 }

@@ -36,8 +36,8 @@ export interface LocalNetwork {
 
 export interface SavedTrust {
   /**
-   * Whether the trusted networks have been chosen, either by the owner or automatically on the first use of
-   * the LAN.
+   * Whether the trusted networks have been chosen, either by the owner or because the node has found its
+   * home.
    */
   isDecided: boolean
   networks: Array<{
@@ -67,6 +67,8 @@ export interface LanTrustPorts {
   }
   /** The `--trust-lan` values: subnets, or `any`. They are not saved. */
   configured: readonly string[]
+  /** Decides whether a network with a router may become home. Undefined for a node that seeks no home. */
+  mayBeHome: ((network: LocalNetwork) => boolean) | undefined
   /** Whether a node has run in this data folder before. */
   hasRun: boolean
   clock: Clock
@@ -79,6 +81,7 @@ export class LanTrust {
   readonly #configured: string[]
   readonly #changes = new KeyedTaskQueue<'trust'>(1)
   readonly #listeners: Array<() => void> = []
+  readonly #refreshListeners: Array<() => void> = []
   #refreshing: Promise<void> | undefined
   #saved: { isDecided: boolean; networks: Grant[] } = { isDecided: false, networks: [] }
   /** True during the first start after an upgrade from a version that trusted every LAN. */
@@ -128,8 +131,23 @@ export class LanTrust {
     return (
       this.#configured.some(
         subnet => containsSubnet(subnet, network.subnet) || containsSubnet(subnet, inner)
-      ) || this.#saved.networks.some(saved => matchesNetwork(saved, network))
+      ) || this.isGranted(network)
     )
+  }
+
+  /** Whether a network is trusted without `--trust-lan`. Until the node has a home, one without a router is. */
+  isGranted(network: LocalNetwork): boolean {
+    const { isDecided, networks } = this.#saved
+    const isIsolated = network.attachment !== null && network.scope !== 'public' && !hasRouter(network)
+    return (
+      (!isDecided && this.#configured.length === 0 && isIsolated) ||
+      networks.some(saved => matchesNetwork(saved, network))
+    )
+  }
+
+  /** Registers a listener for every reading of the local networks. */
+  onRefreshed(listener: () => void): void {
+    this.#refreshListeners.push(listener)
   }
 
   onChange(listener: () => void): void {
@@ -137,42 +155,57 @@ export class LanTrust {
   }
 
   /**
-   * Records that a feature depends on the LAN. The first call for a data folder trusts the current private
-   * networks. Never rejects.
+   * Records that a feature depends on the LAN, so that an untrusted one gets a warning. During the upgrade from
+   * a version that trusted every LAN, it also trusts the current networks. Never rejects.
    */
   async markLanInUse(): Promise<void> {
-    if (this.#isUsed && this.#saved.isDecided) return
     this.#isUsed = true
-    await this.#changeGrants(present => {
-      if (this.#saved.isDecided) return undefined
-      if (this.#configured.length > 0) return []
-      const granted = preferRouted(present).filter(({ scope }) => scope !== 'public' || this.#isUpgrading)
-      for (const { subnet } of granted) this.#ports.onGranted(subnet)
-      return granted.map(network => ({ ...this.#newGrant(network), isInherited: network.scope === 'public' }))
-    }).catch(this.#ports.onError)
+    if (!this.#isUpgrading || this.#saved.isDecided) return
+
+    await this.#changeGrants(present =>
+      this.#saved.isDecided ? undefined : this.#firstGrants(preferRouted(present))
+    ).catch(this.#ports.onError)
   }
 
   /**
-   * Detects a move to another network, and binds trusted networks to gateways that were previously unknown.
-   * Never rejects.
+   * Finds the node's home, detects a move to another network, and binds trusted networks to gateways that were
+   * previously unknown. Never rejects.
    */
   async refresh(): Promise<void> {
-    if (this.#saved.networks.length === 0) return
+    const { mayBeHome, onError } = this.#ports
+    if (this.#saved.networks.length === 0 && mayBeHome === undefined) return
+
     this.#refreshing ??= this.#changeGrants(present => {
-      const before = this.#saved.networks
-      const after = before.flatMap((saved): Grant | Grant[] => {
-        const network = present.find(each => matchesNetwork(saved, each))
-        const { attachment, ...lasting } = saved
-        if (network === undefined) return attachment === undefined ? saved : []
-        return saved.gateway === null && network.gateway ? { ...lasting, gateway: network.gateway } : saved
-      })
-      return after.length === before.length && after.every(each => before.includes(each)) ? undefined : after
+      if (this.#saved.isDecided) return this.#currentGrants(present)
+
+      const home = present.filter(each => each.scope === 'private' && hasRouter(each) && mayBeHome?.(each))
+      return home.length === 0 || this.#isUpgrading ? undefined : this.#firstGrants(home)
     })
-      .catch(this.#ports.onError)
+      .catch(onError)
       .finally(() => {
         this.#refreshing = undefined
       })
     await this.#refreshing
+  }
+
+  /** `--trust-lan` replaces the automatic trust. */
+  #firstGrants(networks: readonly LocalNetwork[]): Grant[] {
+    if (this.#configured.length > 0) return []
+
+    for (const { subnet } of networks) this.#ports.onGranted(subnet)
+    return networks.map(network => ({ ...this.#newGrant(network), isInherited: network.scope === 'public' }))
+  }
+
+  /** Returns undefined if no grant has ended or learned its gateway. */
+  #currentGrants(present: readonly LocalNetwork[]): Grant[] | undefined {
+    const before = this.#saved.networks
+    const after = before.flatMap((saved): Grant | Grant[] => {
+      const network = present.find(each => matchesNetwork(saved, each))
+      const { attachment, ...lasting } = saved
+      if (network === undefined) return attachment === undefined ? saved : []
+      return saved.gateway === null && network.gateway ? { ...lasting, gateway: network.gateway } : saved
+    })
+    return after.length === before.length && after.every(each => before.includes(each)) ? undefined : after
   }
 
   async trust(text?: string): Promise<void> {
@@ -192,8 +225,12 @@ export class LanTrust {
     })
   }
 
-  async forget(text?: string): Promise<void> {
-    await this.#changeGrants(present => {
+  /** @param forgetNeighbours - resolves with whether any neighbour was remembered on these subnets */
+  async forget(
+    text: string | undefined,
+    forgetNeighbours: (subnets: string[]) => Promise<boolean>
+  ): Promise<void> {
+    await this.#changeGrants(async present => {
       const subnets = text === undefined ? present.map(({ subnet }) => subnet) : [checked(text)]
       const fixed = subnets.find(subnet => this.#configured.some(each => overlaps(each, subnet)))
       if (fixed !== undefined)
@@ -209,7 +246,11 @@ export class LanTrust {
             )
           : !containsSubnet(checked(text), saved.subnet)
       )
-      if (text !== undefined && kept.length === this.#saved.networks.length)
+      const hadNeighbours = await forgetNeighbours(subnets)
+      const wasTrusted =
+        kept.length < this.#saved.networks.length ||
+        present.some(network => subnets.includes(network.subnet) && this.isGranted(network))
+      if (text !== undefined && !wasTrusted && !hadNeighbours)
         throw notFoundError(`${text} is not a trusted network; see: p2pnode lan ls`)
       return kept
     })
@@ -259,11 +300,7 @@ export class LanTrust {
     const untrusted = present.filter(network => !this.isTrusted(network))
     // Container bridges are transient, so they get no warning while they have no peers.
     const withheld = untrusted.filter(
-      network =>
-        untrusted.length === present.length ||
-        network.gateway !== null ||
-        network.isGatewayUnknown ||
-        networks.hasPeers(network)
+      network => untrusted.length === present.length || hasRouter(network) || networks.hasPeers(network)
     )
     const temporary = present.filter(network =>
       this.#saved.networks.some(saved => saved.attachment !== undefined && matchesNetwork(saved, network))
@@ -310,11 +347,11 @@ export class LanTrust {
   }
 
   /** @param decide - returns the new list of trusted networks, or undefined for no change */
-  #changeGrants(decide: (present: LocalNetwork[]) => Grant[] | undefined): Promise<void> {
+  #changeGrants(decide: (present: LocalNetwork[]) => Promise<Grant[]> | Grant[] | undefined): Promise<void> {
     return this.#changes.run('trust', async () => {
       await this.#ports.networks.refresh()
       const present = this.#ports.networks.list()
-      const networks = decide(present)
+      const networks = await decide(present)
       if (networks !== undefined) {
         await this.#save({ isDecided: true, networks })
         this.#saved = { isDecided: true, networks }
@@ -323,8 +360,14 @@ export class LanTrust {
       if (trusted !== this.#lastTrusted || networks !== undefined)
         for (const listener of this.#listeners) listener()
       this.#lastTrusted = trusted
+      for (const listener of this.#refreshListeners) listener()
     })
   }
+}
+
+/** Whether a network has the default gateway, or may have it. */
+export function hasRouter({ gateway, isGatewayUnknown }: LocalNetwork): boolean {
+  return gateway !== null || isGatewayUnknown
 }
 
 function matchesNetwork({ subnet, gateway, attachment }: Grant, network: LocalNetwork): boolean {

@@ -1,5 +1,7 @@
 /** The interfaces through which the connection supervisor dials peers and opens search links. */
+
 import type { PeerKey } from '../../../base/ports.ts'
+import type { StrangerReason } from '../../../wire/search-message.ts'
 import type { PeerPath } from '../../api/api.ts'
 
 export interface ConnectedPeer {
@@ -21,7 +23,13 @@ export interface DialTarget {
   /**
    * Called for each peer that is reached. A host name can lead to several, also after the dial has resolved.
    */
-  onReached?: (peer: PeerKey) => void
+  onReached?: (peer: PeerKey, at: AddressLocation) => void
+}
+
+/** Where an address leads. */
+export interface AddressLocation {
+  ip: string | undefined
+  isPublic: boolean
 }
 
 /** A `replacement` is a neighbour that this node chose while another one was lost. */
@@ -35,6 +43,8 @@ export interface StoredPeer {
 /** Lists, opens and closes connections, and stores peer addresses. */
 export interface Contacts {
   list(): ConnectedPeer[]
+  /** Does not resolve a host name. */
+  locate(address: string): AddressLocation
   /** Returns the first peer that is reached. */
   dial(target: DialTarget, signal: AbortSignal): Promise<PeerKey>
   /** Dials the peer's stored addresses that were not `tried`. Returns false if there is none. */
@@ -57,7 +67,8 @@ export interface Contacts {
   forget(peer: PeerKey): Promise<void>
 }
 
-export type LinkOutcome = 'neighbour' | { refused: string; addresses: string[]; retryAfterS?: number }
+export type LinkOutcome =
+  'neighbour' | { refused: string; addresses: string[]; retryAfterS?: number; stranger?: StrangerReason }
 
 /** The search links to neighbours that the supervisor manages. */
 export interface SupervisedLinks {

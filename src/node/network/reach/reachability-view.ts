@@ -65,6 +65,8 @@ export interface ReachabilityStatus extends HostStatus {
   router?: PortMappingProblem | undefined
   mappedPort?: ReachView['mappedPort']
   isMappingOff?: boolean
+  /** Whether the node admits no public peer, because it has not joined the Internet. */
+  isOffInternet?: boolean
   /** Whether this node announces a public address. */
   hasAddress: boolean
   /**
@@ -233,7 +235,8 @@ function adviceFor(status: ReachabilityStatus, by: ReachView['by']): string | nu
   if (by === 'lan' && !isOnline) {
     if (unreached !== undefined) return unreached
     const join = status.internet === undefined ? JOIN_ADVICE : GROUP_ADVICE[status.internet.state]
-    if (bootstrap.length === 0) return router === undefined ? join : `${join}; or ${routerAdvice(status)}`
+    const hasAlternative = router !== undefined || status.isOffInternet
+    if (bootstrap.length === 0) return hasAlternative ? `${join}; or ${routerAdvice(status)}` : join
   }
   return findsPaths ? routerAdvice(status) : `${routerAdvice(status)}; also ${INSTALL_ADVICE}`
 }
@@ -244,7 +247,9 @@ function randomPortsNote(found: SymmetricNatPeer | undefined, nameOf: (peer: Pee
   return `; the connection to ${nameOf(found.peer)} is relayed because ${router} picks a random port for each connection (symmetric NAT)`
 }
 
-function routerAdvice({ router, isMappingOff, port = 4801 }: ReachabilityStatus): string {
+function routerAdvice({ router, isMappingOff, isOffInternet, port = 4801 }: ReachabilityStatus): string {
+  if (isOffInternet) return PUBLISH_ADVICE
+
   const forward = `forward TCP and UDP port ${port} to this machine, and start the node with --announce YOUR-PUBLIC-IP:${port}`
   if (isMappingOff) return forward
   if (router?.kind === 'refused')
@@ -257,6 +262,8 @@ function routerAdvice({ router, isMappingOff, port = 4801 }: ReachabilityStatus)
     : `put one of your two routers in bridge mode (double NAT: the inner one has the private address ${router.ip}); or, on both routers, ${forward}`
 }
 
+const PUBLISH_ADVICE =
+  'let anyone on the Internet connect and read your public shares, with the setting "port-mapping on"'
 const JOIN_ADVICE = 'start the node with --bootstrap and the address of a publicly reachable node'
 export const GROUP_ADVICE: Record<InternetStatus['state'], string> = {
   off: 'the founder must enable the Internet option; to enable it, or to reconnect as a member once it is enabled, run: p2pnode group internet on',

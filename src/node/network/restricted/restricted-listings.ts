@@ -2,7 +2,9 @@
  * Browses and searches the restricted shares that connected peers have for this node. Their entries bypass
  * the catalog and the search engine, because both forward entries to other peers.
  */
+
 import type { Clock, PeerKey } from '../../../base/ports.ts'
+import { matches, parseQuery } from '../../../catalog/index.ts'
 import type { FindResponse } from '../../../search/index.ts'
 import type { Entry, ListedEntry } from '../../../wire/entry.ts'
 import type { FindRequest } from '../../../wire/library-message.ts'
@@ -23,6 +25,7 @@ export interface RestrictedListingsPorts {
   client: ListingClient
   cids: RestrictedCids
   isHidden(entry: { provider: PeerKey; cid: string }): boolean
+  isStranger(peer: PeerKey): boolean
   onError(error: unknown): void
 }
 
@@ -66,12 +69,12 @@ export class RestrictedListings {
   }
 
   hasText(provider: PeerKey): boolean {
-    return this.#ports.client.hasText(provider)
+    return !this.#ports.isStranger(provider) && this.#ports.client.hasText(provider)
   }
 
   /**
    * Queries one provider for its matches. The protocol has no cursor, so a continuation repeats the request
-   * with twice the limit. Never rejects.
+   * with twice the limit. A stranger never sees the query: its whole list is matched here. Never rejects.
    *
    * @param hasNoTimeout - whether only `signal` limits the wait
    */
@@ -81,27 +84,28 @@ export class RestrictedListings {
     signal: AbortSignal,
     hasNoTimeout = false
   ): Promise<FindResponse> {
-    const { client, onError } = this.#ports
-    const request: ListRequest = {
-      text,
-      tags: true,
-      limit: Math.min(MAX_RESTRICTED_ENTRIES, Math.max(limit, 2 * Number(cursor)))
-    }
+    const { client, clock, onError } = this.#ports
+    const isStranger = this.#ports.isStranger(provider)
+    const wanted = { text, limit: Math.min(MAX_RESTRICTED_ENTRIES, Math.max(limit, 2 * Number(cursor))) }
+    const request: ListRequest = { ...(isStranger ? EVERYTHING : wanted), tags: true }
     using deadline = hasNoTimeout ? undefined : timeLimit(this.#ports.clock, SEARCH_MS, signal)
     const entries: Entry[] = []
     const state: { listing: ListingState } = { listing: 'whole' }
+    let matching = entries
     try {
       for await (const page of client.list(provider, request, deadline?.signal ?? signal, listing =>
         Object.assign(state, { listing })
       ))
         entries.push(...page)
+      const query = isStranger ? parseQuery(text, clock.now()) : undefined
+      if (query !== undefined) matching = entries.filter(entry => matches(query, entry))
     } catch (error) {
       onError(error)
       return { kind: deadline?.signal.aborted ? 'silent' : 'unreachable' }
     }
     const page = {
       kind: 'found' as const,
-      entries: this.#visibleEntries(provider, entries),
+      entries: this.#visibleEntries(provider, matching),
       files: 0,
       bytes: 0,
       ...state

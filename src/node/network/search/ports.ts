@@ -29,11 +29,13 @@ export interface SearchLinks {
 export interface LibraryLinks {
   readonly canDial: boolean
   isConnected(peer: PeerKey): boolean
-  /** Dials for at most `dialMs` if necessary. Never rejects. */
+  /**
+   * Dials for at most `dialMs` if necessary. A stranger is queried only if the user aims at it. Never rejects.
+   */
   find(
     peer: PeerKey,
     request: FindRequest,
-    options: Omit<FindHandlers, 'onResponse'> & { dialMs: number }
+    options: Omit<FindHandlers, 'onResponse'> & { dialMs: number; isAimed?: boolean }
   ): Promise<FindResponse>
   /** Sets the request handler. While it is undefined, every request gets the response `busy`. */
   serve(server: LibraryServer | undefined): void

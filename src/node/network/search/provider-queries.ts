@@ -49,21 +49,23 @@ export class ProviderQueries {
 
   /**
    * Queries a provider. Never rejects.
-   * @param readsOldList - whether to read a legacy provider's entire catalog and match it locally
+   * @param isAimed - whether the user has chosen this provider. A legacy one's entire catalog is then read, and
+   * matched locally
    */
   async find(
     peer: PeerKey,
     request: FindRequest,
     options: Omit<FindHandlers, 'onResponse'>,
-    readsOldList = false
+    isAimed = false
   ): Promise<FindResponse> {
     const { library, links, log } = this.#ports
     const response = await library.find(peer, request, {
       ...options,
+      isAimed,
       dialMs: dialTimeoutMs(links.neighbours())
     })
     log?.onDirectQueryEnded(peer, response, options.signal)
-    return response.kind === 'old-version' && readsOldList
+    return response.kind === 'old-version' && isAimed
       ? await this.#readList(peer, request, options.signal)
       : response
   }

@@ -30,6 +30,10 @@ export class RecentHitEntries implements Pick<EntryStore, 'byCid'> {
     )
   }
 
+  clear(): void {
+    this.#entries.clear()
+  }
+
   /** Yields the entries from recent hits, excluding the catalog's. */
   *values(): Generator<ProviderEntry, undefined> {
     for (const entries of this.#entries.values()) yield* entries

@@ -29,6 +29,7 @@ export interface SearchResponderPorts extends Pick<SuggestionPorts, 'near'> {
   self: PeerKey
   store: Pick<StoreSearch, 'respond' | 'parse'>
   own: LocalResponder
+  isStranger(peer: PeerKey): boolean
   /**
    * Returns the hit for a query that looks up one of this node's active transfer codes, which no catalog
    * lists.
@@ -116,7 +117,9 @@ export class SearchResponder {
   }
 
   #find(from: PeerKey, request: FindRequest): ReturnType<LocalResponder['find']> {
-    const { own, store, near } = this.#ports
+    const { own, store, near, isStranger } = this.#ports
+    if (isStranger(from)) return { entries: [], files: 0, listing: 'whole' }
+
     const page = own.find(request)
     const query = request.suggest && store.parse(request.text)
     if (typeof page === 'string' || page.entries.length > 0 || query === undefined) return page

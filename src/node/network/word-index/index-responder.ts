@@ -52,6 +52,8 @@ export interface IndexResponderOptions {
   onRateAbuse?: ((peer: PeerKey) => void) | undefined
   /** Whether the network is large enough for providers to publish their words. */
   isIndexInUse(): boolean
+  /** Whether to withhold the records of others, so that the node cannot carry them to another network. */
+  ignoresOthers?: boolean | undefined
   /** Returns this node's own matching entries, which a server includes in its responses. */
   ownEntries(query: ParsedQuery, limit: number): FoundEntries
 }
@@ -134,10 +136,10 @@ export class IndexResponder implements IndexServer {
   }
 
   #buildFindResponse(from: PeerKey, { key, text }: Request<'find'>): IndexMessage {
-    const { self, nickname, links } = this.#options
+    const { self, nickname, links, ignoresOthers } = this.#options
     const now = this.#now()
     const query = text === '' ? undefined : this.#parse(text)
-    const found = this.#holder.find({ from, key, query }, now)
+    const found = this.#holder.find({ from, key, query: ignoresOthers ? undefined : query }, now)
     if (found === 'over-rate') return OVER_RATE
     this.counts.add('finds')
     const own = query === undefined ? [] : this.#options.ownEntries(query, MAX_RESPONSE_HITS).matches

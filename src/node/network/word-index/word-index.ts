@@ -79,6 +79,8 @@ export interface WordIndexOptions {
    * The number of known peers below which no index is used. Lower it to enable the index in a small network.
    */
   smallNetwork?: number | undefined
+  /** Whether the node answers lookups without the records of others. */
+  ignoresOthers?: boolean | undefined
   /** The CPU budget shared by all of this node's responses. If omitted, the index uses its own. */
   responseBudget?: ResponseCpuBudget | undefined
   clock: Clock
@@ -133,7 +135,8 @@ export class WordIndex {
       clock,
       responseBudget: options.responseBudget ?? new ResponseCpuBudget(clock.now()),
       onRateAbuse: peer => options.onRateAbuse?.(peer),
-      isIndexInUse: () => this.isNeeded,
+      isIndexInUse: () => this.isNeeded && !options.ignoresOthers,
+      ignoresOthers: options.ignoresOthers,
       ownEntries: (query, limit) => options.store.search(query, { limit, provider: self })
     })
 
@@ -213,6 +216,11 @@ export class WordIndex {
       return
     }
     await this.#options.links.serve(undefined)
+    this.#responder.clear()
+  }
+
+  /** Drops the records that this node holds for others. */
+  forgetRecords(): void {
     this.#responder.clear()
   }
 

@@ -136,6 +136,7 @@ const MIN_ROLE: Record<string, (typeof ROLES)[number] | 'all'> = {
   'POST /api/v1/lan/forget': 'admin',
   'GET /api/v1/peers': 'viewer',
   'POST /api/v1/peers': 'admin',
+  'POST /api/v1/peers/dial': 'admin',
   'DELETE /api/v1/peers/:peer': 'admin'
 }
 

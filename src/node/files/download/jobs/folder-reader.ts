@@ -113,6 +113,29 @@ export async function readItem(
   return { cid, isFolder: (await entriesOf(cid)) !== undefined }
 }
 
+/** Returns the cids of everything below a local folder, and whether all of it could be read. */
+export async function cidsInside(
+  root: string,
+  own: (cid: string) => Promise<ServedFile | undefined>,
+  clock: Clock,
+  signal: AbortSignal
+): Promise<{ cids: Set<string>; isWhole: boolean }> {
+  const cids = new Set([root])
+  let isWhole = true
+
+  // A set also visits the members that are added during the iteration.
+  for (const cid of cids) {
+    if (parseCid(cid).codec === 'raw') continue
+    const local = await own(cid)
+    const read = local && (await requestNodes(clock, cid, localSession(local), signal))
+
+    isWhole &&= read !== undefined
+    if (read?.kind === 'folder')
+      for (const { codec, digest } of read.entries) cids.add(cidText(codec, digest))
+  }
+  return { cids, isWhole }
+}
+
 /**
  * Requests only the changed shards. Returns undefined if so many have changed that fetching the complete
  * folder is faster.

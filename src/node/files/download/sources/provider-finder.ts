@@ -138,7 +138,7 @@ function nameQuery(name: string, cid: string): string | undefined {
 }
 
 /** Yields the values of all `sources` in arrival order. */
-async function* merged<T>(sources: readonly AsyncGenerator<T>[]): AsyncGenerator<T> {
+export async function* merged<T>(sources: readonly AsyncGenerator<T>[]): AsyncGenerator<T> {
   const next = (source: AsyncGenerator<T>) => source.next().then(result => ({ source, result }))
   const pending = new Map(sources.map(source => [source, next(source)]))
 

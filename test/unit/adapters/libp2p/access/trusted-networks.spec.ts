@@ -17,6 +17,7 @@ import { AccessPolicy } from '../../../../../src/node/network/peers/access.ts'
 import { Blocklist } from '../../../../../src/node/network/peers/blocklist.ts'
 import { LanTrust, type SavedTrust } from '../../../../../src/node/network/peers/lan-trust.ts'
 import { systemClock } from '../../../../../src/node/timing/system-clock.ts'
+import { joinedNetworks } from '../../../../support/access.ts'
 import { pretendSystem, replaceBuiltin, stopPretending } from '../../../../support/pretend.ts'
 
 const SUBNET = '192.168.1.0/24'
@@ -91,12 +92,15 @@ class Laptop {
       },
       networks,
       configured,
+      mayBeHome: () => true,
       hasRun: false,
       clock: systemClock,
       onGranted: () => {},
       onError: assert.ifError
     })
     this.#access = new AccessPolicy({
+      joined: joinedNetworks(),
+      hasStrangers: true,
       blocks: new Blocklist({ load: async () => [], save: async () => {} }),
       lan: this.lan,
       originsOf: () => this.#connections.map(connection => networks.originOf(connection)),
@@ -217,7 +221,7 @@ describe('LAN trust on macOS', () => {
         await laptop.lan.trust()
         assert.equal(laptop.trustsPeer, true)
         assert.deepEqual(laptop.saved?.networks, [{ subnet: SUBNET, gateway: savedGateway, since: 1 }])
-        await laptop.lan.forget()
+        await laptop.lan.forget(undefined, async () => false)
         assert.deepEqual([laptop.trustsPeer, laptop.saved?.networks], [false, []])
       })
 
@@ -243,13 +247,18 @@ describe('LAN trust on macOS', () => {
     })
   })
 
-  it('is granted to a network without a router, and withdrawn if the same subnet later has an unidentified router', async () => {
+  it('is granted to a network without a router, and after sleep only once a network with a router has become home', async () => {
     const laptop = await new Laptop({ hasGateway: false }).start()
     await laptop.start()
     assert.deepEqual([laptop.trustsPeer, await laptop.warnings()], [true, ''])
     laptop.sleep()
     laptop.hasGateway = true
     assert.equal(laptop.trustsPeer, false)
+    await laptop.pass(5)
+    assert.equal(laptop.trustsPeer, true)
+
+    laptop.sleep()
+    laptop.hasGateway = false
     await laptop.pass(5)
     assert.equal(laptop.trustsPeer, false)
   })

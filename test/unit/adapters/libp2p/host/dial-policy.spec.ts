@@ -44,7 +44,8 @@ describe('routed private addresses', () => {
     '/ip6/fdff:2::1': 'RFC 4193'
   }
   const hosts = Object.keys(blocks).filter(host => !isPublicOrAttached(multiaddr(host)))
-  const access = { named: new Set(['named']), mayVouchForAddresses: (peer: string) => peer === 'named' }
+  const isNamed = (peer: string) => peer === 'named'
+  const access = { isNamed, mayVouchForAddresses: isNamed }
   const report = fc.record({
     from: fc.constantFrom('named', 'stranger'),
     owner: fc.constantFrom('named', 'stranger', 'other'),

@@ -32,6 +32,8 @@ describe('SenderSearch', () => {
     const tested: string[] = []
     let now = 0
     const search = new SenderSearch({
+      nickname: 'ben',
+      onNickname: () => {},
       self: 'bob',
       links: { open: async peer => streamToImpostor(peer, () => tested.push(peer)) },
       sends: { openLocalStream: () => undefined },

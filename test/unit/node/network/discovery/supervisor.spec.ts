@@ -9,6 +9,7 @@ import type {
   NeighbourRole
 } from '../../../../../src/node/network/peers/ports.ts'
 import { completeClock } from '../../../../../src/node/timing/system-clock.ts'
+import { joinedNetworks } from '../../../../support/access.ts'
 import { ManualClock } from '../../../../support/manual-clock.ts'
 
 /**
@@ -36,7 +37,7 @@ class FakeNetwork {
     this.supervisor = new ConnectionSupervisor({
       self: 'me',
       maxChosen: options.maxChosen,
-      bootstrap: options.bootstrap ?? [],
+      access: { joined: joinedNetworks(), disconnected: new Set(), isStranger: () => false },
       dial: options.dial ?? true,
       clock: options.clock ?? completeClock({ now: () => this.now }),
       random: seededRandom(5),
@@ -45,6 +46,7 @@ class FakeNetwork {
       warn: message => this.warnings.push(message),
       contacts: {
         list: () => [...this.contacts.values()],
+        locate: () => ({ ip: undefined, isPublic: false }),
         dial: async ({ address, peer }) => {
           const target = peer ?? (address as string).split('/p2p/')[1] ?? (address as string)
           this.dialled.push(target)
@@ -79,6 +81,7 @@ class FakeNetwork {
         }
       }
     })
+    this.supervisor.setBootstrap(options.bootstrap ?? [])
   }
 
   addContact(

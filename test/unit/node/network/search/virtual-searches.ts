@@ -274,6 +274,7 @@ export class VirtualSearches implements AsyncDisposable {
     const signatureOf = (signer: PeerKey, payload: Uint8Array): Buffer =>
       hash('sha512', Buffer.concat([Buffer.from(signer), payload]), 'buffer')
     node.searches = new Searches({
+      isStranger: () => false,
       self: node.id,
       nickname: `n${number}`,
       nicknameOf: () => undefined,

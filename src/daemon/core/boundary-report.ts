@@ -1,0 +1,76 @@
+/**
+ * Tells the user where the audience "everyone" ends, and which peers are on the other side.
+ */
+import type { Problem, Reason } from '../../base/reasons.ts'
+import type { Boundary } from '../../node/api/access-shapes.ts'
+import { boundaryProblems, everyoneText } from '../../node/network/peers/boundary-text.ts'
+import type { AccessControl } from './access.ts'
+import type { Neighbourhood } from './neighbourhood.ts'
+import type { HostContext } from './node-context.ts'
+
+export class BoundaryReport {
+  readonly #context: HostContext & { self: string }
+  readonly #control: AccessControl
+  readonly #neighbourhood: Neighbourhood
+  #logged = new Set<Reason | undefined>()
+  #wasOnInternet: boolean | undefined
+
+  constructor(context: HostContext & { self: string }, control: AccessControl, neighbourhood: Neighbourhood) {
+    this.#context = context
+    this.#control = control
+    this.#neighbourhood = neighbourhood
+  }
+
+  start(): void {
+    this.#wasOnInternet = this.#control.access.joined.isOnInternet
+  }
+
+  /** Returns undefined for a node that has no strangers. */
+  view(): Boundary | undefined {
+    const { access, boundary, networks } = this.#control
+    const { supervisor } = this.#neighbourhood
+    const { joined } = access
+    if (!access.hasStrangers) return undefined
+
+    const near = networks.list().some(each => joined.hasJoined(each)) ? 'lan' : 'trusted'
+    return {
+      everyone: joined.isOnInternet ? 'internet' : near,
+      named: joined.named.map(({ peer: peerId, nickname, address, by }) => ({
+        peerId,
+        nickname,
+        address,
+        by
+      })),
+      strangers: boundary.strangers(),
+      refusals: Array.from(supervisor.refusals, ([peerId, reason]) => ({
+        peerId,
+        address: boundary.addressOf(peerId),
+        reason,
+        isNamed: joined.isNamed(peerId)
+      }))
+    }
+  }
+
+  /** A passer-by that refuses this node is no problem of this node, so only `peers` and searches mention it. */
+  warnings(): Problem[] {
+    const view = this.view()
+    const problems = view === undefined ? [] : boundaryProblems(view, this.#context.self)
+    return problems.filter(({ reason }) => reason !== 'refused-as-stranger')
+  }
+
+  /** Logs each kind of problem when it appears, because the log is all that a foreground node shows. */
+  onChanged(): void {
+    const { events, log } = this.#context
+    const view = this.view()
+    if (view === undefined) return
+
+    const isOnInternet = view.everyone === 'internet'
+    if (isOnInternet !== this.#wasOnInternet) log.info(`public shares now reach ${everyoneText(view)}`)
+    this.#wasOnInternet = isOnInternet
+
+    const warnings = this.warnings()
+    for (const { reason, message } of warnings) if (!this.#logged.has(reason)) log.warn(message)
+    this.#logged = new Set(warnings.map(({ reason }) => reason))
+    events.emit({ type: 'boundary:changed' })
+  }
+}
