@@ -9,6 +9,8 @@ import { run } from '../../os/programs.ts'
 
 const COMMAND_TIMEOUT_MS = 3_000
 const REPLY_MS = 100
+/** Most routers reply within this time, in ms, and a new node waits for the reply at its start. */
+const QUICK_REPLY_MS = 5
 /** The port of the Discard Protocol (RFC 863). */
 const DISCARD_PORT = 9
 /** Matches the dummy values that some systems report in order to hide hardware addresses. */
@@ -53,6 +55,11 @@ export async function solicitArp(ip: string): Promise<ArpTable> {
   await new Promise<void>((resolve, reject) => {
     socket.on('error', reject).send('', DISCARD_PORT, ip, error => (error ? reject(error) : resolve()))
   })
+
+  await wait(QUICK_REPLY_MS)
+  const table = await readArpTable()
+  if (table.has(ip)) return table
+
   await wait(REPLY_MS)
   return await readArpTable()
 }
