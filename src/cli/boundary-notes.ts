@@ -21,7 +21,7 @@ export function noteStrangers(out: Output, { boundary, peerId }: Status): boolea
 }
 
 export function joinedAudience(): string {
-  return t`everyone in that node's network, which may reach the Internet,`
+  return t`everyone in that node's network, which may be open to the Internet,`
 }
 
 /**

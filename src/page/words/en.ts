@@ -888,7 +888,7 @@ export const en = {
       'download-rate': ['Download limit', 'Per second, such as 10 MB'],
       'port-mapping': [
         'Share with the Internet',
-        'Lets anyone on the Internet read what you share with everyone, through a port of your router.'
+        'Lets anyone on the Internet read what you share with everyone, by opening a port on your router.'
       ],
       reshare: ['Reshare downloads', 'Lets peers download public files that you have downloaded.'],
       pledge: [
@@ -1024,32 +1024,32 @@ export const en = {
   seenBy: 'Visible to',
   boundary: {
     everyone: {
-      trusted: 'Anyone on your trusted networks can find and download it, but nobody on this one.',
+      trusted: 'Anyone on your trusted networks can find and download it, but nobody on this network can.',
       lan: 'Anyone on this network can find it, download it and share it with others.',
       internet: 'Anyone on the Internet can find it, download it and share it with others.'
     },
     alsoJoined: 'This includes the networks that you have joined by address.',
     strangers: (n: number, isOnInternet: boolean) =>
       isOnInternet
-        ? `${n === 1 ? '1 computer here shares' : `${f.number(n)} computers here share`} with the Internet. You share nothing with them until you join.`
+        ? `${n === 1 ? '1 computer here shares' : `${f.number(n)} computers here share`} with the Internet. You share nothing with ${n === 1 ? 'it' : 'them'} until you join.`
         : `${n === 1 ? '1 other computer here runs' : `${f.number(n)} other computers here run`} p2pnode. You share nothing on this network until you join it.`,
     refusals: {
       'untrusted-lan': (n: number) =>
-        `${n === 1 ? '1 computer has' : `${f.number(n)} computers have`} not joined this network yet. Ask the people there to choose “Join this network”.`,
+        `${n === 1 ? '1 computer has' : `${f.number(n)} computers have`} not joined this network yet. Ask ${n === 1 ? 'its user' : 'their users'} to choose “Join this network”.`,
       'peer-on-internet': (n: number) =>
-        `${n === 1 ? '1 computer here shares' : `${f.number(n)} computers here share`} nothing with you, because you share with the Internet. The people there can choose “Join this network”.`,
+        `${n === 1 ? '1 computer here shares' : `${f.number(n)} computers here share`} nothing with you, because you share with the Internet. ${n === 1 ? 'Its user' : 'Their users'} can choose “Join this network”.`,
       'public-peer': (n: number) =>
-        `${n === 1 ? '1 computer does' : `${f.number(n)} computers do`} not share with the Internet. The people there can turn on “Share with the Internet” in Settings.`
+        `${n === 1 ? '1 computer does' : `${f.number(n)} computers do`} not share with the Internet. ${n === 1 ? 'Its user' : 'Their users'} can turn on “Share with the Internet” in Settings.`
     },
     join: 'Join this network',
     audiences: {
       lan: 'Everyone on this local network',
-      peer: 'Everyone in that computer’s network, which may reach the Internet,',
+      peer: 'Everyone in that computer’s network, which may be open to the Internet,',
       internet: 'Anyone on the Internet'
     },
     exposes: (audience: string, names: string) => `${audience} will be able to find and download: ${names}.`,
     exposesNothing: (audience: string) =>
-      `${audience} will be able to find and download what you later share with everyone, and what you reshare.`,
+      `${audience} will be able to find and download anything that you later share with everyone or reshare.`,
     reshared: (name: string) => `${name} (reshared downloads)`,
     more: (n: number) => `${f.number(n)} more`
   },

@@ -128,7 +128,7 @@ const CAUSES: Readonly<Record<Reason, string>> = {
   'strangers-on-lan': 'No compartes nada con los equipos de esta red, porque no es de confianza',
   'strangers-on-internet': 'No compartes nada con los equipos de esta red que comparten con Internet',
   'not-on-internet': 'Se ha rechazado un equipo de Internet, porque no compartes con Internet',
-  'refused-as-stranger': 'Otro equipo no comparte nada con este, porque no se ha unido a su red',
+  'refused-as-stranger': 'Otro equipo no comparte nada con este, porque no se ha unido a tu red',
   'refused-by-named-peer': 'El equipo al que te has unido no comparte nada con este',
   'temporary-trust': 'Esta red es de confianza solo hasta que el equipo salga de ella o se suspenda',
   'lan-blocked': 'El sistema o un cortafuegos impide buscar otros nodos en la red local',

@@ -891,7 +891,7 @@ export const es: UiStrings = {
       'download-rate': ['Límite de descarga', 'Por segundo. Por ejemplo: 10 MB'],
       'port-mapping': [
         'Compartir con Internet',
-        'Permite que cualquiera en Internet lea lo que compartes con todos, por un puerto de tu router.'
+        'Permite que cualquiera en Internet lea lo que compartes con todos, abriendo un puerto en tu router.'
       ],
       reshare: [
         'Compartir las descargas',
@@ -1038,27 +1038,28 @@ export const es: UiStrings = {
   seenBy: 'Quién lo ve',
   boundary: {
     everyone: {
-      trusted: 'Cualquiera en tus redes de confianza puede encontrarlo y descargarlo, pero nadie en esta.',
+      trusted:
+        'Cualquiera en tus redes de confianza puede encontrarlo y descargarlo, pero nadie en esta red.',
       lan: 'Cualquiera en esta red puede encontrarlo, descargarlo y compartirlo con otros.',
       internet: 'Cualquiera en Internet puede encontrarlo, descargarlo y compartirlo con otros.'
     },
-    alsoJoined: 'Esto incluye las redes a las que te has unido por dirección.',
+    alsoJoined: 'Esto incluye las redes a las que te has unido mediante una dirección.',
     strangers: (n, isOnInternet) =>
       isOnInternet
-        ? `${n === 1 ? '1 equipo de aquí comparte' : `${f.number(n)} equipos de aquí comparten`} con Internet. No compartes nada con ellos hasta que te unas.`
-        : `${n === 1 ? 'Otro equipo de aquí usa' : `Otros ${f.number(n)} equipos de aquí usan`} p2pnode. No compartes nada en esta red hasta que te unas a ella.`,
+        ? `${n === 1 ? '1 equipo cercano comparte' : `${f.number(n)} equipos cercanos comparten`} con Internet. No compartes nada con ${n === 1 ? 'él' : 'ellos'} hasta que te unas.`
+        : `${n === 1 ? 'Otro equipo cercano usa' : `Otros ${f.number(n)} equipos cercanos usan`} p2pnode. No compartes nada en esta red hasta que te unas a ella.`,
     refusals: {
       'untrusted-lan': n =>
-        `${n === 1 ? '1 equipo aún no se ha unido' : `${f.number(n)} equipos aún no se han unido`} a esta red. Pide que elijan allí «Unirme a esta red».`,
+        `${n === 1 ? '1 equipo aún no se ha unido' : `${f.number(n)} equipos aún no se han unido`} a esta red. Pide a ${n === 1 ? 'su usuario que elija' : 'sus usuarios que elijan'} «Unirme a esta red».`,
       'peer-on-internet': n =>
-        `${n === 1 ? '1 equipo de aquí no comparte' : `${f.number(n)} equipos de aquí no comparten`} nada contigo, porque tú compartes con Internet. Allí pueden elegir «Unirme a esta red».`,
+        `${n === 1 ? '1 equipo cercano no comparte' : `${f.number(n)} equipos cercanos no comparten`} nada contigo, porque tú compartes con Internet. ${n === 1 ? 'Su usuario puede' : 'Sus usuarios pueden'} elegir «Unirme a esta red».`,
       'public-peer': n =>
-        `${n === 1 ? '1 equipo no comparte' : `${f.number(n)} equipos no comparten`} con Internet. Allí pueden activar «Compartir con Internet» en Ajustes.`
+        `${n === 1 ? '1 equipo no comparte' : `${f.number(n)} equipos no comparten`} con Internet. ${n === 1 ? 'Su usuario puede' : 'Sus usuarios pueden'} activar «Compartir con Internet» en Ajustes.`
     },
     join: 'Unirme a esta red',
     audiences: {
       lan: 'Cualquiera en esta red local',
-      peer: 'Cualquiera en la red de ese equipo, que puede llegar a Internet,',
+      peer: 'Cualquiera en la red de ese equipo, que puede estar abierta a Internet,',
       internet: 'Cualquiera en Internet'
     },
     exposes: (audience, names) => `${audience} podrá encontrar y descargar: ${names}.`,

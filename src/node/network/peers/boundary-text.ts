@@ -43,12 +43,12 @@ function strangerProblem(alike: Boundary['strangers'], t: Translate): Problem | 
   if (reason === 'public-peer')
     return {
       reason: 'not-on-internet',
-      message: t`this node has refused ${nodes} from the Internet, which it has not joined; to share with anyone on the Internet: p2pnode config set port-mapping on, then: p2pnode restart`
+      message: t`this node has refused ${nodes} from the Internet, because it does not share with the Internet; to share with anyone on the Internet: p2pnode config set port-mapping on, then: p2pnode restart`
     }
   if (reason === 'peer-on-internet')
     return {
       reason: 'strangers-on-internet',
-      message: t`this node shares nothing with ${nodes} nearby whose network reaches the Internet; to join that network, and share with anyone on the Internet: p2pnode connect ${address}`
+      message: t`this node shares nothing with ${nodes} nearby whose network is open to the Internet; to join that network and share with anyone on the Internet: p2pnode connect ${address}`
     }
 
   const action = subnet === undefined ? `p2pnode connect ${address}` : `p2pnode lan trust ${subnet}`
@@ -69,8 +69,8 @@ function refusalProblem(alike: Boundary['refusals'], self: string, t: Translate)
       : t`${alike.length} nodes, such as ${address}, share nothing with this one`
   const message = {
     'untrusted-lan': t`${subject}, because the LAN is not trusted there; on that computer, run: p2pnode lan trust`,
-    'peer-on-internet': t`${subject}, because only this one is on the Internet; to share with anyone on the Internet, run on that computer: p2pnode connect ${self}`,
-    'public-peer': t`${subject}, because the Internet has not been joined there; to share with anyone on the Internet, run on that computer: p2pnode config set port-mapping on, then: p2pnode restart`
+    'peer-on-internet': t`${subject}, because only this node shares with the Internet; to share with anyone on the Internet, run this on that computer: p2pnode connect ${self}`,
+    'public-peer': t`${subject}, because sharing with the Internet is off there; to share with anyone on the Internet, run this on that computer: p2pnode config set port-mapping on, then: p2pnode restart`
   }[reason]
   return { reason: isNamed ? 'refused-by-named-peer' : 'refused-as-stranger', message }
 }
