@@ -27,7 +27,7 @@ export function addPeerCommands(program: Command, run: ActionRunner): void {
   program
     .command('connect <address>')
     .description(
-      'join the network of a node until you disconnect it; takes HOST:PORT, or the full address that the "id" command prints on that node'
+      'join the network of another node, until "disconnect"; give HOST:PORT, or the address that "id" prints on that node'
     )
     .option('--yes', 'do not ask before exposing shares')
     .action(run(connect))
