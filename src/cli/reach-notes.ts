@@ -20,7 +20,12 @@ export async function warnIfLanOnly(
   out: Output,
   addresses: readonly string[]
 ): Promise<void> {
-  const { reach, group } = await node.request('GET /status')
+  const { reach, group, boundary } = await node.request('GET /status')
+  if (boundary?.everyone === 'trusted' && addressesForJoining(addresses).lan !== undefined)
+    return out.note(
+      t`nobody on this LAN can use a link to a public share, because the LAN is not trusted; to give one person a copy, run: p2pnode send PATH`
+    )
+
   // A node of version 0.1.0 does not report its reachability.
   if (addresses.length === 0 || reach === undefined || reach.by === 'rendezvous') return
   const { elsewhere, lan, loopback } = addressesForJoining(addresses)

@@ -146,7 +146,7 @@ describe('a group on the command line', () => {
       '-o',
       join(shared, 'new', 'file')
     )
-    assert.match(JSON.stringify(refused.objects), /members would see/)
+    assert.match(JSON.stringify(refused.objects), /others would see/)
 
     await member.stop()
     await writeFile(join(member.data, 'group.json'), '{')

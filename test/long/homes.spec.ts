@@ -24,7 +24,7 @@ describe(`three nodes behind NAT routers without a server${ifRouters}`, () => {
         { home: 0 },
         'ana',
         undefined,
-        kind === 'mapping' ? {} : { announce: [ADDRESS] }
+        kind === 'mapping' ? { portMapping: true } : { announce: [ADDRESS] }
       )
       await waitUntilReachable(ana)
       const [ben, cy] = await Promise.all([

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { execFile } from 'node:child_process'
-import { readFile, writeFile } from 'node:fs/promises'
+import { readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import type { Page } from 'playwright-core'
@@ -15,6 +15,7 @@ import {
   waitUntilReachable
 } from '../network/home-nodes.ts'
 import { assertFindsFile, ifLan, LanNodes, skipWithoutLan, untilNeighbours } from '../network/lan-nodes.ts'
+import { through } from '../network/routed-nodes.ts'
 import { findChromium, launchChromium } from '../support/chromium.ts'
 import { button, enter, inspect } from '../support/group-pages.ts'
 import { perTest } from '../support/per-test.ts'
@@ -76,8 +77,37 @@ describe(`A laptop on an untrusted LAN${ifLan}`, function () {
     const { path } = await laptop.get({ target: await codeOf(test, other, hosts[1]) })
     assert.equal(await readFile(path, 'utf8'), 'a ticket')
 
+    await laptop.cli('share', path, '--to', `node1~${other.peerId.slice(-4)}`)
+    assert.ok((await laptop.shares()).some(({ to }) => String(to) === other.peerId))
+
     assert.match(await printedBy(laptop, hosts[0], 'lan', 'trust'), /able to find and download: \S+shared/)
     await assertFindsFile(other, laptop)
+  })
+
+  it('names that cause in `doctor` and `link`, and a joined node in `lan` @long', async () => {
+    const { laptop, other, hosts } = await start()
+    const printed = (...words: string[]) => printedBy(laptop, hosts[0], ...words)
+
+    assert.match(await printed('doctor'), /none yet: other nodes are nearby/)
+    assert.match(await printed('link', 'shared'), /nobody on this LAN can use a link/)
+    await laptop.connect(other.address)
+    assert.match(await printed('lan'), /also shares with the networks of the nodes that you have joined/)
+  })
+
+  it('does not join it because another node there has the address of its bootstrap node @long', async () => {
+    const net = test.use(await LanNodes.create({ hosts: 3 }))
+    await net.lan.ip(0, 'route', 'add', 'default', 'via', '10.77.0.3')
+    const [laptop, housemate] = await Promise.all([net.start(0, through(net, 1)), net.start(1)])
+    await untilNeighbours(laptop, housemate)
+
+    await housemate.stop()
+    await rm(housemate.data, { recursive: true })
+    await net.lan.ip(2, 'link', 'set', 'eth0', 'address', '02:00:00:00:ca:fe')
+    await net.lan.ip(0, 'neighbour', 'flush', 'all')
+    const guest = await net.start(1)
+
+    await eventually(async () => (await laptop.status()).boundary?.strangers.length === 1, WITHIN)
+    assert.deepEqual(await guest.browse(laptop.peerId), [])
   })
 
   it('refuses plain HTTP from that LAN @long', async () => {
@@ -138,6 +168,7 @@ describe(`A node behind a router${ifRouters} @long`, function () {
     assert.equal(await readFile(path, 'utf8'), 'a map')
     assert.deepEqual([await everyoneOf(ana), await everyoneOf(server)], ['lan', 'internet'])
     assert.deepEqual(await server.browse(ana.peerId), [])
+    assert.deepEqual((await server.status()).boundary?.refusals, [])
   })
 
   it('becomes a server when a public peer arrives at the port that its owner has forwarded', async () => {

@@ -76,7 +76,7 @@ async function change(
   return print(context, await (await context.client()).request(`POST /lan/${action}`, { body: { subnet } }))
 }
 
-function print({ out }: Context, lan: Lan): void {
+async function print({ out, client }: Context, lan: Lan): Promise<void> {
   out.table(lan, lan.networks, [
     { title: 'SUBNET', cellText: ({ subnet }) => subnet },
     { title: 'GATEWAY', cellText: ({ gateway }) => gateway ?? '' },
@@ -84,4 +84,11 @@ function print({ out }: Context, lan: Lan): void {
     { title: 'TRUSTED', cellText: ({ isTrusted }) => (isTrusted ? 'yes' : 'no') }
   ])
   if (lan.networks.length === 0) out.note('this node uses no local network')
+  if (out.json || !lan.networks.some(({ isPresent, isTrusted }) => isPresent && !isTrusted)) return
+
+  const { boundary } = await (await client()).request('GET /status')
+  if (boundary?.named.length)
+    out.wrappedNote(
+      t`this node also shares with the networks of the nodes that you have joined; to leave them, see: p2pnode peers`
+    )
 }

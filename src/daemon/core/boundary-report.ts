@@ -32,6 +32,12 @@ export class BoundaryReport {
     const { joined } = access
     if (!access.hasStrangers) return undefined
 
+    const refusals = Array.from(supervisor.refusals, ([peerId, reason]) => ({
+      peerId,
+      address: boundary.addressOf(peerId),
+      reason,
+      isNamed: joined.isNamed(peerId)
+    }))
     const near = networks.list().some(each => joined.hasJoined(each)) ? 'lan' : 'trusted'
     return {
       everyone: joined.isOnInternet ? 'internet' : near,
@@ -42,12 +48,8 @@ export class BoundaryReport {
         by
       })),
       strangers: boundary.strangers(),
-      refusals: Array.from(supervisor.refusals, ([peerId, reason]) => ({
-        peerId,
-        address: boundary.addressOf(peerId),
-        reason,
-        isNamed: joined.isNamed(peerId)
-      }))
+      // A node that has merely fetched something from this one is right to stay off the Internet.
+      refusals: refusals.filter(({ reason, isNamed }) => isNamed || reason !== 'public-peer')
     }
   }
 

@@ -74,6 +74,7 @@ const BOUNDARY = z.object({
       nickname: z.string().optional(),
       ip: z.string().optional(),
       isPublic: z.boolean(),
+      router: z.string().optional(),
       by: z.enum(['bootstrap', 'connect'])
     })
   ),

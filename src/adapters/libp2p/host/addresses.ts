@@ -173,8 +173,9 @@ export function isLanInterface({ address, internal, mac }: InterfaceAddress): bo
   return internal || (mac !== NO_HARDWARE && !CARRIER.check(address))
 }
 
-export function isTunnel({ internal, mac }: InterfaceAddress): boolean {
-  return !internal && mac === NO_HARDWARE
+/** A mesh VPN uses single addresses from the carriers' range, whereas a carrier assigns a subnet. */
+export function isTunnel({ address, cidr, internal, mac }: InterfaceAddress): boolean {
+  return !internal && (mac === NO_HARDWARE || (CARRIER.check(address) && cidr === `${address}/32`))
 }
 
 /** Whether an address leads to the Internet. A host name counts only once it has been resolved. */

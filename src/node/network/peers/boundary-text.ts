@@ -10,7 +10,7 @@ type Translate = (text: TemplateStringsArray, ...values: (string | number)[]) =>
 export function everyoneText({ everyone, named }: Boundary, t: Translate = String.raw): string {
   if (everyone === 'internet') return t`anyone on the Internet`
 
-  const near = everyone === 'lan' ? t`this LAN` : t`trusted networks only`
+  const near = everyone === 'lan' ? t`this LAN` : t`your trusted networks, but not this one`
   return named.length === 0 ? near : t`${near}, and the networks of the nodes that you have joined`
 }
 

@@ -25,6 +25,8 @@ export interface NamedPeer {
   /** The IP address that `address` leads to. */
   ip?: string | undefined
   isPublic: boolean
+  /** The hardware address of the router behind which a private bootstrap address led to this peer. */
+  router?: string | undefined
   /** `connect` lasts until `disconnect`, and `bootstrap` while its setting has the address. */
   by: 'bootstrap' | 'connect'
 }
@@ -144,6 +146,8 @@ export class JoinedNetworks implements OwnFacts {
    * @throws NodeError `conflict` or `disk`
    */
   async name(named: NamedPeer): Promise<void> {
+    if (this.#isLookalike(named)) return
+
     const isReplaced = (each: NamedPeer): boolean =>
       named.by === 'connect'
         ? each.by === 'connect' && each.peer === named.peer
@@ -154,7 +158,23 @@ export class JoinedNetworks implements OwnFacts {
       throw conflictError(`this node has named ${MAX_NAMED_PEERS} peers; disconnect one first`)
 
     const nickname = this.#named.find(each => each.peer === named.peer)?.nickname
-    await this.#setNamed([...others, { ...named, nickname }])
+    await this.#setNamed([...others, { ...named, nickname, router: this.#routerOf(named) }])
+  }
+
+  /** Homes and cafes reuse private addresses, so behind another router an address may lead to anyone. */
+  #isLookalike(named: NamedPeer): boolean {
+    const { networks, lan, joinsEveryLan } = this.#ports
+    const here = networks().find(hasRouter)
+    const earlier = this.#named.filter(each => each.router && isSameName(each, named.address, named.by))
+    if (earlier.length === 0 || here === undefined || joinsEveryLan || lan.isTrusted(here)) return false
+
+    return !earlier.some(({ peer, router }) => peer === named.peer || router === here.gateway)
+  }
+
+  #routerOf({ by, isPublic, ip = '' }: NamedPeer): string | undefined {
+    const isLoopback = ip.startsWith('127.') || ip === '::1'
+    if (by === 'connect' || isPublic || isLoopback || ip === '') return undefined
+    return this.#ports.networks().find(hasRouter)?.gateway ?? undefined
   }
 
   /** @throws NodeError `disk` */
@@ -242,8 +262,8 @@ export class JoinedNetworks implements OwnFacts {
     if (isDeepStrictEqual(named, this.#named)) return
     this.#named = named
 
-    // A private bootstrap address is given again at each start, so it needs no record.
-    const lasting = named.filter(({ by, isPublic }) => by === 'connect' || isPublic)
+    // A bootstrap address is given again at each start, so only what it has led to needs a record.
+    const lasting = named.filter(({ by, isPublic, router }) => by === 'connect' || isPublic || router)
     const saving = this.#ports.hasStrangers ? this.#update({ named: lasting }) : undefined
     for (const listener of this.#listeners) listener()
     await saving

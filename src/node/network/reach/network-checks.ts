@@ -25,6 +25,8 @@ const NO_NEIGHBOUR_ADVICE = {
   on: 'no other member of the group has been found, on this LAN or through the DHT; check that one is running'
 }
 
+const STRANGERS = 'other nodes are nearby, but this node has not joined their network; see the warning below'
+
 export function networkChecks(
   { addresses, neighbours, reach, warningDetails }: Status,
   reachStatus: ReachabilityStatus
@@ -37,6 +39,9 @@ export function networkChecks(
   const isExplained =
     reachStatus.internet?.state === 'removed' ||
     warningDetails.some(({ reason }) => reason === 'duplicate-identity')
+  const hasStrangers = warningDetails.some(
+    ({ reason }) => reason === 'strangers-on-lan' || reason === 'strangers-on-internet'
+  )
   const lan = isExplained ? '' : lanAdvice(addresses, reachStatus)
   const noNeighbourReason =
     (reachStatus.bootstrap ?? []).length === 0 && unreached === undefined
@@ -67,7 +72,11 @@ export function networkChecks(
     {
       name: 'neighbours',
       ok: neighbours > 0,
-      ...described(`${neighbours || 'none yet'}`, ': ', neighbours === 0 && noNeighbourReason + lan)
+      ...described(
+        `${neighbours || 'none yet'}`,
+        ': ',
+        neighbours === 0 && (hasStrangers ? STRANGERS : noNeighbourReason + lan)
+      )
     },
     ...(neighbours > 0 && unreached !== undefined
       ? [

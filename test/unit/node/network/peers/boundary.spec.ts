@@ -319,6 +319,28 @@ describe('the joined networks', () => {
     assert.equal(await isServerAfter(4802, { lan }), true)
   })
 
+  it('take no other peer at a private bootstrap address behind another router, also after a restart', async () => {
+    const store = memoryStore(NEW_BOUNDARY)
+    const given = {
+      address: '/ip4/192.168.1.9/tcp/1',
+      ip: '192.168.1.9',
+      isPublic: false,
+      by: 'bootstrap'
+    } as const
+    const names = async (peer: string, gateway: string, trust = {}) => {
+      const joined = joinedNetworks({ store, networks: () => [{ ...home, gateway }], ...trust })
+      await joined.start()
+      joined.setBootstrap([given])
+      await joined.name({ ...given, peer })
+      return joined.isNamed(peer)
+    }
+
+    assert.equal(await names('ben', 'home'), true)
+    assert.equal(await names('lookalike', 'cafe'), false)
+    assert.equal(await names('ben, reinstalled', 'home'), true)
+    assert.equal(await names('teacher', 'class', { lan }), true)
+  })
+
   it('remember only the latest neighbours', async () => {
     const joined = joinedNetworks({ lan })
     await joined.start()
