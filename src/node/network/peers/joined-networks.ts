@@ -281,9 +281,9 @@ export class JoinedNetworks implements OwnFacts {
   }
 }
 
-/** Identifies one uninterrupted stay of this machine on a network. */
-function stayOf({ subnet, attachment }: LocalNetwork): string {
-  return `${subnet} ${attachment}`
+/** Identifies one uninterrupted stay of this machine on a network. A move may show only in the router. */
+function stayOf({ subnet, attachment, gateway }: LocalNetwork): string {
+  return `${subnet} ${attachment} ${gateway}`
 }
 
 function isSameName(named: NamedPeer, address: string, by: NamedPeer['by']): boolean {
