@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { execFile, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { chmod, cp, mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises'
+import { chmod, chown, cp, mkdir, mkdtemp, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
 import { newToken, startApi, writeApiFile } from '../../src/adapters/http/index.ts'
@@ -43,6 +43,17 @@ describe('bin/p2pnode', () => {
 
   it('prints its version', async () => {
     assert.match((await run([BIN, '--version'])).out, /^\d+\.\d+\.\d+\n$/)
+  })
+
+  it('keeps no compiled code in the cache folder of another user (needs root)', async function () {
+    if (process.getuid?.() !== 0) this.skip()
+    const cache = join(folder, 'foreign')
+    await mkdir(cache)
+    await chown(cache, 65_534, 65_534)
+
+    await run([BIN, 'peers'], { XDG_CACHE_HOME: cache })
+
+    assert.deepEqual(await readdir(cache), [])
   })
 
   it('prints a one-line error if the current folder was deleted', async function () {
