@@ -146,6 +146,16 @@ describe('A WebSocket listener', function () {
     await Promise.all([once(silent, 'close'), server.stop()])
   })
 
+  it('closes a connection that sends a message in very many fragments', async () => {
+    const { port } = await startServer()
+    const websocket = new WebSocket(`ws://127.0.0.1:${port}`)
+    await once(websocket, 'open')
+
+    for (let i = 0; i < 300; i++) websocket.send(Buffer.of(0), { fin: false })
+
+    assert.equal((await once(websocket, 'close'))[0], 1008)
+  })
+
   it('refuses a plain HTTP request', async () => {
     const { port } = await startServer()
     assert.equal((await fetch(`http://127.0.0.1:${port}`)).status, 400)

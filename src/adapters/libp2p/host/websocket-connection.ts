@@ -14,9 +14,15 @@ import type { WebSocket } from 'ws'
 
 /**
  * The options of every WebSocket. A message longer than `maxPayload` ends the connection as soon as its
- * header has arrived.
+ * header has arrived. So does one in very many pieces, each of which costs far more memory than its bytes.
  */
-export const WEBSOCKET_LIMITS = { maxPayload: 256 * 1024, perMessageDeflate: false, autoPong: false } as const
+export const WEBSOCKET_LIMITS = {
+  maxPayload: 256 * 1024,
+  maxBufferedChunks: 4_096,
+  maxFragments: 256,
+  perMessageDeflate: false,
+  autoPong: false
+} as const
 /**
  * The maximum size of a sent message. A message is delivered only when complete, so a large one would make a
  * slow connection appear idle.
