@@ -376,6 +376,32 @@ describe('the file of a text index', () => {
     index.close()
   })
 
+  it('erases a removed document at the next purge, if a reader has held its pages @long', async () => {
+    const index = store.open('share')
+    await index.add(new Map([['cid1', documentOf(9)]]))
+    using reader = new DatabaseSync(join(folder, 'share.db'))
+    reader.exec('begin; select count(*) from part')
+
+    await index.purge(['cid1'], never)
+    reader.exec('commit')
+    await index.purge([], never)
+
+    assert.deepEqual(storedOf([9]), { words: 0, pages: 0 })
+    index.close()
+  }).timeout(30_000)
+
+  it('is locked during a write on a network disk, so that no search waits for it', async () => {
+    store = new SqliteTextStore(folder, () => true)
+    const index = store.open('share')
+
+    const adding = index.add(new Map([['cid1', documentOf(1)]]))
+    assert.equal(index.isLocked(), true)
+    await adding
+
+    assert.equal(index.isLocked(), false)
+    index.close()
+  })
+
   it("is replaced with an empty one if an earlier release wrote it, also for the user's copies", async () => {
     const old = store.open(COPIES_INDEX)
     await old.add(new Map([['cid', documentOf(4)]]))
