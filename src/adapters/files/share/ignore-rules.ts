@@ -94,6 +94,8 @@ export class IgnoreRules {
    * every path that it has tested.
    */
   readonly #ownerRules: Ignore | undefined
+  /** The negated rules that name a file exactly. */
+  readonly #exceptions: readonly string[] = []
 
   /** @param above - the rules of the parent folder; the rules in `files` are added after them */
   constructor(above?: IgnoreRules, folder = '', files: readonly IgnoreFile[] = []) {
@@ -101,9 +103,17 @@ export class IgnoreRules {
     if (inherited === undefined && files.length === 0) return
     this.#ownerRules = createMatcher()
     if (inherited !== undefined) this.#ownerRules.add(inherited)
-    for (const { path, lines } of files)
-      for (const text of lines.flatMap(({ texts }) => texts))
-        this.#ownerRules.add({ pattern: relativeToShare(folder, text).normalize('NFC'), mark: path })
+
+    const rules = files.flatMap(({ path, lines }) =>
+      lines
+        .flatMap(({ texts }) => texts)
+        .map(text => ({ pattern: relativeToShare(folder, text).normalize('NFC'), mark: path }))
+    )
+    for (const rule of rules) this.#ownerRules.add(rule)
+    this.#exceptions = [
+      ...(above ? above.#exceptions : []),
+      ...rules.map(({ pattern }) => pattern).filter(isException)
+    ]
   }
 
   /**
@@ -140,10 +150,25 @@ export class IgnoreRules {
     return result !== undefined && (result.ignored || result.unignored)
   }
 
-  /** Whether the owner has re-included the file with a negated (`!`) rule. */
+  /** Whether the owner has re-included a visible file by its name, which `!*.csv` does not. */
   isReincluded(path: string): boolean {
-    return this.#ownerRules?.test(path.normalize('NFC')).unignored === true
+    const isVisible = !/(?:^|\/)\./.test(path)
+    return isVisible && createMatcher().add(this.#exceptions).test(path.normalize('NFC')).unignored
   }
+}
+
+/** Whether a rule is negated, and has no wildcard in its last name. */
+function isException(rule: string): boolean {
+  return rule.startsWith('!') && !/[*?[][^/]*$/.test(rule.replaceAll(/\\./g, ''))
+}
+
+/** Returns the rule that re-includes the files with this name. */
+export function exceptionFor(name: string): string {
+  return `!${escapeRule(name)}`
+}
+
+function escapeRule(name: string): string {
+  return name.replace(/[\\*?[]/g, '\\$&')
 }
 
 /** Rewrites a rule of a folder's ignore file so that it is relative to the share's root. */
@@ -154,7 +179,7 @@ function relativeToShare(folder: string, text: string): string {
   // A rule with a slash before its last character is relative to the folder; any other matches a name at any
   // depth.
   const depth = /\/./.test(rule.trimEnd()) ? '' : '**/'
-  return `${not}/${folder.replace(/[\\*?[]/g, '\\$&')}/${depth}${bare}`
+  return `${not}/${escapeRule(folder)}/${depth}${bare}`
 }
 
 async function readSmallFile(path: string): Promise<Buffer> {

@@ -1,5 +1,5 @@
 /**
- * Detects files that users share by mistake (private keys, password databases and wallets), by name or by
+ * Detects files that users share by mistake (keys, passwords, recovery codes and wallets), by name or by
  * content.
  */
 import { open } from '../../os/user-fs.ts'
@@ -22,12 +22,31 @@ const BY_NAME: ReadonlyArray<[RegExp, string]> = [
   [/^id_(?:rsa|dsa|ecdsa|ed25519)(?:_sk)?$|\.ppk$/, 'a private key'],
   [/\.(?:p12|pfx|jks|jceks|bks|keystore)$/, 'a store of private keys'],
   [/\.(?:kdbx?|keyx|psafe3|1pif|keychain(?:-db)?)$|^(?:key[34]\.db|logins\.json)$/, 'a password database'],
-  [/^wallet\.dat$/, 'a wallet']
+  [/^wallet\.dat$/, 'a wallet'],
+  // The names under which browsers and password managers export, including the most common translations.
+  [
+    /(?:passwords|passwo?.rter|contrasen?.as|mots de passe|senhas|wachtwoorden).*\.csv$|^logins\.csv$|\.1pux$/,
+    'a password database'
+  ],
+  [
+    /^(?:bitwarden|lastpass|1password|dashlane|keepass|nordpass|proton ?pass|enpass).*(?:\.csv|export.*\.(?:json|xml|zip|txt))$/,
+    'a password database'
+  ],
+  [
+    /(?:recovery|backup)[ _-]?codes.*\.(?:txt|csv)$|recovery[ _-]?key.*\.txt$|^1password emergency kit/,
+    'a file of credentials'
+  ],
+  // The names under which cloud providers offer access keys.
+  [
+    /(?:accesskeys|credentials|^rootkey)\.csv$|^client_secret.*\.json$|\.publishsettings$|(?:^|\.)kubeconfig$/,
+    'a file of credentials'
+  ],
+  [/(?<=.)(?<!(?:^|[._-])(?:example|sample|template|dist))\.env(?:\.local)?$/, 'a file of credentials']
 ]
 
 /** Names used by both secrets and harmless files. The content of these files is inspected. */
 const SUSPECT =
-  /\.(?:pem|key|crt|cer|der|p8|pk8|priv|asc|gpg|pgp|ovpn)$|^id_|wallet|^utc--|\.backup$|^[^.]*(?:key|secret|backup|[rd]sa|ed25519|identity)[^.]*(?:\.txt)?$/
+  /\.(?:pem|key|crt|cer|der|p8|pk8|priv|asc|gpg|pgp|ovpn)$|^id_|wallet|^utc--|\.backup$|(?:-[\da-f]{10,12}|account.*|credentials|key)\.json$|^[^.]*(?:key|secret|backup|[rd]sa|ed25519|identity)[^.]*(?:\.txt)?$/
 
 /**
  * The number of bytes of a file that are searched for secrets. It is large because a private key may follow
