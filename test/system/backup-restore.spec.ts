@@ -3,7 +3,7 @@ import { rm } from 'node:fs/promises'
 import { HOLDER, LocalNodes } from '../network/local-nodes.ts'
 
 describe('a backup', () => {
-  it('restores every version of every unencrypted file from the node key alone, and reports that encrypted files need their share links', async () => {
+  it('restores every version of every file from the node key alone, including encrypted ones', async () => {
     await using net = await LocalNodes.onLoopback()
     await net.join('ben', HOLDER)
     let ana = await net.join('ana')
@@ -20,11 +20,12 @@ describe('a backup', () => {
       'notes (2).txt': 'second',
       [`notes (old, ${new Date(putAt).toISOString().slice(0, 10)}).txt`]: 'first',
       'twin.txt': 'other',
-      'album/cd/track.mp3': 'la'
+      'album/cd/track.mp3': 'la',
+      'diary.txt': 'secret'
     }
     for (const run of ['first', 'second']) {
       assert.equal((await ana.cli('replicas', '--restore', net.path('all'))).code, 0, run)
-      assert.deepEqual(await net.read('all'), { ...expected, 'diary.txt': 'secret' })
+      assert.deepEqual(await net.read('all'), expected)
     }
     await rm(net.path('all'), { recursive: true })
     await net.loseDisk(ana)
@@ -32,8 +33,7 @@ describe('a backup', () => {
     await net.write('back/twin.txt', 'mine')
     for (const run of ['first', 'second']) {
       const { code, err } = await ana.cli('replicas', '--restore', net.path('back'))
-      assert.equal(code, 9, run)
-      assert.match(err, /encrypted and needs its link/)
+      assert.equal(code, 0, `${run}: ${err}`)
       assert.deepEqual(await net.read('back'), { ...expected, 'twin.txt': 'mine', 'twin (2).txt': 'other' })
     }
   }).timeout(180_000)

@@ -109,7 +109,7 @@ async function put(
         )
       if (flags.encrypt === true)
         out.note(
-          `back up this link: the copies cannot be decrypted without it\nto show the link again: p2pnode replicas ${event.cid}`
+          `only this link, or this node's key file, can decrypt the copies; keep one of them on another device\nto show the link again: p2pnode replicas ${event.cid}`
         )
       out.note('copies expire after this node has been offline for 90 days')
 

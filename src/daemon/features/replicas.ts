@@ -113,7 +113,7 @@ export function createReplicas(base: FeatureBase, added: IncomingFiles): Feature
     downloads,
     files,
     store: catalog.store,
-    encrypted: new EncryptedCopies({ added, files, scanner, keys, random }),
+    encrypted: new EncryptedCopies({ added, files, scanner, keys, nodeKey: privateKey.raw, random, onError }),
     linkTo: async cid => (await targets.link(cid)).plainLink
   })
 

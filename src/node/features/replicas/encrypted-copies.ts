@@ -4,7 +4,13 @@
 
 import { basename } from 'node:path'
 import type { Random } from '../../../base/ports.ts'
-import { createCtrCipher, KEY_BYTES } from '../../../encryption/index.ts'
+import {
+  createCtrCipher,
+  deriveCopy,
+  hasDerivedKey,
+  recoverCopy,
+  SALT_BYTES
+} from '../../../encryption/index.ts'
 import { BLOCK_BYTES } from '../../../wire/limits.ts'
 import { badInputError, conflictError } from '../../api/errors.ts'
 import type { PartFiles } from '../../files/saving/ports.ts'
@@ -15,7 +21,8 @@ import type { IncomingFiles } from '../receive/incoming-files.ts'
 
 /** The subfolder for encrypted copies, inside the shared upload folder. */
 const FOLDER = 'encrypted'
-const NAME = /^[0-9a-f]{16}\.p2pe$/
+/** The name of a copy with a random key, which only `put-keys` and its link contain. */
+const RANDOM_KEY_NAME = /^[0-9a-f]{16}\.p2pe$/
 
 /** The fields that a share link from `put --encrypt` carries in addition to its cid. */
 export interface PutKey {
@@ -39,11 +46,13 @@ export interface EncryptedCopiesPorts {
   files: Pick<PartFiles, 'readBlock'>
   scanner: Pick<ShareScanner, 'inspect' | 'isNodeState' | 'metadata'>
   keys: PutKeyStore
+  nodeKey: Uint8Array
   random: Random
+  onError(error: unknown): void
 }
 
 export function isEncryptedName(name: string): boolean {
-  return NAME.test(name)
+  return hasDerivedKey(name) || RANDOM_KEY_NAME.test(name)
 }
 
 export class EncryptedCopies {
@@ -54,22 +63,34 @@ export class EncryptedCopies {
   }
 
   async keyOf(copyName: string): Promise<PutKey | undefined> {
-    return isEncryptedName(copyName) ? await this.#ports.keys.find(copyName) : undefined
+    const { keys, nodeKey, onError } = this.#ports
+    // The stored record has the whole name, and outlasts a change of the node's key.
+    const stored = isEncryptedName(copyName) ? await keys.find(copyName) : undefined
+    if (stored !== undefined || !hasDerivedKey(copyName)) return stored
+
+    try {
+      return recoverCopy(nodeKey, copyName)
+    } catch (error) {
+      onError(error)
+      return undefined
+    }
   }
 
   /**
-   * Stores a new key, then writes and shares an encrypted copy under a random name.
+   * Stores a new key, then writes and shares an encrypted copy under a name from which that key derives.
    *
    * @returns the path of the copy
    * @throws NodeError `conflict` if the file changes meanwhile
    */
   async make(path: string, signal: AbortSignal): Promise<string> {
-    const { added, keys, random } = this.#ports
+    const { added, keys, nodeKey, random } = this.#ports
     const metadata = await this.#metadataOf(path)
-    const key = random.bytes(KEY_BYTES)
-    const name = `${Buffer.from(random.bytes(8)).toString('hex')}.p2pe`
-    await keys.save(name, { key, name: basename(path).normalize('NFC') })
-    const copy = { path: `${FOLDER}/${name}`, bytes: this.#encrypt(metadata, key), size: metadata.size }
+
+    const name = basename(path).normalize('NFC')
+    const { copyName, key } = deriveCopy(nodeKey, random.bytes(SALT_BYTES), name)
+    await keys.save(copyName, { key, name })
+
+    const copy = { path: `${FOLDER}/${copyName}`, bytes: this.#encrypt(metadata, key), size: metadata.size }
     return (await added.add(copy, { signal })).path
   }
 
