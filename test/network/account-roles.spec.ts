@@ -5,6 +5,7 @@
 import assert from 'node:assert/strict'
 import { createHash } from 'node:crypto'
 import { dirname, join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { contentTicket } from '../../src/adapters/http/guard.ts'
 import { Sessions, SessionsFile } from '../../src/adapters/http/index.ts'
 import { cidText } from '../../src/content/index.ts'
@@ -98,10 +99,62 @@ describe('non-administrator accounts', () => {
     }
   })
 
-  it("can list this node's restricted shares with the viewer role, and can read those shares' files with the user role", async () => {
-    const cid = await share(ana, 'family.txt', [ben.peerId])
-    assert.match((await viewer.call('GET', 'shares')).text, /family\.txt/)
-    assert.equal((await user.call('GET', `content/${cid}`)).text, 'text of family.txt')
+  it('get no name or byte of a restricted share from any route or event @long', async () => {
+    const heard = await Promise.all([user, viewer].map(caller => caller.listen('GET', 'events')))
+    const path = dirname(await nodes.write('Medical/diagnosis.txt', 'confidential'))
+    const { id } = await ana.node.share(path, { to: [ben.peerId] })
+    await ana.node.scan(id, { signal })
+    const cids = await Promise.all(
+      [path, join(path, 'diagnosis.txt')].map(async each => (await ana.node.link(each)).cid)
+    )
+    await getSent(ben, (await ana.node.link(path)).link)
+
+    const { paths } = (await owner.call('GET', 'openapi.json')).json
+    const routes = Object.entries<Record<string, { parameters?: Array<{ name: string }> }>>(paths).flatMap(
+      ([route, methods]) =>
+        Object.entries(methods).flatMap(([method, { parameters = [] }]) =>
+          /logout|\/events$/.test(route)
+            ? []
+            : { method: method.toUpperCase(), route, names: parameters.map(({ name }) => name) }
+        )
+    )
+    // No value contains a secret name, so none can be echoed.
+    const values = [...cids, id, ana.peerId, `${ana.peerId}/`, 'diag', 'ext:txt']
+    const answersFor = async (caller: Caller) => {
+      const answers: Array<{ request: string; answer: { text: string } }> = []
+      for (const { method, route, names } of routes)
+        for (const value of names.length === 0 && method === 'GET' ? [''] : values) {
+          const fields = names.filter(name => /^(cid|target|place|text|peer|id|path|key)$/.test(name))
+          const query = new URLSearchParams([
+            ...fields.map(name => [name, value]),
+            ...(names.includes('timeoutMs') ? [['timeoutMs', '50']] : [])
+          ] as [string, string][])
+          const url = `${route.replace(/^(\/api\/v1)?\//, '').replaceAll(/\{\w+\}/g, encodeURIComponent(value))}?${query}`
+          const body = /GET|HEAD/.test(method)
+            ? undefined
+            : { target: value, place: value, text: value, timeoutMs: 50 }
+          // Some requests wait for content that no source offers.
+          const answering = caller.listen(method, url, body).then(
+            answer => answers.push({ request: `${method} ${url}`, answer }),
+            () => {}
+          )
+          await Promise.race([answering, sleep(100)])
+        }
+      await sleep(1_000)
+      return answers.flatMap(({ request, answer }) =>
+        /Medical|diagnosis|confidential/.test(answer.text) ? request : []
+      )
+    }
+
+    assert.ok(routes.length > 100)
+    assert.deepEqual(await Promise.all([user, viewer].map(answersFor)), [[], []])
+    for (const alias of ['index', 'show_files', 'metrics'])
+      assert.doesNotMatch((await user.call('GET', `/${alias}`)).text, /Medical|diagnosis/)
+    assert.equal((await owner.call('GET', `content/${cids[1]}`)).text, 'confidential')
+
+    await ana.node.unshare(path)
+    await until(() => heard.every(({ text }) => text.includes('share:removed')))
+    for (const { text } of heard) assert.doesNotMatch(text, /Medical|diagnosis/)
   })
 
   it('can neither find nor read a file that a peer shares only with this node', async () => {

@@ -44,9 +44,9 @@ export class Caller {
   }
 
   /** Collects an event stream in the background. */
-  async listen(method: string, path: string): Promise<{ text: string; isOver: boolean }> {
+  async listen(method: string, path: string, sent?: object): Promise<{ text: string; isOver: boolean }> {
     const stream = { text: '', isOver: false }
-    const { body } = await this.fetch(method, path)
+    const { body } = await this.fetch(method, path, sent)
     const end = (): void => {
       stream.isOver = true
     }

@@ -101,7 +101,7 @@ export class GuestNode implements GuestApi {
   shares(): Share[] {
     return this.#node
       .shares()
-      .filter(({ hasHandIns }) => !hasHandIns)
+      .filter(({ to }) => to === 'all')
       .map(withoutPrivateNames)
   }
 
@@ -278,9 +278,7 @@ export class GuestNode implements GuestApi {
   uploads(): Upload[] {
     return this.#node
       .uploads()
-      .filter(({ cid }) => this.#ports.localContent.isShared(cid))
-      .map(upload => (upload.restricted ? { ...upload, folder: undefined } : upload))
-      .map(upload => this.#policy.withPublicName(upload))
+      .filter(({ cid, restricted }) => !restricted && this.#ports.localContent.isPublic(cid))
   }
 
   uploadHistory(): UploadHistory {

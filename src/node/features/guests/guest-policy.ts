@@ -37,7 +37,7 @@ export class GuestPolicy {
   /** Whether the content is already known to be inaccessible to this account. */
   async isHidden(cid: string): Promise<boolean> {
     const { localContent, self } = this.#ports
-    if (localContent.isShared(cid)) return false
+    if (localContent.isPublic(cid)) return false
     const restricted = this.#downloadsOf(cid).filter(download => download.restricted)
     if (restricted.some(download => download.state === 'done' && this.maySee(download))) return false
     return restricted.length > 0 || (await localContent.find(cid, self)) !== undefined
@@ -51,7 +51,7 @@ export class GuestPolicy {
     const { localContent, downloads, self } = this.#ports
     if (await this.isHidden(cid)) return false
     return (
-      localContent.isShared(cid) ||
+      localContent.isPublic(cid) ||
       this.#downloadsOf(cid).some(({ size }) => size !== null) ||
       (await downloads.find(cid, self)) !== undefined
     )
@@ -66,8 +66,7 @@ export class GuestPolicy {
       case 'neighbour:left':
       case 'catalogue:changed':
       case 'replica:updated':
-      case 'share:removed':
-      case 'share:withheld':
+      case 'boundary:changed':
       case 'group:changed':
       case 'group-folders:changed':
       case 'node:restarted':
@@ -75,23 +74,23 @@ export class GuestPolicy {
         return event
       case 'share:added':
       case 'share:updated':
-        return event.share.hasHandIns ? undefined : { ...event, share: withoutPrivateNames(event.share) }
+        // A share may have been public until now, so the account must drop it from its list.
+        if (event.share.to !== 'all') return { type: 'share:removed', id: event.share.id, path: '' }
+        return { ...event, share: withoutPrivateNames(event.share) }
+      case 'share:removed':
+      case 'share:withheld':
+        return { ...event, path: '' }
       case 'download:updated':
         return this.maySee(event.download)
           ? { ...event, download: this.withReadOnlyFlag(event.download) }
           : undefined
       case 'upload:began':
-        return this.#ports.localContent.isShared(event.cid) ? this.withPublicName(event) : undefined
+        return this.#ports.localContent.isPublic(event.cid) ? event : undefined
       case 'want:matched':
         return this.ownsSavedSearch(event.id) && !event.match.restricted ? event : undefined
       default:
         return undefined
     }
-  }
-
-  /** Replaces the name of a restricted file with its cid. */
-  withPublicName<File extends { cid: string; name: string }>(file: File): File {
-    return this.#ports.localContent.isPublic(file.cid) ? file : { ...file, name: file.cid }
   }
 
   #downloadsOf(cid: string): Download[] {

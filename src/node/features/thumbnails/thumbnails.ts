@@ -39,7 +39,7 @@ export interface ThumbnailPorts {
   self: PeerKey
   maker: ThumbnailMaker
   library: Pick<Library, 'list' | 'isStranger'>
-  localContent: Pick<LocalContentRegistry, 'find' | 'findPublic' | 'isShared'>
+  localContent: Pick<LocalContentRegistry, 'find' | 'findPublic' | 'isPublic'>
   downloaded: Pick<DownloadedFiles, 'open'>
   listings: Pick<Listings, 'list' | 'resolveSource'>
   peerFolders: Pick<PeerFolders, 'pages' | 'offlineOwner' | 'thumbnail'>
@@ -180,7 +180,7 @@ export class Thumbnails {
         }
         // A user account may read every share of this node, but nothing that the node sends or has received
         // privately.
-        return publicOnly && !localContent.isShared(id) ? undefined : await this.#openLocalContent(id, self)
+        return publicOnly && !localContent.isPublic(id) ? undefined : await this.#openLocalContent(id, self)
       }
     }
   }

@@ -162,9 +162,6 @@ export class ShareList {
         return audiences().every(to => to === 'all') ? 'all' : isAllowed
       },
       isShare: true,
-      get hasHandIns() {
-        return saved.hasHandIns
-      },
       onStale: (path, cause) => this.recheck(path, cause)
     }
     this.#holdOptions.set(saved, holdOptions)
