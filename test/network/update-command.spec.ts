@@ -186,20 +186,20 @@ describe('Updating a saved folder', () => {
     assert.deepEqual(await saved(), NEW)
   })
 
-  it('warns a script if an offline owner has not confirmed a version, and no peer presents one', async () => {
+  it('needs --yes in a script if an offline owner has not confirmed a version, and no peer presents one', async () => {
     await ben.get({ target: await link() })
     await correct()
     const current = await link()
     await (await net.join('cleo')).get({ target: parsePastedLink(current).cid })
     await ana.kill()
 
-    await assert.rejects(ben.get({ target: current, update: true, ifConfirmed: true }), {
+    await assert.rejects(ben.get({ target: current, update: true }), {
       reason: 'unconfirmed-version'
     })
+    await assertRefused(['get', '--update', current], /has not confirmed this version.*add --yes/)
     assert.deepEqual(await saved(), OLD)
 
-    const { code, err } = await ben.cli('get', '--update', '--quiet', current)
-    assert.match(err, /warning: the owner has not confirmed this version/)
+    const { code } = await ben.cli('get', '--update', '--yes', current)
     assert.deepEqual([code, await saved()], [0, { ...OLD, ...NEW }])
   })
 
