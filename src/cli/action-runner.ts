@@ -45,7 +45,11 @@ export function createActionRunner(
       const main = open()
       const hasChoice = flags.group !== undefined || groupNodeNames(main.mainFolder).length > 0
       await using node = hasChoice
-        ? await (await import('./group-choice.ts')).chooseNode(main, { words: wordsOf(command), flags })
+        ? await (await import('./group-choice.ts')).chooseNode(main, {
+            words: wordsOf(command),
+            args: command.args,
+            flags
+          })
         : undefined
       const context = node === undefined ? main : open(node.name)
 

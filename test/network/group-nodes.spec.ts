@@ -98,6 +98,27 @@ describe('A computer in several groups', () => {
       assert.match((await ana.command(command, '--group', 'class')).err, /leave out --group/)
   })
 
+  it('takes a row number from the last list, in whichever group, and from none after an empty search', async () => {
+    await joinClass()
+    const [photo, exam] = [await net.write('photo.txt'), await net.write('exam.txt')]
+    await ana.command('share', '--wait', photo)
+    await ana.command('share', '--wait', exam, '--group', 'class')
+    const firstRow = async (...flags: string[]) => {
+      const { out, err } = await ana.command('cat', '1', ...flags)
+      return out || err
+    }
+
+    await ana.command('search', 'photo')
+    await ana.command('search', 'exam', '--group', 'class')
+    assert.deepEqual([await firstRow(), await firstRow('--group', 'Class 3B')], ['exam.txt', 'exam.txt'])
+    assert.match(await firstRow('--group', 'main'), /last list in this terminal is from --group class/)
+
+    await ana.command('search', 'photo')
+    assert.equal(await firstRow(), 'photo.txt')
+    await ana.command('search', 'zzzqqq', '--timeout', '1')
+    assert.match(await firstRow(), /there is no row 1/)
+  })
+
   it('suggests --group when the main node does not know what a command names', async () => {
     const commands = [
       ['update', net.path('Notes')],

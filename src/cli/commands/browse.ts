@@ -11,6 +11,7 @@ import { isAboveListing, subfolderRows } from '../../node/network/search/folder-
 import type { ListedEntry } from '../../wire/entry.ts'
 import type { Context } from '../context.ts'
 import { t } from '../language/language.ts'
+import { recordListShown } from '../last-list.ts'
 import { offlineMemberText, usesMemberCatalogs } from '../member-catalogs.ts'
 import type { OutputStream } from '../process-context.ts'
 import { DelayedStatusLine } from '../render/delayed-status-line.ts'
@@ -50,7 +51,11 @@ export async function browse(
   using waiting = new DelayedStatusLine(proc.stdout)
   if (query.foldersFirst) waiting.show(() => t`listing the files`)
 
+  let isShown = false
   for await (const event of (await client()).events('GET /browse/:peer', { params: { peer }, query })) {
+    if (!isShown) recordListShown(context)
+    isShown = true
+
     waiting.clear()
     if (event.type === 'entry') {
       const { type: _, ...entry } = event

@@ -19,6 +19,7 @@ import { queryText } from '../input/argv.ts'
 import { parsePathInput } from '../input/paths.ts'
 import { parseDurationMs, parseInteger } from '../input/values.ts'
 import { t } from '../language/language.ts'
+import { recordListShown } from '../last-list.ts'
 import { usesMemberCatalogs } from '../member-catalogs.ts'
 import type { OutputStream } from '../process-context.ts'
 import { searchCoverageLine, similarGapLine } from '../render/coverage.ts'
@@ -126,7 +127,13 @@ async function search(context: Context, words: string[], flags: SearchFlags) {
     query: { ...request, ...(!out.json && foldersFor(proc.stdout)) }
   })
   const found = new Map<string, string | null>()
+  let isShown = false
   for await (const event of out.json ? events : printHits(events, proc.stdout, request)) {
+    if (!isShown && (event.type === 'hit' || event.type === 'done')) {
+      recordListShown(context)
+      isShown = true
+    }
+
     out.event(event)
     reportRows(proc, event)
     if (event.type === 'hit') for (const { peerId, nickname } of event.providers) found.set(peerId, nickname)

@@ -48,8 +48,8 @@ export class ListedRows {
   }
 
   /**
-   * Starts a terminal's new result list. It replaces the previous list only when its first row is set, so a
-   * rejected or empty search leaves that list intact.
+   * Starts a terminal's new result list. It replaces the previous list when its first row is set or when it
+   * ends, so only a rejected request leaves that list intact.
    * @param terminal - empty for a request without a terminal
    * @param after - the token of a search that is continued, whose rows keep their numbers
    */
@@ -62,6 +62,8 @@ export class ListedRows {
     replace(last: number, results: readonly ResultRow[]): void
     /** Records that the list belongs to a search, which is still running or has finished with `end`. */
     recordSearch(end?: SearchEnd): void
+    /** Makes the list the terminal's current one, even if it is empty. */
+    show(): void
     saveSoon(): void
   } {
     const earlier = this.#searches.get(terminal)
@@ -69,15 +71,18 @@ export class ListedRows {
     const rows = continues && earlier ? [...earlier.rows] : []
     let isShown = false
 
+    const show = (): void => {
+      if (!isShown && terminal !== HIDDEN_LIST_TERMINAL_ID) this.#setCurrentList(rows, terminal)
+      isShown = true
+    }
+
     const set = (
       row: number,
       { cid, name, size, restricted, from, path, isHidden, isHeading, copies }: SavedResultRow
     ): void => {
       if (row > MAX_LISTED_ROWS || terminal === HIDDEN_LIST_TERMINAL_ID) return
 
-      if (!isShown) this.#setCurrentList(rows, terminal)
-      isShown = true
-
+      show()
       rows[row - 1] = {
         cid,
         name,
@@ -106,6 +111,8 @@ export class ListedRows {
       // interrupted.
       if (terminal === HIDDEN_LIST_TERMINAL_ID || (end === undefined && after !== undefined)) return
 
+      if (end !== undefined && after === undefined) show()
+
       // Results inside documents interrupt the names, which `--more` continues first.
       const interruptsNames = continues && end?.documents && earlier?.end?.next !== after
       const pending = interruptsNames ? earlier?.end?.next : undefined
@@ -118,7 +125,7 @@ export class ListedRows {
       for (const key of [terminal, '']) setMostRecent(this.#searches, key, search, MAX_TERMINALS)
     }
 
-    return { set, replace, recordSearch, saveSoon: () => this.#saveSoon(rows) }
+    return { set, replace, recordSearch, show, saveSoon: () => this.#saveSoon(rows) }
   }
 
   /** The token that continues a terminal's last search. @throws NodeError when there is none */
@@ -162,6 +169,8 @@ export class ListedRows {
           rows.set(listed.push({ ...entry, path }), { ...entry, cid, from: peer })
         yield entry
       }
+
+      rows.show()
       for (const folder of summary?.collapsed ? [] : subfolderRows(listed, peer))
         rows.set(folder.row, { ...folder, isHidden: isAboveListing(folder, summary?.path) })
     } finally {
