@@ -153,10 +153,16 @@ export class SavedSettings {
   /** Rereads the file, because restoring a backup may have saved the node's name in it. */
   async reload(): Promise<void> {
     this.#texts = { ...(await this.#file.load()) }
+
+    // Up to version 0.10.0, a rate such as `8Mb/s` could be saved, and meant bytes.
+    for (const { name, savedAs } of ROWS) {
+      const text = this.#texts[name]
+      if (savedAs === 'rate' && typeof text === 'string') this.#texts[name] = text.replace('b', 'B')
+    }
   }
 
   async #load(): Promise<void> {
-    this.#texts = { ...(await this.#file.load()) }
+    await this.reload()
     try {
       for (const row of ROWS) if (row.name in this.#texts) parseSetting(row, this.#texts[row.name] ?? '')
     } catch (error) {

@@ -5,7 +5,7 @@
  * Every error names the field, the value and a valid example.
  */
 import { isIP } from 'node:net'
-import { badValueError } from './errors.ts'
+import { badInputError, badValueError } from './errors.ts'
 
 /**
  * The default listen port. It is fixed so that it can be opened in a firewall, and so that a host name is
@@ -36,8 +36,21 @@ export function parseSizeBytes(field: string, text: string): number {
  */
 const MIN_RATE = 8 * 1_024
 
-/** Parses a rate such as `500KB` or `2MiB/s` into bytes per second. */
+/** Units that stand for bits. In `500kb` or `2mb`, all in lower case, the `b` is no evidence of that. */
+const BIT_UNITS: readonly RegExp[] = [/^(?:[KMGT]i?b(?:\/s)?|kb\/s)$/, /^[kmgtKMGT]i?b(?:ps|its?(?:\/s)?)$/]
+
+/** Parses a rate such as `500KB` or `2MiB/s` into bytes per second. Refuses one in bits, such as `8Mb/s`. */
 export function parseRate(field: string, text: string): number {
+  const [, number, unit = ''] = /^(\d+(?:\.\d+)?)\s*(\S+)$/.exec(text.trim()) ?? []
+  if (BIT_UNITS.some(pattern => pattern.test(unit))) {
+    const inBytes = `${unit.charAt(0).toUpperCase()}${unit[1] === 'i' ? 'i' : ''}B/s`
+    throw badInputError(
+      field,
+      `${field} is in bytes per second; write ${Number(number) / 8}${inBytes} if ${text.trim()} means bits, or ${number}${inBytes} if it means bytes`,
+      'invalid-rate'
+    )
+  }
+
   const rate = parseSizeBytes(field, text.trim().replace(/\/s$/i, ''))
   if (rate < MIN_RATE)
     throw badValueError(

@@ -5,6 +5,7 @@ import {
   parseChoice,
   parseHostPort,
   parseMultiaddr,
+  parseRate,
   parseSizeBytes,
   parseYesNo
 } from '../../../src/node/api/typed-values.ts'
@@ -50,6 +51,14 @@ describe('option value parsing', () => {
       else assert.equal(parseSizeBytes('--pledge', text), bytes)
     })
   }
+
+  it('refuses a rate that may mean bits, and gives both spellings in bytes', () => {
+    for (const text of ['8Mb/s', '8Mb', '8 Mbps', '8mbit/s'])
+      assert.throws(() => parseRate('--upload-rate', text), /write 1MB\/s .* or 8MB\/s /, text)
+    for (const text of ['800Kb', '800kb/s'])
+      assert.throws(() => parseRate('--upload-rate', text), /write 100KB\/s .* or 800KB\/s /, text)
+    for (const text of ['8MB/s', '8M', '8mb', '8000kB/s']) assert.equal(parseRate('--upload-rate', text), 8e6)
+  })
 
   const addresses: [string, { host: string; port: number } | undefined][] = [
     ['127.0.0.1:4800', { host: '127.0.0.1', port: 4_800 }],
