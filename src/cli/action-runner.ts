@@ -36,7 +36,7 @@ export function createActionRunner(
       // Imported lazily, because few invocations have a config file and reading one loads a parser.
       proc.config = file ? await (await import('./config/config-file.ts')).readConfig(file, proc) : undefined
       const open = (node?: string): Context => {
-        const context = { ...contextOf(proc, flags, node), configFile: file || undefined }
+        const context = contextOf(proc, flags, node)
         context.out.streaming = options.stream === true
         onOutput(context.out)
         return context

@@ -5,33 +5,57 @@
 import { unwatchFile, watchFile } from 'node:fs'
 import { isDeepStrictEqual } from 'node:util'
 import pino from 'pino'
-import { SETTING_ROWS } from '../daemon/core/settings.ts'
+import { settingsOf } from '../daemon/core/options.ts'
+import { envVariableOf, SETTING_ROWS } from '../daemon/core/settings.ts'
 import type { DaemonOptions, RunningDaemon } from '../daemon.ts'
+import { badInputError, conflictError } from '../node/api/errors.ts'
+import { KeyedTaskQueue } from '../node/timing/keyed-task-queue.ts'
 import { readConfig } from './config/config-file.ts'
 import type { Context } from './context.ts'
-import { parsePathInput } from './input/paths.ts'
-import { daemonOptions, envVariableOf, type StartFlags } from './input/start-options.ts'
+import { daemonOptions, type StartFlags } from './input/start-options.ts'
+import type { ConfigFile } from './process-context.ts'
 import { warnOfSecrets } from './secret-warning.ts'
 
 const POLL_MS = 1_000
 const NEED_RESTART = ['data', ...SETTING_ROWS.filter(({ isLive }) => !isLive).map(({ name }) => name)]
+/** The settings of the listeners that outlive a restart within the process. */
+const NEED_NEW_PROCESS = SETTING_ROWS.filter(({ key }) => /^(listen|trustProxy|api.*)$/.test(key))
 
+export interface ConfigWatcher extends Disposable {
+  /**
+   * Reloads the file, and then calls `restart`.
+   * @throws NodeError without restarting, if the restart would not apply the file
+   */
+  aroundRestart(restart: () => Promise<void>): Promise<void>
+}
+
+/** @param started - edits wait for it, so that none is missed while the node starts */
 export function watchConfig(
-  file: string,
+  path: string,
   context: Context,
   flags: StartFlags,
-  daemon: RunningDaemon
-): Disposable {
+  started: Promise<RunningDaemon>
+): ConfigWatcher {
   const { proc, out, dataFolder } = context
-  const path = parsePathInput('--config', file, proc)
-  let applied = daemonOptions(flags, dataFolder, proc)
-  const reload = async (): Promise<void> => {
-    const config = await readConfig(file, proc)
+  const first = daemonOptions(flags, dataFolder, proc)
+  const queue = new KeyedTaskQueue<string>(1)
+  let applied = first
+
+  const reload = async (): Promise<ConfigFile> => {
+    const daemon = await started
+    const config = await readConfig(path, proc)
     const options = daemonOptions(flags, dataFolder, { ...proc, config })
+
     await apply(options, applied, daemon, context)
     applied = options
+    return config
+  }
+
+  const reloadAndLog = async (): Promise<void> => {
+    const config = await reload()
     const isChanged = (variable: string): boolean =>
-      !isDeepStrictEqual(config.get(variable)?.value, proc.config?.get(variable)?.value)
+      !isDeepStrictEqual(config.settings.get(variable)?.value, proc.config?.settings.get(variable)?.value)
+
     const waiting = NEED_RESTART.filter(name => isChanged(envVariableOf(name)))
     log(
       out,
@@ -39,21 +63,38 @@ export function watchConfig(
       `reloaded ${path}${waiting.length > 0 ? `; restart the node to apply: ${waiting.join(', ')}` : ''}`
     )
   }
-  let last = Promise.resolve()
+
+  const reloadForRestart = async (): Promise<void> => {
+    await reload().catch((error: Error) => {
+      throw badInputError('config', `the node was not restarted: ${error.message}`)
+    })
+
+    const [before, after] = [settingsOf(first), settingsOf(applied)]
+    const changed = NEED_NEW_PROCESS.filter(({ key }) => !isDeepStrictEqual(before[key], after[key]))
+    if (changed.length > 0)
+      throw conflictError(
+        `the node was not restarted: ${path} changes ${changed.map(({ name }) => name).join(', ')}, which needs a new process; stop and start the node, or run: p2pnode restart --upgrade`
+      )
+  }
+
   const onChange = (): void => {
-    last = last
-      .then(reload)
-      .catch(error =>
+    queue
+      .run(path, reloadAndLog)
+      .catch((error: Error) =>
         log(
           out,
           'warn',
-          `the config file could not be reloaded, so the settings are unchanged: ${(error as Error).message}`
+          `the config file could not be reloaded, so the settings are unchanged: ${error.message}`
         )
       )
   }
+
   // Polls the path, because editors replace the file when they save.
   watchFile(path, { interval: POLL_MS, persistent: false }, onChange)
-  return { [Symbol.dispose]: () => unwatchFile(path, onChange) }
+  return {
+    aroundRestart: restart => queue.run(path, () => reloadForRestart().then(restart)),
+    [Symbol.dispose]: () => unwatchFile(path, onChange)
+  }
 }
 
 async function apply(
@@ -63,7 +104,10 @@ async function apply(
   context: Context
 ): Promise<void> {
   const { out } = context
-  applyLiveOptions(options)
+  // A setting that was removed from the file is absent from `options`, and must not keep its value.
+  const cleared = Object.fromEntries(Object.keys(before).map(key => [key, undefined]))
+  applyLiveOptions({ ...cleared, ...options })
+
   await warnOfSecrets(
     context,
     options.shares.filter(path => !before.shares.includes(path))

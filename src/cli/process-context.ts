@@ -22,10 +22,24 @@ export interface Setting {
   value: string | string[]
 }
 
+/** What a config file contains. */
+export interface ConfigFile {
+  /** The absolute path. */
+  path: string
+  /** False for a pipe or for standard input, whose settings reach another process as flags. */
+  canBeReread: boolean
+  /** The environment variables that the file uses; empty if unset. */
+  variables: Readonly<Record<string, string>>
+  /** The settings, keyed by the equivalent environment variable. */
+  settings: ReadonlyMap<string, Setting>
+  /** Where the file names each shared path. */
+  shares: readonly { path: string; section: string; line: number }[]
+}
+
 export interface ProcessContext {
   env: Readonly<Record<string, string | undefined>>
-  /** The settings from the --config file, keyed by the equivalent environment variable. */
-  config?: ReadonlyMap<string, Setting> | undefined
+  /** The --config file. */
+  config?: ConfigFile | undefined
   /** @throws CliError if the working directory was deleted */
   readonly cwd: string
   platform: NodeJS.Platform

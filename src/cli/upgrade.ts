@@ -4,16 +4,19 @@
  */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
+import { Command } from 'commander'
 import { readApiFile } from '../adapters/http/api-file.ts'
 import { isOlderVersion, packageVersion } from '../adapters/system/version.ts'
 import type { ApiClient } from '../client/client.ts'
 import { CliError } from '../client/errors.ts'
 import type { Status } from '../node/api/api.ts'
 import type { Context } from './context.ts'
+import { addStartOptions, daemonOptions, type StartFlags } from './input/start-options.ts'
 import { commandLineFor } from './invocation.ts'
 import { runningNode, spawnNode, stopNode } from './node-process.ts'
 import { escapeForTerminal } from './render/safe-text.ts'
 import { LoginService } from './service/login-service.ts'
+import type { EnvVariables } from './service/network-variables.ts'
 
 const UNKNOWN_FLAGS =
   'the older version does not record all its flags; a restart keeps the node name, folders and limits, but can lose flags such as --listen, --no-lan and --no-reshare'
@@ -83,12 +86,32 @@ export async function upgradeNode(context: Context, isConfirmed: boolean): Promi
       'conflict',
       `the running node is version ${version}: ${UNKNOWN_FLAGS}; add --yes to accept this, or stop the node and start it with its original flags`
     )
+
+  const flags = args ?? [`--data=${dataFolder}`, ...(await reportedFlags(node))]
+  const recorded = isService ? undefined : (await readApiFile(dataFolder))?.variables
+  const variables = { ...(await service.nodeEnvVariables()), ...recorded }
+  await checkConfig(context, flags, variables)
+
   const entry = await service.entryForDataFolder()
   if (entry !== undefined) await service.install(entry.args)
-  const flags = args ?? [`--data=${dataFolder}`, ...(await reportedFlags(node))]
-  const variables = await service.nodeEnvVariables()
   await stopNode(node, signal)
   await (isService ? service.start() : spawnNode(context, flags, variables))
+}
+
+/** @throws if the config file that `args` name is invalid, so that the node would not start again */
+async function checkConfig(
+  { proc, dataFolder }: Context,
+  args: readonly string[],
+  variables: EnvVariables
+): Promise<void> {
+  const command = addStartOptions(new Command().option('--config <file>'))
+  command.parseOptions([...args])
+  const flags = command.opts<StartFlags & { config?: string }>()
+  if (flags.config === undefined) return
+
+  const { readConfig } = await import('./config/config-file.ts')
+  const nodeProc = { ...proc, env: { ...proc.env, ...variables } }
+  daemonOptions(flags, dataFolder, { ...nodeProc, config: await readConfig(flags.config, nodeProc) })
 }
 
 /**

@@ -10,7 +10,7 @@ import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { type CliOutcome, runCli } from '../../src/testnet/index.ts'
+import { type CliOutcome, eventually, runCli } from '../../src/testnet/index.ts'
 import { requires } from '../support/platform.ts'
 
 describe('p2pnode start --background', function () {
@@ -87,6 +87,38 @@ describe('p2pnode start --background', function () {
     const { code, stderr } = await start()
     assert.equal(code, 6)
     assert.match(JSON.parse(stderr).message, /^the data folder .*[/\\]file[/\\]ann cannot be used: ENOTDIR/)
+  })
+
+  it('reads its config file again, with the variables that the file used @long', async () => {
+    const file = join(folder, 'node.yaml')
+    const save = (...lines: string[]) => writeFile(file, ['name: $NICK', ...lines].join('\n'))
+    const status = async () => (await cli('status')).objects[0]
+    await save(`share: '${file}'`)
+
+    process.env.NICK = 'ana'
+    await start('--config', file).finally(() => delete process.env.NICK)
+    assert.equal((await cli('unshare', file)).code, 2)
+
+    await save()
+    await eventually(async () => assert.deepEqual((await cli('shares')).objects[0]?.shares, []), {
+      within: 30_000
+    })
+
+    const before = await pid()
+    await save('upload-rate: fast')
+    assert.match((await cli('restart', '--upgrade')).stderr, /node.yaml, line 2/)
+    assert.equal((await status())?.nickname, 'ana')
+
+    await save()
+    assert.equal((await cli('restart', '--upgrade')).code, 0)
+    assert.notEqual(await pid(), before)
+    assert.equal((await status())?.nickname, 'ana')
+  })
+
+  it('starts with the arguments that version 0.10.0 gave to a service with a config file', async () => {
+    const { code } = await start(`--share=${import.meta.filename}`, '--shares-from-file')
+    assert.equal(code, 0)
+    assert.match((await cli('unshare', import.meta.filename)).stderr, /config file .*service install/)
   })
 
   describe('stop', () => {

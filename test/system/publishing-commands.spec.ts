@@ -120,6 +120,62 @@ describe('Publishing from the command line', function () {
     assert.match(withoutFile.printed.err, /[/\\]a is still shared/)
   })
 
+  it('replaces the shares of earlier starts with those that a start names, and keeps those of `share`', async () => {
+    const write = (name: string): Promise<string> => nodes.write(`replaced/${name}`, name)
+    const [flag, restricted, manual] = [await write('flag'), await write('restricted'), await write('manual')]
+    const [variable, library] = [await write('variable'), await write('library')]
+    const namesAfter = async (args: string[], variables?: Record<string, string>): Promise<string[]> => {
+      await using _node = await started(['start', ...args], variables)
+      return (await sharedNames()).filter(name => !['manual', 'restricted'].includes(name))
+    }
+    {
+      await using _node = await started(['start', '--share', flag, '--share', restricted])
+      await output('share', manual)
+      await output('share', restricted, '--to', other.peerId, '--yes')
+    }
+
+    assert.deepEqual(await namesAfter([]), ['flag'])
+    assert.deepEqual(await namesAfter([], { P2PNODE_SHARE: `${variable},${manual}` }), ['variable'])
+
+    const embedded = await nodes.start(user, [], { shares: [library] })
+    const names = embedded.node.shares().map(({ name }) => name)
+    await embedded.stop()
+    assert.deepEqual(names.sort(), ['library', 'manual', 'restricted'])
+
+    assert.deepEqual(await namesAfter(['--config', await nodes.write('no-shares.yaml', 'name: ana')]), [])
+  })
+
+  it('refuses to `unshare` a path that the config file names, and says where', async () => {
+    const [, listed] = [await nodes.write('first', '1'), await nodes.write('second', '2')]
+    const file = await nodes.write('named.ini', 'share = first\nshare = second')
+    await using _node = await started(['start', '--config', file])
+
+    const { ended, printed } = command(['unshare', listed])
+    assert.equal(await ended, EXIT_CODES.usage)
+    assert.ok(printed.err.includes(`${file}, line 2`), printed.err)
+    assert.deepEqual(await sharedNames(), ['first', 'second'])
+  })
+
+  it('applies the config file at `restart`, or refuses to restart', async () => {
+    const save = (text: string): Promise<string> => nodes.write('restart.yaml', text)
+    const nickname = async (): Promise<string> => JSON.parse(await output('status', '--json')).nickname
+    await nodes.write('dropped', 'dropped')
+    await using _node = await started(['start', '--config', await save('share: dropped\nname: ana')])
+
+    await save('name: ben')
+    await output('restart')
+    assert.deepEqual([await nickname(), await sharedNames()], ['ben', []])
+
+    await save('')
+    await output('restart')
+    assert.notEqual(await nickname(), 'ben')
+
+    await save('lan: [')
+    assert.match(await output('restart'), /was not restarted: restart.yaml, line 1/)
+    await save('api-origin: https://files.example.org')
+    assert.match(await output('restart'), /was not restarted: .*api-origin.*restart --upgrade/)
+  })
+
   it('warns at the first start with a config file that a share missing from that file is still shared', async () => {
     const earlier = await nodes.start(user)
     await earlier.node.share(await nodes.write('papers', 'papers'))
@@ -197,11 +253,11 @@ describe('Publishing from the command line', function () {
 
   it('warns when unshared or restricted content remains public elsewhere, and excludes copies of a decrypted download from shares', async () => {
     const [listed, put] = [await nodes.write('listed', 'listed'), await nodes.write('put', 'put')]
-    await using _node = await started(['start', '--config', await nodes.write('l.yaml', 'share: [listed]')])
+    await using _node = await started(['start', '--share', listed])
     await output('scan')
     const twin = await output('share', await nodes.write('twin', 'listed'), '--to', other.peerId, '--wait')
     assert.match(twin, /the same content is also shared with everyone/)
-    assert.match(await output('unshare', listed), /config file still lists .* public again at the next start/)
+    await output('unshare', listed)
     await output('put', put)
     assert.match(await output('unshare', put), /copies of .*put are public.*replicas --drop baf/)
     const narrowed = await output('share', put, '--to', other.peerId)

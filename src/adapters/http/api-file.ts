@@ -22,6 +22,8 @@ export interface ApiAccess {
   temporary?: boolean | undefined
   /** The flags with which the `start` command would start this node again. Absent up to version 0.2.0. */
   args?: string[] | undefined
+  /** The environment variables that the config file in `args` needs. Absent up to version 0.10.0. */
+  variables?: Record<string, string> | undefined
   /** The folder of the program that runs the node. Absent up to version 0.2.0. */
   program?: string | undefined
   /** The version of the program that runs the node. Absent up to version 0.5.0. */
@@ -47,7 +49,7 @@ export async function writeApiFile(dataFolder: string, access: ApiAccess): Promi
 export async function readApiFile(dataFolder: string): Promise<ApiAccess | undefined> {
   try {
     const access = JSON.parse(await readFile(dataPath(dataFolder, FILE), 'utf8')) as Partial<ApiAccess> | null
-    const { url, token, pid, certificate, temporary, args, program, version } = access ?? {}
+    const { url, token, pid, certificate, temporary, args, variables, program, version } = access ?? {}
     if (typeof url !== 'string' || !URL.canParse(url) || typeof token !== 'string') return undefined
     return {
       url,
@@ -56,6 +58,7 @@ export async function readApiFile(dataFolder: string): Promise<ApiAccess | undef
       ...(typeof certificate === 'string' ? { certificate } : {}),
       ...(temporary === true && { temporary }),
       ...(Array.isArray(args) && { args: args.map(String) }),
+      ...(typeof variables === 'object' && variables !== null && { variables }),
       ...(typeof program === 'string' && { program }),
       ...(typeof version === 'string' && { version })
     }

@@ -5,7 +5,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import type { Command } from 'commander'
 import { CliError, errorReport } from '../../client/errors.ts'
 import { EXIT_CODES } from '../../client/exit-codes.ts'
-import { startArguments } from '../../daemon/core/start-arguments.ts'
+import { startArguments, startEnvVariables } from '../../daemon/core/start-arguments.ts'
 import { isMissingAddress } from '../../node/api/errors.ts'
 import { withFailureNotice } from '../browser/notice.ts'
 import type { ActionRunner, Context } from '../context.ts'
@@ -56,7 +56,8 @@ export function addServiceCommands(program: Command, run: ActionRunner): void {
 async function install(context: Context, flags: StartFlags): Promise<void> {
   const { dataFolder, out, proc } = context
   const options = daemonOptions(flags, dataFolder, proc)
-  if (options.join !== undefined)
+  const variables = startEnvVariables(options)
+  if (options.join !== undefined && Object.values(variables).includes(options.join))
     throw new CliError(
       'usage',
       'the service cannot store an invitation; save the invitation in a file and use --join-file',
@@ -78,7 +79,7 @@ async function install(context: Context, flags: StartFlags): Promise<void> {
   const isOwn = running && (await service.entryForDataFolder()) !== undefined
   const isLeftRunning = !isOwn && (await runningNode(context)) !== undefined
   if (running) await manager.stop()
-  await service.installAndEnable(startArguments(options))
+  await service.installAndEnable(startArguments(options), variables)
   const undo = `to remove the service: ${commandLineFor(proc, dataFolder, 'service uninstall')}`
   if (!isLeftRunning)
     await service.start().catch(cause => {

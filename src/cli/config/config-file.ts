@@ -1,19 +1,20 @@
 /**
  * Reads the settings of `start` from a config file: YAML, JSON, or `NAME = VALUE` lines.
  */
+import { statSync } from 'node:fs'
 import { isIP } from 'node:net'
 import { basename, dirname } from 'node:path'
 import { readText } from '../../adapters/files/common/text-file.ts'
 import { CliError } from '../../client/errors.ts'
-import { SETTING_ROWS, type SettingRow } from '../../daemon/core/settings.ts'
+import { envVariableOf, SETTING_ROWS, SETTINGS, type SettingRow } from '../../daemon/core/settings.ts'
 import { badValueError } from '../../node/api/errors.ts'
 import { parseYesNo } from '../../node/api/typed-values.ts'
 import { defaultDataFolder, defaultDownloadsFolder, parsePathInput } from '../input/paths.ts'
-import { envVariableOf } from '../input/start-options.ts'
-import type { ProcessContext, Setting } from '../process-context.ts'
-import { type ConfigValueContext, expandedValuesOf, pathsOf } from './config-values.ts'
+import { ambiguousShareError } from '../input/start-options.ts'
+import type { ConfigFile, ProcessContext, Setting } from '../process-context.ts'
+import { type ConfigValueContext, expandedValuesOf, type MeaningOfNone, pathsOf } from './config-values.ts'
 import { canonicalName, HOST_PORT_SETTINGS, isForThisNode, joinHostPort } from './course-names.ts'
-import { type ConfigEntry, configError, type LineLabeler } from './entries.ts'
+import { ambiguousNameError, type ConfigEntry, configError, type LineLabeler } from './entries.ts'
 import { iniEntries } from './ini-entries.ts'
 import { yamlEntries } from './yaml-entries.ts'
 
@@ -28,14 +29,14 @@ const KINDS = new Map<string, Kind>([
   ...SETTING_ROWS.map(row => [row.name, row] as const),
   ...HOST_PORT_SETTINGS.flatMap(({ host, port }) => [host, port].map(name => [name, {}] as const))
 ])
-const SWITCHES = new Set(SETTING_ROWS.filter(row => row.default === true).map(({ name }) => name))
+const SWITCHES = new Map(
+  SETTING_ROWS.filter(row => row.parse === SETTINGS.lan.parse).map(row => [row.name, row])
+)
+/** Settings that cannot be turned off, and whose default is not "nothing". */
+const NEVER_NONE = new Set(['listen', 'ip', 'port', 'api', 'api-ip', 'api-port', 'pledge-for', 'rendezvous'])
 
-/**
- * Returns the file's settings, keyed by environment variable name.
- *
- * @throws CliError that names the file and the invalid line
- */
-export async function readConfig(file: string, proc: ProcessContext): Promise<Map<string, Setting>> {
+/** @throws CliError that names the file and the invalid line */
+export async function readConfig(file: string, proc: ProcessContext): Promise<ConfigFile> {
   const path = parsePathInput('--config', file, proc)
   const text = await readText(path, MAX_BYTES).catch(cause => {
     throw new CliError('usage', `${path} cannot be read: ${(cause as Error).message}`, {
@@ -43,34 +44,48 @@ export async function readConfig(file: string, proc: ProcessContext): Promise<Ma
       cause
     })
   })
+
   const labelLine: LineLabeler = line => `${basename(path)}, line ${line}`
   const pathContext = { cwd: dirname(path), home: proc.home, platform: proc.platform }
-  const settings = new Map<string, Setting>()
   const isNested = isYaml(path, text)
   const entries = isNested ? yamlEntries(text, labelLine) : iniEntries(text, labelLine)
-  for (const { section, name, line } of entries)
-    if (
-      (isNested || !NAMES.includes(name)) &&
-      KINDS.has(canonicalName(section, name)) &&
-      !isForThisNode(section, canonicalName(section, name))
-    )
-      throw configError(
-        `${labelLine(line)}: ${name} is ambiguous under "${section}"; remove it, or move it to the top level or under "peer"`
-      )
+  for (const entry of entries) checkSection(entry, isNested, labelLine)
+
   // Several `share` lines form a list, whose items may contain commas.
   const isShareList =
     entries.filter(({ section, name }) => canonicalName(section, name) === 'share').length > 1
+  const settings = new Map<string, Setting>()
+  const shares: ConfigFile['shares'][number][] = []
+  const variables: Record<string, string> = {}
   for (const entry of entries) {
-    const valueContext = { field: `${labelLine(entry.line)}: ${entry.name}`, env: proc.env, pathContext }
+    const valueContext = {
+      field: `${labelLine(entry.line)}: ${entry.name}`,
+      env: proc.env,
+      variables,
+      pathContext
+    }
     const [name, values] = interpretEntry(
       { ...entry, isList: entry.isList || isShareList },
       valueContext,
       labelLine
     )
     add(settings, name, valueContext.field, values)
+    if (name === 'share')
+      shares.push(...values.map(path => ({ path, section: entry.section, line: entry.line })))
   }
   joinAddresses(settings, proc)
-  return new Map([...settings].map(([name, setting]) => [envVariableOf(name), setting]))
+
+  const byVariable = new Map([...settings].map(([name, setting]) => [envVariableOf(name), setting]))
+  const canBeReread = !/^\/(dev\/(stdin|fd\/)|proc\/)/.test(path) && statSync(path).isFile()
+  return { path, canBeReread, variables, settings: byVariable, shares }
+}
+
+/** Refuses an entry whose section suggests that it is meant for something other than this node. */
+function checkSection({ section, name, line }: ConfigEntry, isNested: boolean, labelLine: LineLabeler): void {
+  if (!KINDS.has(canonicalName(section, name)) || isForThisNode(section, name)) return
+
+  if (name === 'share') throw ambiguousShareError(labelLine(line), section)
+  if (isNested || !NAMES.includes(name)) throw ambiguousNameError(labelLine(line), name, section)
 }
 
 /**
@@ -78,7 +93,8 @@ export async function readConfig(file: string, proc: ProcessContext): Promise<Ma
  * multi-line list or map.
  */
 function isYaml(path: string, text: string): boolean {
-  return /\.(ya?ml|json)$/i.test(path) || /^\s*\{/.test(text) || /^(?:---|[\w-]+:[ \t]*\n[ \t-])/m.test(text)
+  const startsLikeJson = /^\s*(?:\/\/.*\n\s*)*(?:\{|\/\*)/.test(text)
+  return /\.(ya?ml|json)$/i.test(path) || startsLikeJson || /^(?:---|[\w-]+:[ \t]*\n[ \t-])/m.test(text)
 }
 
 function interpretEntry(
@@ -88,19 +104,29 @@ function interpretEntry(
 ): [name: string, values: string[]] {
   const { field } = valueContext
   const name = canonicalName(entry.section, entry.name)
-  if (name.startsWith('no-') && SWITCHES.has(name.slice(3)))
-    return [
-      name.slice(3),
-      expandedValuesOf(entry, valueContext).map(text => (parseYesNo(field, text) ? 'off' : 'on'))
-    ]
+
+  const negated = name.startsWith('no-') ? SWITCHES.get(name.slice(3)) : undefined
+  if (negated !== undefined) {
+    // A switch without a default publishes when it is on, which a double negative must not do.
+    const otherwise = negated.default === true ? 'on' : []
+    const texts = expandedValuesOf(entry, valueContext)
+    return [negated.name, texts.flatMap(text => (parseYesNo(field, text) ? 'off' : otherwise))]
+  }
+
   const kind = KINDS.get(name)
   if (kind === undefined)
     throw configError(
       `${labelLine(entry.line)}: unknown setting ${JSON.stringify(entry.name.slice(0, 80))}; valid settings: ${NAMES.join(', ')}, ip, port, api_port, directory, seed, superpeer`
     )
   if (kind.isPath) return [name, pathsOf(entry, valueContext, kind.isList === true)]
-  const texts = expandedValuesOf(entry, valueContext)
+
+  const texts = expandedValuesOf(entry, valueContext, meaningOfNone(name))
   return [name, kind.isList ? texts.flatMap(splitItems) : texts]
+}
+
+function meaningOfNone(name: string): MeaningOfNone {
+  if (SWITCHES.has(name) || name === 'relay') return 'off'
+  return NEVER_NONE.has(name) ? 'refused' : 'default'
 }
 
 /** Splits a list written as `a, b` or `[a, b]`. An IPv6 address keeps its brackets. */

@@ -18,6 +18,8 @@ export interface ConfigValueContext {
   /** The file, line and setting name, for error messages. */
   field: string
   env: ProcessContext['env']
+  /** Receives each variable that is expanded. */
+  variables: Record<string, string>
   /**
    * The base for resolving paths. Relative paths start at the config file's folder, because a service may be
    * started anywhere.
@@ -25,10 +27,24 @@ export interface ConfigValueContext {
   pathContext: PathContext
 }
 
-export function expandedValuesOf({ values }: ConfigEntry, context: ConfigValueContext): string[] {
+/** What `none` does to a setting. */
+export type MeaningOfNone = 'off' | 'refused' | 'default'
+
+/** Returns an entry's values with their variables expanded, and without those that keep the default. */
+export function expandedValuesOf(
+  { values }: ConfigEntry,
+  context: ConfigValueContext,
+  none: MeaningOfNone = 'default'
+): string[] {
   return values.flatMap(value => {
-    const text = isUnset(value) ? '' : expandVariables(value, context)
-    return text === '' ? [] : text
+    const text = expandVariables(value, context)
+    const isNone = text.toLowerCase() === 'none'
+
+    if (isNone && none === 'off') return 'off'
+    if (isNone && none === 'refused')
+      throw configError(`${context.field} cannot be "none"; give a value, or remove it to use the default`)
+
+    return text === '' || isUnset(value) ? [] : text
   })
 }
 
@@ -66,10 +82,16 @@ function isUnset({ text, quote }: ConfigValue): boolean {
   return quote === undefined && NONE.test(text)
 }
 
-function expandVariables({ text, quote }: ConfigValue, { field, env }: ConfigValueContext): string {
+function expandVariables(
+  { text, quote }: ConfigValue,
+  { field, env, variables }: ConfigValueContext
+): string {
   if (quote === "'") return text
   return text.replace(VARIABLE, (all, braced, fallback, powerShell, bare, windows) => {
-    const value = env[braced ?? powerShell ?? bare ?? windows] || fallback
+    const name: string = braced ?? powerShell ?? bare ?? windows
+    variables[name] = env[name] ?? ''
+
+    const value = env[name] || fallback
     if (value !== undefined) return value
     throw configError(
       `${field}: the variable ${all} is not set; write the value in single quotes if it is not a variable`

@@ -17,6 +17,9 @@ const DIRECTORY = /^(?:(?:shared?|files?)-)?(?:directory|dir|folder)$/
 const OWN_SECTION =
   /^(|(this-|my-)?(peer|node)-?\d*|p2p(node)?|network|config|settings|default|general|main|local|self|client|files?|shared?s?)$/
 
+/** Further sections in which `share` cannot be meant for a group. */
+const SHARE_SECTION = /^(sharing|storage|paths|folders|server|options)$/
+
 /** Addresses that can be written as separate host and port settings. */
 export const HOST_PORT_SETTINGS = [
   { name: 'listen', host: 'ip', port: 'port', anyHost: '0.0.0.0' },
@@ -43,10 +46,13 @@ export function canonicalName(section: string, name: string): string {
 }
 
 /**
- * Whether a setting applies to this node, given its section. Used for names that `canonicalName` translates
- * and for all YAML keys.
+ * Whether a setting applies to this node, given its section. Used for `share`, for names that `canonicalName`
+ * translates and for all YAML keys.
  */
-export function isForThisNode(section: string, canonical: string): boolean {
+export function isForThisNode(section: string, name: string): boolean {
+  if (name === 'share' && SHARE_SECTION.test(section)) return true
+
+  const canonical = canonicalName(section, name)
   if (PEER_SECTION.test(section)) return /^(bootstrap|seed-ip|seed-port)$/.test(canonical)
   return OWN_SECTION.test(section) || (section === 'api' && canonical.startsWith('api'))
 }

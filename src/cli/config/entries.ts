@@ -28,6 +28,12 @@ export function configError(message: string): CliError {
   return new CliError('usage', message, { field: 'config' })
 }
 
+export function ambiguousNameError(location: string, name: string, section: string): CliError {
+  return configError(
+    `${location}: ${name} is ambiguous under "${section}"; remove it, or move it to the top level or under "peer"`
+  )
+}
+
 /**
  * Normalises a setting name: `uploadRate`, `upload_rate` and `P2PNODE_UPLOAD_RATE` all become `upload-rate`.
  */

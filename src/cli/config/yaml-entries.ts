@@ -28,6 +28,8 @@ const MAX_NESTING = 64
 const QUOTES: Partial<Record<Scalar.Type, ConfigValue['quote']>> = { QUOTE_DOUBLE: '"', QUOTE_SINGLE: "'" }
 /** Null values as in YAML 1.2, section 10.3.2. An unquoted `~` is therefore not the home folder. */
 const NULL = /^(?:~|null|Null|NULL|)$/
+const JSON_COMMENT = /^[ \t]*\/[/*]/m
+const NO_COMMENTS = 'JSON does not allow comments that start with // or /*'
 
 export function yamlEntries(text: string, labelLine: LineLabeler): ConfigEntry[] {
   checkNesting(text, labelLine)
@@ -35,10 +37,14 @@ export function yamlEntries(text: string, labelLine: LineLabeler): ConfigEntry[]
   const lineOf = (node: Node | null): number => counter.linePos(node?.range?.[0] ?? 0).line
   const options = { schema: 'failsafe', lineCounter: counter, prettyErrors: false, uniqueKeys: false }
   const document = parseDocument(text, options)
+  const { contents } = document
   const [error] = document.errors
+
+  const commentAt = text.search(JSON_COMMENT)
+  if (commentAt >= 0 && (error !== undefined || !isMap(contents)))
+    throw configError(`${labelLine(counter.linePos(commentAt).line)}: ${NO_COMMENTS}`)
   if (error !== undefined)
     throw configError(`${labelLine(counter.linePos(error.pos[0]).line)}: ${explainError(error)}`)
-  const { contents } = document
   if (contents === null || (isScalar(contents) && contents.value === '')) return []
   if (!isMap<Node, Node | null>(contents))
     throw configError(`${labelLine(1)}: expected lines such as "name: ana"`)
@@ -67,8 +73,7 @@ export function yamlEntries(text: string, labelLine: LineLabeler): ConfigEntry[]
   const entriesOf = (map: YAMLMap<Node, Node | null>, section: string): ConfigEntry[] =>
     map.items.flatMap(({ key, value }) => {
       if (!isScalar(key)) throw configError(`${labelLine(lineOf(key))}: expected the name of a setting`)
-      if (String(key.value).startsWith('//'))
-        throw configError(`${labelLine(lineOf(key))}: JSON does not allow // comments`)
+      if (JSON_COMMENT.test(String(key.value))) throw configError(`${labelLine(lineOf(key))}: ${NO_COMMENTS}`)
       const name = normaliseSettingName(String(key.value))
       const node = resolveAlias(value)
       if (section === '' && name !== '' && isMap<Node, Node | null>(node)) return entriesOf(node, name)

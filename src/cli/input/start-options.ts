@@ -2,11 +2,21 @@
  * Builds a node's options from flags, environment variables and a config file. A flag overrides a P2PNODE_*
  * variable, which overrides the --config file.
  */
+import { basename } from 'node:path'
 import { type Command, Option } from 'commander'
-import { type DaemonOptions, optionsOf } from '../../daemon/core/options.ts'
-import { type NamedSetting, SETTING_ROWS, type SettingKey, settingsFrom } from '../../daemon/core/settings.ts'
+import { groupNodeNames, nodeOfFolder } from '../../adapters/system/group-node-folders.ts'
+import { CliError } from '../../client/errors.ts'
+import { type ConfigSource, type DaemonOptions, optionsOf } from '../../daemon/core/options.ts'
+import {
+  envVariableOf,
+  type NamedSetting,
+  SETTING_ROWS,
+  type SettingKey,
+  type Settings,
+  settingsFrom
+} from '../../daemon/core/settings.ts'
 import { parseYesNo } from '../../node/api/typed-values.ts'
-import type { ProcessContext, Setting } from '../process-context.ts'
+import type { ConfigFile, ProcessContext, Setting } from '../process-context.ts'
 import { splitPaths } from './path-list.ts'
 import { defaultDownloadsFolder, parsePathInput } from './paths.ts'
 import { collectRepeatedFlag } from './values.ts'
@@ -40,21 +50,59 @@ export function addStartOptions(command: Command): Command {
 
 /** @throws NodeError `bad-input` that names the flag, the variable or the line */
 export function daemonOptions(flags: StartFlags, dataFolder: string, proc: ProcessContext): DaemonOptions {
+  if (proc.config !== undefined) refuseGroupSections(proc.config, dataFolder)
+
   const fixedBy: DaemonOptions['fixedBy'] = {}
   const settings = settingsFrom(row => {
     const given = explicitSetting(row, flags, proc)
     if (given !== undefined) fixedBy[row.key] = given.field
     return given && parseSetting(row, given, proc)
   })
+
   const isFromFile = proc.config !== undefined && flags.share === undefined && !proc.env.P2PNODE_SHARE
   return {
     ...optionsOf(settings),
     fixedBy,
     data: dataFolder,
     downloads: settings.downloads ?? flags.defaultDownloads ?? defaultDownloadsFolder(proc),
+    ...(proc.config?.canBeReread && { config: configSource(proc.config, settings, fixedBy) }),
     ...((isFromFile || flags.sharesFromFile) && { sharesFromFile: true }),
     ...(flags.yes && { protectedHome: '' })
   }
+}
+
+function configSource(
+  file: ConfigFile,
+  settings: Settings,
+  fixedBy: Partial<Record<SettingKey, string>>
+): ConfigSource {
+  const overridden = SETTING_ROWS.filter(
+    ({ key, name }) => key in fixedBy && fixedBy[key] !== file.settings.get(envVariableOf(name))?.field
+  )
+
+  return {
+    path: file.path,
+    variables: file.variables,
+    overrides: Object.fromEntries(overridden.map(({ key }) => [key, settings[key]])),
+    shareLines: new Map(file.shares.map(({ path, line }) => [path, line]))
+  }
+}
+
+/** Refuses a share in a section that would describe the node, such as `[general]`, if a group has that name. */
+function refuseGroupSections({ path, shares }: ConfigFile, dataFolder: string): void {
+  const groups = groupNodeNames(nodeOfFolder(dataFolder).mainFolder)
+  const share = shares.find(({ section }) => groups.includes(section))
+
+  if (share !== undefined) throw ambiguousShareError(`${basename(path)}, line ${share.line}`, share.section)
+}
+
+/** Refuses a share that may be meant for a group, which would reach the main node's network instead. */
+export function ambiguousShareError(location: string, section: string): CliError {
+  return new CliError(
+    'usage',
+    `${location}: share is ambiguous under "${section}", because a config file shares only in the main node's network; move it to the top level, or remove it and run: p2pnode share PATH --group NAME`,
+    { field: 'config' }
+  )
 }
 
 /** Returns a setting's raw value and its source, or undefined if the default applies. */
@@ -82,10 +130,6 @@ export function flagOf({ name, argument }: NamedSetting): string {
   return argument === undefined ? `--no-${name}` : `--${name} ${argument}`
 }
 
-export function envVariableOf(name: string): string {
-  return `P2PNODE_${name.toUpperCase().replaceAll('-', '_')}`
-}
-
 /**
  * Returns a setting from its environment variable, or else from the config file. An empty variable counts as
  * unset.
@@ -94,7 +138,7 @@ export function settingFromEnvOrConfig(
   variable: string,
   { env, config }: Pick<ProcessContext, 'env' | 'config'>
 ): Setting | undefined {
-  return env[variable] ? { field: variable, value: env[variable] } : config?.get(variable)
+  return env[variable] ? { field: variable, value: env[variable] } : config?.settings.get(variable)
 }
 
 function parseSetting(

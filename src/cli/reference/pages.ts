@@ -1,8 +1,8 @@
 /**
  * The generated pages of docs/reference, in Markdown. `npm run docs` writes them.
  */
-import { type NamedSetting, SETTING_ROWS } from '../../daemon/core/settings.ts'
-import { ENV_VARIABLES_HELP, envVariableOf, flagOf } from '../input/start-options.ts'
+import { envVariableOf, type NamedSetting, SETTING_ROWS } from '../../daemon/core/settings.ts'
+import { ENV_VARIABLES_HELP, flagOf } from '../input/start-options.ts'
 import { type CommandInfo, descendantCommandsOf, descriptionAsSentence, type Flag } from './command-tree.ts'
 import { EXIT_MEANINGS } from './manual.ts'
 
@@ -114,8 +114,7 @@ function settingsPage(): string {
     [
       '- **List:** repeat the flag, or separate the values of the variable with commas.',
       '- **Switch** (a `--no-` flag): `lan: false`, `P2PNODE_LAN=0` and `P2PNODE_NO_LAN=1` all mean `--no-lan`.',
-      '- **Change in the file:** a node that runs in the foreground reloads its configuration file. A node started with',
-      '  `--background` or `service install` keeps the settings that it was started with.',
+      '- **Change in the file:** every node [reloads its configuration file](config-file.md#reloading), also in the background or as a service.',
       '- **Saved change:** a dash means that the setting cannot be saved. `p2pnode restart` applies saved changes. A new',
       '  `bootstrap` address is also dialled immediately.'
     ].join('\n'),

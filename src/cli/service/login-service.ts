@@ -72,8 +72,9 @@ export class LoginService {
     )
   }
 
-  async installAndEnable(args: readonly string[]): Promise<void> {
-    await this.install(args, networkEnvVariables(this.#context.proc))
+  /** @param variables - stored with the terminal's proxy and certificate variables */
+  async installAndEnable(args: readonly string[], variables: EnvVariables = {}): Promise<void> {
+    await this.install(args, { ...variables, ...networkEnvVariables(this.#context.proc) })
     await this.manager.enable()
   }
 
@@ -109,7 +110,7 @@ export class LoginService {
   }
 
   /** Creates the start-at-login controls for the HTTP API of a node that was started with `args`. */
-  api(args: () => string[]): LoginApi {
+  api(args: () => string[], variables: EnvVariables = {}): LoginApi {
     const state = async (): Promise<LoginState> => {
       try {
         const { enabled } = await this.manager.state()
@@ -128,7 +129,7 @@ export class LoginService {
         throw conflictError(
           `the node with the data folder ${other} already starts at login; first run: p2pnode service uninstall`
         )
-      await (isOn ? this.installAndEnable(args()) : this.uninstall()).catch((cause: Error) => {
+      await (isOn ? this.installAndEnable(args(), variables) : this.uninstall()).catch((cause: Error) => {
         if (cause instanceof CliError && cause.code === 'conflict') throw conflictError(cause.message)
         throw new NodeError({ code: 'disk', message: cause.message }, { cause })
       })

@@ -27,7 +27,7 @@ export type NodeOptions = ProgrammaticOptions & {
   /** The node's nickname; defaults to the host name. */
   name?: string | undefined
   /**
-   * Paths to share at startup, in addition to those shared before the node last stopped. An alias of `share`.
+   * Paths to share at startup. Unless there are none, they replace those that earlier starts named. An alias of `share`.
    */
   shares?: readonly string[] | string | undefined
   rates?: GroupedOptions['rates'] | undefined

@@ -33,11 +33,18 @@ export class ConfiguredShares {
    * is added to it.
    */
   #isWithheldUnknown = false
+  /** Whether the state file was damaged, in which case every configured path counts as named by a start. */
+  #isRecordLost = false
 
   constructor(context: NodeContext, shares: Shares) {
     this.#context = context
     this.#shares = shares
-    this.#store = new JsonConfiguredShareStore(context.dataPath(FILE), context)
+
+    const onCorrupt = (aside: string, error: unknown): void => {
+      this.#isRecordLost = true
+      context.onCorrupt(aside, error)
+    }
+    this.#store = new JsonConfiguredShareStore(context.dataPath(FILE), { ...context, onCorrupt })
   }
 
   async start(): Promise<void> {
@@ -52,34 +59,51 @@ export class ConfiguredShares {
    * @throws NodeError `disk`
    */
   async set(paths: readonly string[]): Promise<void> {
-    const { sharesFromFile: fromFile = false } = this.#context.options
+    const { sharesFromFile: fromFile = false } = this.#context.settings.given
     const before = await this.#store.load()
     // If the state file is missing (after an upgrade or damage), any share may have come from the config
     // file.
     const isUnknown = fromFile && !existsSync(this.#context.dataPath(FILE))
+
     const byRealPath = new Map<string, string>()
     for (const path of paths) byRealPath.set(await realPathOrOriginal(path), path)
-    this.#shares.configured = new Set(fromFile ? byRealPath.keys() : [])
+    this.#shares.configured = new Map(
+      fromFile ? Array.from(byRealPath, ([real, path]) => [real, this.#removalAdvice(path)]) : []
+    )
 
     // Removals come first: a new path may be inside a removed one.
+    const replaces = (fromFile || paths.length > 0) && !isUnknown
     const tracked = new Map<string, ConfiguredShare>()
     const current = new Map(this.#shares.list().map(share => [share.id, share]))
     for (const saved of isUnknown ? this.#userShares() : before) {
       const share = current.get(saved.id)
       if (share?.to !== 'all') continue
+
       const isListed = byRealPath.has(share.path) || paths.includes(saved.path)
-      if (!isListed) await this.#onUnlisted(saved, fromFile)
-      if (isListed || saved.fromFile) tracked.set(saved.id, saved)
+      if (!isListed) await this.#onUnlisted(saved, replaces)
+      if (!isUnknown) tracked.set(saved.id, saved)
     }
+
     for (const [real, path] of byRealPath) if (!this.#paths.includes(path)) await this.#add(path, real)
     this.#paths = paths
 
     const after = this.#shares.list().flatMap(({ id, path: real }) => {
       const path = byRealPath.get(real)
-      return path === undefined ? (tracked.get(id) ?? []) : { id, path, fromFile }
+      // A flag does not take over a share that the user added. The config file does, because it is then the
+      // only place where the share can be removed.
+      const wasShared = current.has(id) && !current.get(id)?.reshared
+      const isUsers = wasShared && !tracked.has(id) && !fromFile && !this.#isRecordLost
+      return path === undefined || isUsers ? (tracked.get(id) ?? []) : { id, path, fromFile }
     })
     if (isUnknown || !isDeepStrictEqual(after, before))
       await this.#store.save(after).catch((error: Error) => this.#warn(error))
+  }
+
+  #removalAdvice(path: string): string {
+    const { config } = this.#context.settings.given
+    return config === undefined
+      ? 'remove it from that file, and repeat the `start` or `service install` that read the file'
+      : `remove it from ${config.path}, line ${config.shareLines.get(path)}`
   }
 
   #userShares(): ConfiguredShare[] {
@@ -88,16 +112,16 @@ export class ConfiguredShares {
       .flatMap(({ id, path, reshared }) => (reshared ? [] : { id, path, fromFile: false }))
   }
 
-  /**
-   * Handles a share that is no longer configured. Only a config file is declarative: shares added by flags or
-   * environment variables persist across restarts.
-   */
-  async #onUnlisted({ id, path, fromFile }: ConfiguredShare, isFileInUse: boolean): Promise<void> {
+  /** Handles a share that an earlier start named, and that is no longer configured. */
+  async #onUnlisted({ id, path }: ConfiguredShare, isReplaced: boolean): Promise<void> {
     const { log } = this.#context
-    if (fromFile && isFileInUse) {
-      await this.#shares.unshare(id)
-      log.info(`${path} was removed from the config file and is no longer shared`)
-    } else log.warn(`${path} is still shared from a previous run; to stop sharing it: p2pnode unshare ${id}`)
+    if (!isReplaced)
+      return log.warn(
+        `${path} is still shared from a previous run; to stop sharing it: p2pnode unshare ${id}`
+      )
+
+    await this.#shares.unshare(id)
+    log.info(`${path} is no longer shared, because the settings no longer name it`)
   }
 
   async #add(path: string, real: string): Promise<void> {
@@ -110,9 +134,13 @@ export class ConfiguredShares {
     }
 
     const enclosing = await this.#shares.shareContaining(path)
+    const advice =
+      enclosing?.path === real
+        ? `run: p2pnode share "${shellSafeName(path, 'PATH')}" --to all`
+        : `first run: p2pnode unshare ${enclosing?.id}`
     if (enclosing !== undefined && enclosing.to !== 'all')
       return this.#warn(
-        `${path} stays restricted, because it belongs to a restricted share. To make it public, first run: p2pnode unshare ${enclosing.id}`,
+        `${path} stays restricted, because it belongs to a restricted share. To make it public, ${advice}`,
         () => !this.#shares.list().some(({ id, to }) => id === enclosing.id && to !== 'all')
       )
 

@@ -2,6 +2,8 @@ import assert from 'node:assert/strict'
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
+import * as z from 'zod'
+import { JsonFile } from '../../../src/adapters/files/common/state-files.ts'
 import { run } from '../../../src/cli/main.ts'
 import { aProcessContext } from '../../support/cli-context.ts'
 
@@ -96,7 +98,17 @@ describe('a config file', () => {
     ['.config', '[node] ; mine\nname: ana', 'name', 'ana'],
     ['.env', 'export P2PNODE_UPLOAD_RATE="2MB"', 'upload-rate', 2_000_000],
     ['.config', 'no_lan = true', 'lan', false],
+    ['.config', 'no_port_mapping = true', 'port-mapping', false],
+    ['.config', 'no_port_mapping = false', 'port-mapping', null],
     ['.config', 'pledge = none', 'pledge', null],
+    ['node.yaml', 'reshare: none', 'reshare', false],
+    ['node.yaml', 'reshare: null', 'reshare', true],
+    ['node.yaml', 'port-mapping: none', 'port-mapping', false],
+    ['node.yaml', 'aggregate: NONE', 'aggregate', false],
+    ['node.json', '{"dht": "none"}', 'dht', false],
+    ['.config', 'lan = None', 'lan', false],
+    ['.config', 'relay = none', 'relay', 0],
+    ['.config', '[sharing]\nshare = /srv', 'share', [resolve('/srv')]],
     ['.config', 'seed = None\nshare = null\nshare =', 'share', []],
     [
       '.config',
@@ -150,6 +162,26 @@ describe('a config file', () => {
     assert.equal(await dataOf('port = 5001\ndata = mine'), join(folder, 'mine'))
   })
 
+  it("refuses a share in an ordinary section that has a group's name", async () => {
+    const text = 'data = data\n[general]\nshare = exams'
+    assert.equal((await show('.config', text)).code, 0)
+
+    await mkdir(join(folder, 'data/groups/general'), { recursive: true })
+    assert.match(
+      (await show('.config', text)).message,
+      /^.config, line 3: share is ambiguous under "general"/
+    )
+  })
+
+  it('opens a rate that an earlier release saved with a small b, as bytes', async () => {
+    await mkdir(join(folder, 'data'))
+    const file = new JsonFile(join(folder, 'data/settings.json'), { schema: z.unknown(), empty: {} })
+    await file.save({ 'upload-rate': '8Mb/s' })
+
+    const { row } = await show('node.yaml', 'data: data')
+    assert.deepEqual([row('upload-rate')?.[0], row('reshare')?.[0]], [8_000_000, true])
+  })
+
   it('is refused if it is too large or too deeply nested', async () => {
     assert.match((await show('.config', '#'.repeat(300_000))).message, /larger than the limit of 256 KiB/)
     assert.match((await show('node.yaml', `share:\n${'- '.repeat(20_000)}x`)).message, /nested too deeply/)
@@ -169,6 +201,18 @@ describe('a config file', () => {
     ['.config', '[logging]\ndirectory = logs', /^.config, line 2: directory is ambiguous/],
     ['.config', '[server]\nport = 1', /^.config, line 2: port is ambiguous/],
     ['node.yaml', 'database:\n  name: mine', /^node.yaml, line 2: name is ambiguous/],
+    ['.config', '[class]\nshare = exams', /^.config, line 2: share is ambiguous under "class"/],
+    ['.config', '[group class]\nshare = exams', /^.config, line 2: share is ambiguous/],
+    ['node.yaml', 'listen: none', /^node.yaml, line 1: listen cannot be "none"/],
+    ['node.yaml', 'api: none', /^node.yaml, line 1: api cannot be "none"/],
+    ['node.yaml', 'pledge: 1GB\npledge-for: [none]', /^node.yaml, line 2: pledge-for cannot be "none"/],
+    ['.config', 'rendezvous = None', /^.config, line 1: rendezvous cannot be "none"/],
+    ['.config', 'api_port = none', /^.config, line 1: api-port cannot be "none"/],
+    ['node.yaml', 'upload-rate: 8Mb/s', /^node.yaml, line 1: upload-rate .*1MB\/s.*8MB\/s/],
+    ['node.json', '// my node\n{\n  "name": "ana"\n}', /^node.json, line 1: JSON does not allow comments/],
+    ['node.json', '\n/* my node */\n{\n"name": "ana"}', /^node.json, line 2: JSON does not allow comments/],
+    ['node.json', '// my node\n{}', /^node.json, line 1: JSON does not allow comments/],
+    ['.config', '// my node\n{"name": "ana"}', /^.config, line 1: JSON does not allow comments/],
     ['.config', 'port = 50o1\n', /^.config, line 1: port must be a port number/],
     ['node.yaml', 'name: [ana, ben]\n', /^node.yaml, line 1: name takes one value/],
     ['.config', 'share = $MUSIC/old\n', /^.config, line 1: share: the variable \$MUSIC is not set/],

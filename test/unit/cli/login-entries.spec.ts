@@ -202,6 +202,8 @@ describe('the login service (a LaunchAgent on macOS)', function () {
         const { stdout } = spawnSync('sh', ['-c', '. "$0"; printf %s "$https_proxy"', path])
         assert.equal(String(stdout), PROXY.https_proxy)
       }
+      await from().installAndEnable(args, { BASE: '/srv', UNSET: '' })
+      assert.deepEqual(await manager.envVariables(), { BASE: '/srv', UNSET: '' })
       await from().installAndEnable(args)
       assert.deepEqual(await manager.envVariables(), {})
       await from(PROXY).installAndEnable(args)

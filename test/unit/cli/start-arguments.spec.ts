@@ -1,8 +1,11 @@
 import assert from 'node:assert/strict'
-import { resolve } from 'node:path'
+import { mkdtempDisposable, writeFile } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join, resolve } from 'node:path'
 import { Command } from 'commander'
+import { readConfig } from '../../../src/cli/config/config-file.ts'
 import { addStartOptions, daemonOptions, type StartFlags } from '../../../src/cli/input/start-options.ts'
-import { startArguments } from '../../../src/daemon/core/start-arguments.ts'
+import { startArguments, startEnvVariables } from '../../../src/daemon/core/start-arguments.ts'
 import type { DaemonOptions } from '../../../src/daemon.ts'
 import { aProcessContext } from '../../support/cli-context.ts'
 
@@ -58,4 +61,25 @@ describe('startArguments', () => {
       assert.deepEqual(withFixedKeys(parseStartArguments(startArguments(options))), withFixedKeys(options))
     })
   }
+
+  it('passes on the path of a config file, its variables, and only the settings that override it', async () => {
+    await using folder = await mkdtempDisposable(join(tmpdir(), 'p2pnode-arguments-'))
+    const file = join(folder.path, 'node.env')
+    const lines = ['share = $BASE/a', `relay = \${RELAY:-off}`, 'dht = off', 'pledge = 1GB', 'join = secret']
+    await writeFile(file, [...lines, 'downloads = got'].join('\n'))
+
+    const env = { BASE: folder.path, OTHER: 'unused', P2PNODE_NO_DHT: '0' }
+    const proc = aProcessContext({ env, cwd: folder.path, platform: process.platform })
+    proc.config = await readConfig('node.env', proc)
+    const options = daemonOptions({ relay: '1GiB', pledge: '0', lan: false }, '/data', proc)
+
+    assert.deepEqual(startArguments(options), [
+      '--data=/data',
+      `--config=${file}`,
+      '--relay=1073741824',
+      '--pledge=0',
+      '--no-lan'
+    ])
+    assert.deepEqual(startEnvVariables(options), { BASE: folder.path, RELAY: '', P2PNODE_DHT: 'on' })
+  })
 })
