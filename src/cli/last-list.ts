@@ -1,7 +1,6 @@
 /**
  * Records which node has shown each terminal its last list, because every node numbers its own rows.
  */
-import { hash } from 'node:crypto'
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { groupNodeNames, nodeOfFolder } from '../adapters/system/group-node-folders.ts'
@@ -24,5 +23,5 @@ export function nodeOfLastList({ mainFolder, proc }: Context): string | undefine
 }
 
 function pathOf(mainFolder: string, terminal: string): string {
-  return join(dataPath(mainFolder, 'last-lists'), hash('sha256', terminal).slice(0, 16))
+  return join(dataPath(mainFolder, 'last-lists'), `terminal-${terminal.replaceAll(/\W/g, '-')}`)
 }

@@ -6,13 +6,12 @@
  * proves that the content key is the right one, which the content's cipher cannot.
  */
 import { createCipheriv, createDecipheriv, hkdfSync } from 'node:crypto'
-import { extname } from 'node:path'
 import { KEY_BYTES } from './aes-ctr.ts'
 
 export const SALT_BYTES = 16
 /** Every original name is padded or shortened to this length, which hides its own. */
 const NAME_BYTES = 80
-const MAX_EXTENSION_BYTES = 16
+const EXTENSION = /\.\w{1,15}$/
 /** A constant nonce is safe, because each key seals only one name. */
 const NONCE = new Uint8Array(12)
 const COPY_NAME = /^([0-9a-f]{32})-([\w-]{128})\.p2pe$/
@@ -55,10 +54,10 @@ function keysOf(nodeKey: Uint8Array, salt: Uint8Array): { key: Uint8Array; nameK
 
 /** Shortens a name by whole characters, and keeps its extension. */
 function padded(name: string): Buffer {
-  const extension = Buffer.byteLength(extname(name)) <= MAX_EXTENSION_BYTES ? extname(name) : ''
+  const extension = EXTENSION.exec(name)?.[0] ?? ''
   const bytes = Buffer.alloc(NAME_BYTES)
 
   const stem = name.slice(0, name.length - extension.length)
-  bytes.write(extension, bytes.write(stem, 0, NAME_BYTES - Buffer.byteLength(extension)))
+  bytes.write(extension, bytes.write(stem, 0, NAME_BYTES - extension.length))
   return bytes
 }
