@@ -70,6 +70,8 @@ export const folderSchema = z
     path: z.string(),
     name: z.string(),
     parent: z.string().nullable(),
+    /** `path` with its symbolic links resolved, as the path of a share is. */
+    realPath: z.string(),
     /** Whether the folder is or contains the home folder, so that sharing it needs confirmation. */
     holdsHome: z.boolean(),
     entries: z.array(

@@ -632,7 +632,7 @@ export const OPERATIONS = {
     handled: ['wait, reveals', 'drops.share', 'params.id', 'options'],
     role: 'user',
     params: id,
-    body: requests.audienceBodySchema,
+    body: requests.shareDropBodySchema,
     output: shapes.sharedUploadAreaSchema
   },
   'PUT /drops/:id/files': {

@@ -5,12 +5,22 @@
 import { useEffect, useState } from 'preact/hooks'
 import type { Boundary } from '../../node/api/access-shapes.ts'
 import type { Audience } from '../../node/api/api.ts'
-import { isAdmin, streamEvents } from '../api/client.ts'
-import { devices, invitedNameOf, peerNameOf, peers, status, withoutSuffix } from '../api/live.ts'
-import { useAsyncValue } from '../ui/async-value.tsx'
+import { callApi, isAdmin, streamEvents } from '../api/client.ts'
+import {
+  devices,
+  invitedNameOf,
+  peerNameOf,
+  peers,
+  refreshState,
+  status,
+  withoutSuffix
+} from '../api/live.ts'
+import { askToJoin } from '../ui/ask-to-join.ts'
+import { ErrorMessage, useAsyncValue } from '../ui/async-value.tsx'
 import { useErrorCapture } from '../ui/attempt.ts'
 import { GroupChip } from '../ui/current-group.tsx'
-import { Dialog } from '../ui/parts.tsx'
+import { ActivityIndicator, Dialog } from '../ui/parts.tsx'
+import { Remarks } from '../ui/remarks.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
 import { textStrings } from './text-words.ts'
 
@@ -50,10 +60,67 @@ function everyoneHelp({ everyone, named }: Boundary): string {
   return hasJoined ? `${boundary.everyone[everyone]} ${boundary.alsoJoined}` : boundary.everyone[everyone]
 }
 
-async function containsDocuments(path: string, signal: AbortSignal): Promise<boolean> {
-  for await (const { data } of streamEvents('POST /shares/preview', { body: { path }, signal }))
-    if (data.type === 'done') return Boolean(data.documents)
-  return false
+/** Says who can see a share, including how far "Everyone" reaches outside a group. */
+export function visibilityText(name: string, to: Audience): string {
+  const text = uiStrings.value.visibility(name, audienceLabel(to))
+  const boundary = status.value?.boundary
+  return to === 'all' && boundary ? `${text} ${everyoneHelp(boundary)}` : text
+}
+
+interface FolderCheck {
+  hasDocuments: boolean
+  /** The warnings about ignore rules that may not work as intended. */
+  warnings: string[]
+}
+
+async function checkFolder(path: string, signal: AbortSignal): Promise<FolderCheck> {
+  const check: FolderCheck = { hasDocuments: false, warnings: [] }
+  for await (const { data } of streamEvents('POST /shares/preview', { body: { path }, signal })) {
+    if (data.type === 'remark' && data.isAboutRule) check.warnings.push(data.message)
+    if (data.type === 'done') check.hasDocuments = data.documents > 0
+  }
+  return check
+}
+
+/** Names the networks that "Local network" reaches from here, and offers to join the others. */
+function LanReach() {
+  const w = uiStrings.value
+  const { value, problem, trackAction, reload } = useAsyncValue(signal => callApi('GET /lan', { signal }))
+  if (value === undefined) return <ErrorMessage text={problem} />
+
+  const present = value.networks.filter(({ isPresent }) => isPresent)
+  const trusted = present.filter(({ isTrusted }) => isTrusted).map(({ subnet }) => subnet)
+  const join = async (subnet: string): Promise<void> => {
+    if (!(await askToJoin('lan'))) return
+
+    await callApi('POST /lan/trust', { body: { subnet } })
+    await Promise.all([reload(), refreshState()])
+  }
+
+  return (
+    <div role="status">
+      {trusted.length > 0 ? (
+        <p>{w.ask.lanReach(w.f.list(trusted))}</p>
+      ) : (
+        <p class="trouble">{w.ask.lanReachesNobody}</p>
+      )}
+      {present
+        .filter(({ isTrusted }) => !isTrusted)
+        .map(({ subnet }) => (
+          <p key={subnet}>
+            <button
+              type="button"
+              class="link"
+              aria-haspopup="dialog"
+              onClick={() => trackAction(join(subnet))}
+            >
+              {`${w.boundary.join}: ${subnet}`}
+            </button>
+          </p>
+        ))}
+      <ErrorMessage text={problem} />
+    </div>
+  )
 }
 
 interface AudienceDialogProps {
@@ -63,9 +130,14 @@ interface AudienceDialogProps {
   /** The audience of an existing share. */
   current?: Audience
   note?: string | undefined
+  /** The warnings about an existing share's ignore rules. */
+  warnings?: readonly string[] | undefined
   /** Whether the share has hand-ins, which only named devices may receive. */
   hasHandIns?: boolean | undefined
-  /** The folder's path on the node's machine. If it has documents, the dialog offers search inside them. */
+  /**
+   * The path of a new share on the node's machine. The dialog checks its ignore rules, and offers search inside
+   * its documents.
+   */
   path?: string
   /** @param text - whether to allow search inside documents; undefined if that was not offered */
   onShare(to: Audience, text?: boolean): Promise<void>
@@ -83,6 +155,7 @@ export function AudienceDialog({
   holdsHome = false,
   current,
   note,
+  warnings = [],
   hasHandIns = false,
   path,
   onShare,
@@ -102,13 +175,17 @@ export function AudienceDialog({
     if (network !== initialNetwork) onClose()
   }, [network])
 
-  const { value: hasDocuments } = useAsyncValue(
-    async signal => path !== undefined && (await containsDocuments(path, signal)),
+  const check = useAsyncValue(
+    async signal => (path === undefined ? undefined : await checkFolder(path, signal)),
     [path]
   )
+  // A faulty ignore rule is known only when the whole folder has been listed.
+  const isChecking = path !== undefined && check.isLoading
+  const ruleWarnings = check.value?.warnings ?? warnings
+
   const [textChoice, setTextChoice] = useState<boolean>()
   const isRestricted = chosen !== undefined && chosen !== 'all'
-  const text = hasDocuments ? (textChoice ?? (network !== undefined || isRestricted)) : undefined
+  const text = check.value?.hasDocuments ? (textChoice ?? (network !== undefined || isRestricted)) : undefined
 
   const named = Array.isArray(chosen) ? chosen : []
   const people = isAdmin.value
@@ -128,7 +205,11 @@ export function AudienceDialog({
         <bdi>{w.ask.title(name)}</bdi>
       </h2>
       <GroupChip />
-      <p>{current ? w.ask.changeHelp : newShareHelp}</p>
+      <p>
+        <bdi>
+          {current ? `${w.visibility(name, audienceLabel(current))} ${w.ask.changeHelp}` : newShareHelp}
+        </bdi>
+      </p>
       {note && <p>{note}</p>}
       <fieldset class="choices" aria-label={w.seenBy}>
         {(hasHandIns ? [] : wide).map(value => (
@@ -157,6 +238,7 @@ export function AudienceDialog({
           </label>
         ))}
       </fieldset>
+      {chosen === 'lan' && <LanReach />}
       {text !== undefined && (
         <label class="choice">
           <input type="checkbox" checked={text} onChange={() => setTextChoice(!text)} />
@@ -172,16 +254,23 @@ export function AudienceDialog({
           {w.ask.home}
         </label>
       )}
-      {problem !== '' && (
-        <p class="trouble" role="alert">
-          {problem}
+      {isChecking && (
+        <p role="status">
+          <ActivityIndicator /> {w.ask.checking}
         </p>
       )}
+      {ruleWarnings.length > 0 && (
+        <div role="alert">
+          <Remarks remarks={ruleWarnings} />
+          <p>{w.ask.ruleHelp}</p>
+        </div>
+      )}
+      <ErrorMessage text={problem || check.problem} />
       <p class="acts">
         <button
           type="button"
           class="main"
-          disabled={chosen === undefined || !isConfirmed}
+          disabled={chosen === undefined || !isConfirmed || isChecking}
           onClick={() => chosen !== undefined && attempt(onShare(chosen, text))}
         >
           {w.ask.share}

@@ -10,7 +10,7 @@ import type { GroupFolder } from '../../node/api/group-folder-shapes.ts'
 import { ApiError, callApi, streamEvents } from '../api/client.ts'
 import { groupFolders, refreshFolders } from '../api/folders.ts'
 import { upload } from '../api/upload.ts'
-import { type Answer, choose } from '../ui/ask.tsx'
+import { type Answer, ask, choose } from '../ui/ask.tsx'
 import { type ErrorText, explainError, prefixErrorText } from '../ui/attempt.ts'
 import { navigate } from '../ui/routes.ts'
 import { uiStrings } from '../words/ui-strings.ts'
@@ -90,9 +90,26 @@ export function promptForAudience(files: readonly DroppedFile[]): void {
 
 export function shareDroppedFiles(files: readonly DroppedFile[], to: Audience): void {
   enqueue(files, async ({ id, close }) => {
-    const shared = await callApi('POST /drops/:id/share', { params: { id }, body: { to } }).finally(close)
-    browserUploadStatus.value = { state: 'shared', ...shared }
+    const share = (ifNoWarnings: boolean): Promise<SharedDrop> =>
+      callApi('POST /drops/:id/share', { params: { id }, body: { to, ifNoWarnings } })
+
+    try {
+      let shared = await share(true)
+      if (shared.warnings !== undefined) {
+        browserUploadStatus.value = undefined
+        if (!(await askDespiteWarnings(shared.warnings))) return
+        shared = await share(false)
+      }
+      browserUploadStatus.value = { state: 'shared', ...shared }
+    } finally {
+      close()
+    }
   })
+}
+
+function askDespiteWarnings(warnings: readonly string[]): Promise<boolean> {
+  const w = uiStrings.value
+  return ask(`${w.ask.ruleHelp} (${warnings.join('; ')})`, w.received.release)
 }
 
 export function addDroppedFiles(files: readonly DroppedFile[], { id, name, isInbox }: TargetFolder): void {

@@ -5,23 +5,22 @@
 
 import type { ComponentChildren } from 'preact'
 import { useEffect, useRef, useState } from 'preact/hooks'
-import type { Audience } from '../../node/api/api.ts'
 import type { Folder } from '../../node/api/file-shapes.ts'
 import { callApi } from '../api/client.ts'
 import { peerDisplayName } from '../api/live.ts'
 import { type ErrorText, explainError } from '../ui/attempt.ts'
-import { GroupChip, showResultInGroup } from '../ui/current-group.tsx'
+import { GroupChip } from '../ui/current-group.tsx'
 import { iconKindOf, Kind } from '../ui/kind-icon.tsx'
 import { Dialog } from '../ui/parts.tsx'
 import { navigate } from '../ui/routes.ts'
 import { uiStrings } from '../words/ui-strings.ts'
-import { AudienceDialog } from './audience.tsx'
 import { promptForAudience, sendDroppedFiles } from './dropped.ts'
 import { FileButton } from './file-button.tsx'
 import { pickedDevice, pickerMode } from './picking.ts'
 import { ReceiveDialog } from './receive.tsx'
 import { RecipientChoice, TextDialog } from './send-options.tsx'
 import { confirmReplacingSend, consumeRecipientScope, send } from './sending.ts'
+import { ShareFolderDialog } from './share-folder.tsx'
 
 export function FolderPicker() {
   const w = uiStrings.value
@@ -45,22 +44,7 @@ export function FolderPicker() {
 
   if (chosen === 'text') return <TextDialog device={pickedDevice.value} onClose={close} />
   if (chosen === 'phone') return <ReceiveDialog onClose={close} />
-  if (chosen !== undefined) {
-    const share = async (to: Audience, text?: boolean): Promise<void> => {
-      await callApi('POST /shares', { body: { path: chosen.path, to, text, yes: chosen.holdsHome } })
-      showResultInGroup(w.groups.shared(chosen.name))
-      finish()
-    }
-    return (
-      <AudienceDialog
-        name={chosen.name}
-        path={chosen.path}
-        holdsHome={chosen.holdsHome}
-        onShare={share}
-        onClose={close}
-      />
-    )
-  }
+  if (chosen !== undefined) return <ShareFolderDialog folder={chosen} onShared={finish} onClose={close} />
 
   const other = (next: 'text' | 'phone', label: string) => (
     <button type="button" class="link" onClick={() => setChosen(next)}>

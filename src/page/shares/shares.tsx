@@ -41,7 +41,7 @@ import { Row } from '../ui/row.tsx'
 import { showErrorToast, showToast, showWarningToast } from '../ui/toast.tsx'
 import { EmptyState, Notice, Title } from '../ui/view.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
-import { AudienceDialog, audienceLabel } from './audience.tsx'
+import { audienceLabel, visibilityText } from './audience.tsx'
 import { exclusionText } from './exclusion-text.ts'
 import { ConfirmDeletions, LocateShare, RecoverFilesPrompt } from './moved.tsx'
 import { OtherServedContent } from './other-served-content.tsx'
@@ -51,6 +51,7 @@ import { replicas, requestReplicas } from './replicas.ts'
 import { SendPanel } from './send-panel.tsx'
 import { currentSend } from './sending.ts'
 import { ShareDocuments } from './share-documents.tsx'
+import { ChangeAudienceDialog, containsPath, hasPublicReplicas, shareNameOf } from './share-folder.tsx'
 import { textStrings } from './text-words.ts'
 import { UnpublishedFiles } from './unpublished-files.tsx'
 
@@ -69,13 +70,13 @@ export function MyShares() {
     share.errors.map(error => ({
       ...error,
       path: error.path || share.name,
-      id: share.id,
+      share,
       absolute: `${share.path}/${error.path}`
     }))
   )
   const more = all.reduce((sum, { moreErrors }) => sum + moreErrors, 0)
-  const needsConfirmation = errors.some(
-    ({ reason }) => reason === 'private-list-damaged' || reason === 'not-in-backup'
+  const unconfirmed = all.filter(share =>
+    share.errors.some(({ reason }) => reason === 'private-list-damaged' || reason === 'not-in-backup')
   )
 
   // A new peer may offer space for backups.
@@ -101,21 +102,21 @@ export function MyShares() {
           <Notice class="errors">
             <h3>{w.notShared(errors.length + more)}</h3>
             <ul>
-              {errors.slice(0, MAX_ERRORS_SHOWN).map(({ id, path, absolute, ...error }) => (
-                <li key={`${id} ${path}`}>
+              {errors.slice(0, MAX_ERRORS_SHOWN).map(({ share, path, absolute, ...error }) => (
+                <li key={`${share.id} ${path}`}>
                   <span>
-                    <bdi>{exclusionText({ path, ...error }, w)}</bdi>
+                    <bdi>{exclusionText({ path, ...error }, w)}</bdi>{' '}
+                    {error.reason === 'received-privately' && (
+                      <bdi>{w.visibility(shareNameOf(share), audienceLabel(share.to))}</bdi>
+                    )}
                   </span>
                   {isAdmin.value && error.reason === 'received-privately' && (
                     <button
                       type="button"
                       class="link"
                       aria-label={`${w.received.release}: ${path}`}
-                      onClick={() =>
-                        void callApi('POST /shares', { body: { path: absolute, withPrivate: true } }).catch(
-                          showErrorToast
-                        )
-                      }
+                      aria-haspopup="dialog"
+                      onClick={() => void releaseFile(share, path, absolute).catch(showErrorToast)}
                     >
                       {w.received.release}
                     </button>
@@ -127,7 +128,7 @@ export function MyShares() {
                         type="button"
                         class="link"
                         onClick={() =>
-                          void callApi('POST /shares/scan', { body: { id } }).catch(showErrorToast)
+                          void callApi('POST /shares/scan', { body: { id: share.id } }).catch(showErrorToast)
                         }
                       >
                         {w.tryNow}
@@ -136,11 +137,11 @@ export function MyShares() {
                 </li>
               ))}
             </ul>
-            {isAdmin.value && needsConfirmation && (
+            {isAdmin.value && unconfirmed.length > 0 && (
               <button
                 type="button"
                 onClick={() =>
-                  void ifAgreed(w.received.confirmSure, w.received.confirm, () =>
+                  void askToPublish(unconfirmed, w.received.confirmSure, w.received.confirm, () =>
                     callApi('POST /shares/confirm')
                   ).catch(showErrorToast)
                 }
@@ -155,6 +156,26 @@ export function MyShares() {
       </section>
     </div>
   )
+}
+
+/** Runs `publish` if the user agrees to a question that follows the audience of each share. */
+function askToPublish(
+  into: readonly Share[],
+  question: string,
+  action: string,
+  publish: () => unknown
+): Promise<void> {
+  const audiences = into.map(share => visibilityText(shareNameOf(share), share.to))
+  return ifAgreed([...audiences, question].join(' '), action, publish)
+}
+
+/** Publishes one privately received file. @param path - inside the share */
+function releaseFile(share: Share, path: string, absolute: string): Promise<void> {
+  const { received, groups } = uiStrings.value
+  return askToPublish([share], received.releaseOneSure(path), received.release, async () => {
+    await callApi('POST /shares', { body: { path: absolute, withPrivate: true } })
+    showToast(groups.shared(path))
+  })
 }
 
 function NoShares() {
@@ -180,7 +201,8 @@ function ShareRow({ share }: { share: Share }) {
 
   const isMissing = state === 'paused' && share.pending === 0 && !share.reshared
   const isReplaced = !isMissing && share.reason === 'folder-replaced' && !share.kept?.isFetching
-  const needsAttention = isMissing || isReplaced || warning !== null || share.kept !== undefined
+  const needsAttention =
+    isMissing || isReplaced || warning !== null || share.kept !== undefined || share.hasRuleWarnings === true
   const passesOn = share.hasHandIns && share.includeReceived
   const detail = [passesOn && w.inbox.passesOn, stateOf(share, w), share.reshared && w.served.reshared]
     .filter(Boolean)
@@ -190,7 +212,9 @@ function ShareRow({ share }: { share: Share }) {
     <>
       {warning !== null && <p>{explainWarning({ message: warning, reason: share.reason })}</p>}
       {remarks.map(remark => (
-        <p key={remark}>{explainWarning(remark, w.remarkOf(remark))}</p>
+        <p key={remark} class={share.hasRuleWarnings && 'trouble'}>
+          {explainWarning(remark, w.remarkOf(remark))}
+        </p>
       ))}
       {isAdmin.value && (isMissing || isReplaced) && (
         <div class="acts">
@@ -270,7 +294,7 @@ function ShareMenu({ share, name, isMissing }: { share: Share; name: string; isM
 
   const release = (): Promise<unknown> => {
     const publish = () => callApi('POST /shares', { body: { path, withPrivate: true } })
-    return ifAgreed(w.received.releaseSure(name), w.received.releaseAll, publish)
+    return askToPublish([share], w.received.releaseSure, w.received.releaseAll, publish)
   }
 
   const isInbox = isOfInbox(share)
@@ -281,7 +305,7 @@ function ShareMenu({ share, name, isMissing }: { share: Share; name: string; isM
     const includeReceived = share.includeReceived !== true
     const change = () => callApi('POST /shares', { body: { path, includeReceived } })
     if (!includeReceived) return await change()
-    if (!isInbox) return await ifAgreed(w.received.includeSure(name), include, change)
+    if (!isInbox) return await askToPublish([share], w.received.includeSure(name), include, change)
 
     if (!Array.isArray(share.to)) return showWarningToast(`${w.inbox.namedOnly} ${w.inbox.chooseDevices}`)
     return await ifAgreed(w.inbox.passOnSure(name, w.f.list(share.to.map(peerNameOf))), include, change)
@@ -334,8 +358,7 @@ function ShareMenu({ share, name, isMissing }: { share: Share; name: string; isM
 
 /** Whether the share is an inbox of this device, or a folder in one. */
 function isOfInbox({ path, hasHandIns }: Share): boolean {
-  const contains = (inbox: string | null): boolean =>
-    inbox !== null && ['/', '\\'].some(sep => `${path}${sep}`.startsWith(inbox + sep))
+  const contains = (inbox: string | null): boolean => inbox !== null && containsPath(inbox, path)
 
   return (
     hasHandIns || groupFolders.value.some(each => each.isInbox && each.creator.isSelf && contains(each.path))
@@ -352,20 +375,6 @@ async function copyLink(path: string): Promise<void> {
       : ''
 
   if (await copyText(link)) showToast(w.linkCopied + limit)
-}
-
-/**
- * Whether other nodes hold unencrypted replicas of the share, or of a path in it. They keep serving them
- * whatever happens to the share.
- */
-function hasPublicReplicas({ cid, path }: Share): boolean {
-  return replicas.value.replicas.some(
-    put =>
-      put.isOwn &&
-      put.isEncrypted !== true &&
-      put.holders.length > 0 &&
-      (put.cid === cid || ['/', '\\'].some(sep => `${put.path}${sep}`.startsWith(path + sep)))
-  )
 }
 
 function withReplicaNote(question: string, share: Share): string {
@@ -393,12 +402,8 @@ function audienceIcon(to: Audience): IconNode {
 function AudienceChip({ share, name }: { share: Share; name: string }) {
   const w = uiStrings.value
   const [isOpen, setOpen] = useState(false)
-  const { id, to } = share
-  const change = async (next: Audience): Promise<void> => {
-    await callApi('PATCH /shares/:id', { params: { id }, body: { to: next } })
-    setOpen(false)
-    showResultInGroup(w.groups.shared(name))
-  }
+  const { to } = share
+  const close = (): void => setOpen(false)
 
   const label = (
     <>
@@ -428,16 +433,7 @@ function AudienceChip({ share, name }: { share: Share; name: string }) {
         {label}
         <Icon of={ChevronDown} />
       </button>
-      {isOpen && (
-        <AudienceDialog
-          name={name}
-          current={to}
-          hasHandIns={share.hasHandIns}
-          note={hasPublicReplicas(share) ? w.copies.stayPublic : undefined}
-          onShare={change}
-          onClose={() => setOpen(false)}
-        />
-      )}
+      {isOpen && <ChangeAudienceDialog share={share} onShared={close} onClose={close} />}
     </>
   )
 }

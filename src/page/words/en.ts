@@ -1022,6 +1022,7 @@ export const en = {
   shareHelp: 'Share a folder in place, or drop files anywhere to share a copy.',
   shareStates: { hashing: 'Hashing', attention: 'Needs attention' },
   seenBy: 'Visible to',
+  visibility: (name: string, audience: string) => `${name} is shared with: ${audience}.`,
   boundary: {
     everyone: {
       trusted: 'Anyone on your trusted networks can find and download it, but nobody on this network can.',
@@ -1068,8 +1069,8 @@ export const en = {
   received: {
     release: 'Share it anyway',
     releaseAll: 'Share the received files',
-    releaseSure: (name: string) =>
-      `Everyone who can see ${name} will be able to download the privately received files in it. Continue?`,
+    releaseOneSure: (path: string) => `You received ${path} privately. Share it with the same audience?`,
+    releaseSure: 'Share the privately received files in it with the same audience?',
     include: 'Include future received files',
     includeSure: (name: string) =>
       `Files that you receive from now on will be shared as soon as they are in ${name}. Continue?`,
@@ -1125,6 +1126,17 @@ export const en = {
       'Nothing is shared until you choose. Only an administrator can stop sharing it, and others keep what they have downloaded.',
     all: 'Anyone can find it, download it and share it with others.',
     lan: 'Only computers on a local network that you trust.',
+    lanReach: (subnets: string) => `Here, you trust ${subnets}.`,
+    lanReachesNobody: 'This reaches nobody here, because you have not joined this network.',
+    inside: (name: string, share: string) => `${name} is inside the share ${share}`,
+    insideHelp: (name: string, share: string) =>
+      `${name} is part of it, unless it is left out, for example by a .p2pignore rule. To give it another audience, move it out of ${share} first.`,
+    change: (share: string) => `Change who may see ${share}`,
+    contains: (name: string) => `${name} contains a share`,
+    containsHelp:
+      'Shares cannot be nested. Stop sharing what is listed here first, or share the other subfolders separately.',
+    checking: 'Checking the folder and its ignore rules…',
+    ruleHelp: 'Files that you meant to leave out may be shared. Correct the .p2pignore file first.',
     home: 'This folder contains my entire home folder, and I want to share all of it.',
     share: 'Share',
     send: 'Send with a code instead'

@@ -1036,6 +1036,7 @@ export const es: UiStrings = {
   shareHelp: 'Comparte una carpeta donde está, o suelta archivos para compartir una copia.',
   shareStates: { hashing: 'Leyendo', attention: 'Requiere atención' },
   seenBy: 'Quién lo ve',
+  visibility: (name, audience) => `${name} se comparte con: ${audience}.`,
   boundary: {
     everyone: {
       trusted:
@@ -1082,8 +1083,8 @@ export const es: UiStrings = {
   received: {
     release: 'Compartirlo igualmente',
     releaseAll: 'Compartir los archivos recibidos',
-    releaseSure: name =>
-      `Quien pueda ver ${name} obtendrá los archivos que recibiste en privado y están ahí. ¿Continuar?`,
+    releaseOneSure: path => `Recibiste ${path} en privado. ¿Compartirlo con las mismas personas?`,
+    releaseSure: '¿Compartir con las mismas personas los archivos que recibiste en privado y están ahí?',
     include: 'Incluir los que reciba en adelante',
     includeSure: name =>
       `Los archivos que recibas desde ahora se compartirán en cuanto estén en ${name}. ¿Continuar?`,
@@ -1137,6 +1138,17 @@ export const es: UiStrings = {
       'No se comparte nada hasta que elijas. Solo un administrador puede dejar de compartirlo, y los demás conservan lo que hayan descargado.',
     all: 'Cualquiera puede encontrarlo, descargarlo y compartirlo con otros.',
     lan: 'Solo los equipos de una red local de confianza.',
+    lanReach: subnets => `Aquí confías en ${subnets}.`,
+    lanReachesNobody: 'Aquí no llega a nadie, porque no te has unido a esta red.',
+    inside: (name, share) => `${name} está dentro de la carpeta compartida ${share}`,
+    insideHelp: (name, share) =>
+      `${name} forma parte de ella, salvo que se omita, por ejemplo con una regla de .p2pignore. Para compartirla con otras personas, sácala antes de ${share}.`,
+    change: share => `Cambiar quién puede ver ${share}`,
+    contains: name => `${name} contiene algo que ya compartes`,
+    containsHelp:
+      'Lo compartido no se puede anidar. Deja de compartir antes lo que aparece aquí, o comparte las demás subcarpetas por separado.',
+    checking: 'Comprobando la carpeta y sus reglas de exclusión…',
+    ruleHelp: 'Podrían compartirse archivos que querías omitir. Corrige antes el archivo .p2pignore.',
     home: 'Contiene toda mi carpeta personal y quiero compartirla entera.',
     share: 'Compartir',
     send: 'Enviar con un código'

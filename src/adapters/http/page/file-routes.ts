@@ -16,7 +16,7 @@ import { badInputError } from '../../../node/api/errors.ts'
 import type { Folder } from '../../../node/api/file-shapes.ts'
 import { ResumableUploads } from '../../../node/features/receive/resumable-uploads.ts'
 import { systemClock } from '../../../node/timing/system-clock.ts'
-import { readdir, stat } from '../../os/user-fs.ts'
+import { readdir, realpath, stat } from '../../os/user-fs.ts'
 import { checkRole } from '../accounts/rights.ts'
 import { HttpError } from '../errors.ts'
 import { defineHandlers } from '../operations.ts'
@@ -94,11 +94,12 @@ export function fileHandlers(
   return defineHandlers({
     'GET /folders': ({ query }) => listFolder(query.path ?? homedir()),
     'POST /drops/:id/share': (request, reply, node) => {
-      const { to } = request.body
+      const { to, ifNoWarnings } = request.body
       if (to !== 'all') checkRole(roleOf(request), 'admin')
 
       return node.drops.share(request.params.id, {
         to,
+        ifNoWarnings,
         account: accountOf(request),
         signal: responses.abortSignalFor(reply)
       })
@@ -205,6 +206,7 @@ async function listFolder(requestedPath: string): Promise<Folder> {
     path,
     name: basename(path) || path,
     parent: parent === path ? null : parent,
+    realPath: await realpath(path),
     holdsHome: await containsUserHomeFolder(path),
     entries: entries
       .flat()

@@ -78,7 +78,7 @@ export class ShareScan {
   readonly missingPaths: MissingPaths
   readonly #watching: ShareChangeDetector
   /** The informational messages about the whole share from its last full scan. */
-  #remarks: string[] = []
+  #remarks: Array<{ message: string; isAboutRule?: true }> = []
   /** Why the root was last found missing. */
   #absence: RootFailure | undefined
   #hasRun = false
@@ -123,10 +123,11 @@ export class ShareScan {
   }
 
   /** The remarks and the warning about the whole share, for its owner. */
-  get notes(): Pick<Share, 'remarks' | 'warning' | 'reason'> {
+  get notes(): Pick<Share, 'remarks' | 'hasRuleWarnings' | 'warning' | 'reason'> {
     const { warning } = this.missingPaths
     return {
-      remarks: this.#remarks,
+      remarks: this.#remarks.map(({ message }) => message),
+      ...(this.#remarks.some(({ isAboutRule }) => isAboutRule) && { hasRuleWarnings: true }),
       ...(warning === undefined ? this.#watching.notes : { warning, reason: 'folder-replaced' })
     }
   }
@@ -251,13 +252,13 @@ export class ShareScan {
     const publishedCount = absent?.size ?? 0
     let isEmpty = true
     let cleared = false
-    const remarks: string[] = []
+    const remarks: Array<{ message: string; isAboutRule?: true }> = []
     const rules = new Map<string, string>()
     for await (const found of this.#ports.scanner.scan(root.real, this.#scanOptions(root, rules))) {
       if (!cleared) files.clearErrors()
       cleared = true
       if (found.kind === 'remark') {
-        remarks.push(found.message)
+        remarks.push(found)
         continue
       }
       isEmpty = false
