@@ -42,7 +42,9 @@ export async function changeAudience(
   const real = await realpath(path).catch(error => (isMissing(error) ? path : Promise.reject(error)))
   const share = (await node.request('GET /shares')).shares.find(each => each.path === real && !each.reshared)
   if (share === undefined) return undefined
-  const [gaining, losing] = [onlyIn(to, share.to, known), onlyIn(share.to, to, known)]
+
+  const names = withAudienceNames(known, share)
+  const [gaining, losing] = [onlyIn(to, share.to, names), onlyIn(share.to, to, names)]
   if (gaining === '' && losing === '') return undefined
   const summary = t`new audience for ${escapeForTerminal(real)}; gaining access: ${gaining || t('nobody')}; losing access: ${losing || t('nobody')}`
   if (flags.yes === true) context.out.note(summary)
@@ -62,6 +64,14 @@ export async function changeAudience(
   await apply(false)
   const changed = await node.request('PATCH /shares/:id', { params: { id: share.id }, body: { to } })
   return (await apply(true)) ?? changed
+}
+
+/** Adds the last known nicknames of a share's audience, which may be offline. */
+export function withAudienceNames(
+  known: AudienceChange['known'],
+  { nicknames = {} }: Share
+): AudienceChange['known'] {
+  return new Map([...known, ...Object.entries(nicknames).filter(([peerId]) => !known.get(peerId))])
 }
 
 /**

@@ -383,13 +383,23 @@ function watchUploads(begins = false): void {
   }, UPLOAD_POLL_MS)
 }
 
+/** A string, so that a share's hashing progress does not redraw everything that names a peer. */
+const audienceNamesJson = computed(() =>
+  JSON.stringify(shares.value.flatMap(({ nicknames = {} }) => Object.entries(nicknames)))
+)
+/** The last known nicknames of the peers that the shares name, by PeerId. */
+const audienceNames = computed(() => new Map<string, string>(JSON.parse(audienceNamesJson.value)))
+
 /** The nicknames that several known peers use. */
 const sharedNicknames = computed(() => {
-  const known = new Map(
-    [...devices.value, ...peers.value, ...(status.value ? [status.value] : [])].map(
-      ({ peerId, nickname }) => [peerId, nickname]
-    )
-  )
+  const known = new Map<string, string | null>(audienceNames.value)
+  for (const { peerId, nickname } of [
+    ...devices.value,
+    ...peers.value,
+    ...(status.value ? [status.value] : [])
+  ])
+    known.set(peerId, nickname)
+
   const byName = Map.groupBy(known.values(), nickname => nickname)
   return new Set([...byName].flatMap(([nickname, all]) => (all.length > 1 ? [nickname] : [])))
 })
@@ -411,11 +421,11 @@ export function peerDisplayName({
 
 export function peerNameOf(peer: string): string {
   if (peer === status.value?.peerId) return status.value.nickname
+
   const matchesPeer = ({ peerId }: { peerId: string }): boolean => peerId === peer
-  return peerDisplayName(
-    peers.value.find(matchesPeer) ??
-      devices.value.find(matchesPeer) ?? { peerId: peer, nickname: lastNames.get(peer) }
-  )
+  const listed = peers.value.find(matchesPeer) ?? devices.value.find(matchesPeer)
+  const nickname = listed?.nickname ?? lastNames.get(peer) ?? audienceNames.value.get(peer)
+  return peerDisplayName({ peerId: peer, nickname })
 }
 
 /** Returns the name under which the founder invited a device. Only the founder knows it. */

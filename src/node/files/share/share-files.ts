@@ -304,7 +304,7 @@ export class ShareFiles {
    * @param ledgerGap - if given, overrides the reason that is stored in the index row of each withheld file
    */
   view(state: Share['state'], ledgerGap?: PrivacyLedgerGap): Share {
-    const { id, path, name, to } = this.#saved
+    const { id, path, name, to, nicknames } = this.#saved
     const isMissing = state === 'paused' && this.#errors.has('')
     const withheld = isMissing ? 0 : (this.#index?.section(id)?.withheld ?? 0)
     const withheldErrors = [...this.#withheldErrors(withheld > 0, ledgerGap).take(MAX_ERRORS)]
@@ -315,6 +315,7 @@ export class ShareFiles {
       path,
       name,
       to,
+      ...(nicknames && { nicknames }),
       cid: null,
       files: this.size,
       bytes: this.hashedBytes + this.#bytes + this.backlog.bytes,

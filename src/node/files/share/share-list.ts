@@ -191,6 +191,7 @@ export class ShareList {
     const name = shareName(named, kind, this.#namesLike(named, replaced))
     const id = this.#randomId()
     const share = this.#track({ id, path: real, name, network: this.network, ...settings }, open)
+    share.saved.nicknames = this.#nicknamesOf(share.saved)
     this.#ports.emit({ type: 'share:added', share: share.view() })
     await this.save([share.saved], replaced).catch(async error => {
       await this.#drop(share.saved)
@@ -238,7 +239,7 @@ export class ShareList {
   async setAudience(share: ActiveShare, to: Audience): Promise<void> {
     const { saved } = share
     const { store, library } = this.#ports
-    const before = saved.to
+    const { to: before, nicknames } = saved
     this.#otherAudiences.set(saved, to)
     library.refresh()
     try {
@@ -246,11 +247,13 @@ export class ShareList {
       await store.setRevoked({ id: saved.id, to: before }, true).catch(this.#onError)
       await store.setRevoked({ id: saved.id, to }, false)
       saved.to = to
+      saved.nicknames = this.#nicknamesOf(saved)
       this.#otherAudiences.set(saved, before)
       await this.save([saved])
       await this.compact()
     } catch (error) {
       saved.to = before
+      saved.nicknames = nicknames
       await store.setRevoked(saved, false).catch(this.#onError)
       throw error
     } finally {
@@ -258,6 +261,31 @@ export class ShareList {
       library.refresh()
       this.#ports.emit({ type: 'share:updated', share: share.view() })
     }
+  }
+
+  /** Saves a peer's current nickname with the shares that name it, so that it is known while the peer is offline. */
+  rememberNickname(peer: PeerKey): void {
+    const nickname = this.#ports.nicknameOf?.(peer)
+    if (!nickname) return
+
+    for (const share of this.all()) {
+      const { saved } = share
+      if (!Array.isArray(saved.to) || !saved.to.includes(peer) || saved.nicknames?.[peer] === nickname)
+        continue
+
+      saved.nicknames = this.#nicknamesOf(saved)
+      this.update(share).catch(this.#onError)
+    }
+  }
+
+  #nicknamesOf({ to, nicknames }: SavedShare): SavedShare['nicknames'] {
+    if (!Array.isArray(to)) return undefined
+
+    const known = to.flatMap(peer => {
+      const nickname = this.#ports.nicknameOf?.(peer) || nicknames?.[peer]
+      return nickname ? [[peer, nickname] as const] : []
+    })
+    return known.length > 0 ? Object.fromEntries(known) : undefined
   }
 
   /** @throws NodeError `disk`, leaving the path unchanged */

@@ -56,7 +56,7 @@ export function refuseOverlap(
     if (containsRealPath(other.real, real)) {
       // The outer share may exclude this path, so the message does not claim that the path itself is shared.
       const subject = other.real === real ? path : `${path} is inside ${saved.path}, which`
-      const audience = audienceName(saved.to, nicknameOf)
+      const audience = audienceName(saved, nicknameOf)
       const advice = `To change that, run: p2pnode share "${shellSafeName(saved.path, 'PATH')}" --to WHO`
       if (to === undefined && saved.to !== 'all')
         throw cannotShareError(
@@ -78,9 +78,12 @@ export function refuseOverlap(
   }
 }
 
-function audienceName(to: Audience, nicknameOf?: (peer: string) => string | undefined): string {
+function audienceName(
+  { to, nicknames }: SavedShare,
+  nicknameOf?: (peer: string) => string | undefined
+): string {
   if (typeof to === 'string') return to === 'all' ? 'everyone' : 'the LAN'
-  return to.map(peer => `${nicknameOf?.(peer) ?? ''}~${peer.slice(-4)}`).join(', ')
+  return to.map(peer => `${nicknameOf?.(peer) ?? nicknames?.[peer] ?? ''}~${peer.slice(-4)}`).join(', ')
 }
 
 export function cannotShareError(message: string, reason?: Reason): NodeError {
