@@ -9,7 +9,10 @@ import { callApi } from './api/client.ts'
 import { latestResponseSetter } from './api/latest-response.ts'
 import { ifAgreed } from './ui/ask.tsx'
 import { useErrorCapture } from './ui/attempt.ts'
+import { MessageList } from './ui/lines.tsx'
 import { Option, Options } from './ui/option.tsx'
+import { pathTo } from './ui/routes.ts'
+import { Notice } from './ui/view.tsx'
 import { uiStrings } from './words/ui-strings.ts'
 
 export function Accounts() {
@@ -18,6 +21,7 @@ export function Accounts() {
   const users = listed.value
   const [name, setName] = useState('')
   const [notice, setNotice] = useState('')
+  const [removed, setRemoved] = useState<{ user: string; stillShared: string[] }>()
   const [problem, attempt] = useErrorCapture()
 
   const refresh = async (): Promise<void> => {
@@ -44,8 +48,12 @@ export function Accounts() {
   }
 
   const remove = (user: string): void => {
-    const drop = () => callApi('DELETE /users/:name', { params: { name: user } }).then(refresh)
-    attempt(ifAgreed(w.sure(w.accounts.remove(user)), w.removeShort, drop))
+    const drop = async (): Promise<void> => {
+      const { stillShared } = await callApi('DELETE /users/:name', { params: { name: user } })
+      setRemoved({ user, stillShared })
+      await refresh()
+    }
+    attempt(ifAgreed(`${w.sure(w.accounts.remove(user))} ${w.accounts.removeHelp}`, w.removeShort, drop))
   }
 
   return (
@@ -58,6 +66,14 @@ export function Accounts() {
           </button>
         </Option>
       ))}
+      {removed !== undefined && removed.stillShared.length > 0 && (
+        <Notice actions={<a href={pathTo('myShares')}>{w.remedies.myShares}</a>}>
+          <p role="status">
+            <bdi>{w.accounts.stillShared(removed.user)}</bdi>
+          </p>
+          <MessageList lines={removed.stillShared} />
+        </Notice>
+      )}
       <form onSubmit={event => attempt(save(event))}>
         <Option label={w.user} field="account">
           <input
@@ -80,8 +96,8 @@ export function Accounts() {
           />
         </Option>
         {!isKnown && (
-          <Option label={w.accounts.role} field="role">
-            <select id="role" name="role">
+          <Option label={w.accounts.role} field="role" hint={w.accounts.roleHelp}>
+            <select id="role" name="role" aria-describedby="role-hint">
               {Object.entries(w.accounts.roles).map(([role, label]) => (
                 <option key={role} value={role}>
                   {label}

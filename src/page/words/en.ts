@@ -67,11 +67,15 @@ export const en = {
     title: 'Accounts',
     help: 'Other people log in to this page with an account. To change a password, enter the name of an existing account and the new password.',
     role: 'Role',
+    roleHelp:
+      'Only administrators can see shares that are restricted to some people or to the local network.',
     roles: { user: 'Search, download and upload', viewer: 'View only', admin: 'Administrator' },
     add: 'Add account',
     setPassword: 'Change password',
     passwordChanged: (name: string) => `The password for ${name} was changed.`,
-    remove: (name: string) => `Remove the account ${name}`
+    remove: (name: string) => `Remove the account ${name}`,
+    removeHelp: 'The files that it has uploaded stay shared.',
+    stillShared: (name: string) => `These uploads by ${name} are still shared:`
   },
   sure: (action: string) => `${action}?`,
   details: 'Details',

@@ -64,11 +64,15 @@ export const es: UiStrings = {
     title: 'Cuentas',
     help: 'Otras personas entran en esta página con una cuenta. Para cambiar una contraseña, escribe el nombre de una cuenta existente y la contraseña nueva.',
     role: 'Rol',
+    roleHelp:
+      'Solo los administradores pueden ver lo que se comparte solo con algunas personas o con la red local.',
     roles: { user: 'Buscar, descargar y subir', viewer: 'Solo lectura', admin: 'Administrador' },
     add: 'Añadir cuenta',
     setPassword: 'Cambiar contraseña',
     passwordChanged: name => `Se cambió la contraseña de ${name}.`,
-    remove: name => `Eliminar la cuenta ${name}`
+    remove: name => `Eliminar la cuenta ${name}`,
+    removeHelp: 'Los archivos que ha subido siguen compartidos.',
+    stillShared: name => `Estos archivos que subió ${name} siguen compartidos:`
   },
   sure: action => `¿${action}?`,
   details: 'Detalles',
