@@ -16,6 +16,10 @@ export const groupNodes = signal<readonly GroupNode[]>([])
 export const hasSeveralNodes = computed(
   () => isAdmin.value && (NODE !== MAIN_NODE || groupNodes.value.length > 1)
 )
+/** The nodes of the groups other than this page's, including those that are not running. */
+export const otherGroupNodes = computed(() =>
+  groupNodes.value.filter(({ name, group, problem }) => name !== NODE && (group || problem))
+)
 /** The name of the node that has each hue. It is stored, so that no hue changes when a group is added. */
 const hueOwners = signal<readonly string[]>(localStorage.getItem(HUES_KEY)?.split(' ') ?? [MAIN_NODE])
 

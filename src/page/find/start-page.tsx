@@ -4,9 +4,10 @@
 
 import { FolderUp, Users } from 'lucide'
 import { useState } from 'preact/hooks'
-import { isAdmin, isViewer } from '../api/client.ts'
+import { isAdmin, isViewer, urlOfNode } from '../api/client.ts'
 import { firstRunStep } from '../api/first-run.ts'
 import { groupFolders, showsGroupFolders } from '../api/folders.ts'
+import { distinctGroupName, otherGroupNodes } from '../api/group-nodes.ts'
 import { peers, status } from '../api/live.ts'
 import { hasAskedForNews, NewFolders, useNewFolders } from '../home/news.tsx'
 import { openSharePicker } from '../shares/picking.ts'
@@ -76,7 +77,18 @@ function NothingNew({ onConnect }: { onConnect(): void }) {
           {w.frame.shareFolder}
         </button>
       )}
-      {isAdmin.value && status.value?.group === null && (
+      {status.value?.group === null &&
+        otherGroupNodes.value.map(
+          ({ name, group, problem }) =>
+            group &&
+            !problem && (
+              <a key={name} class="button" href={urlOfNode(name)}>
+                <Icon of={Users} />
+                <bdi>{w.group.named(distinctGroupName(group.name, name))}</bdi>
+              </a>
+            )
+        )}
+      {isAdmin.value && status.value?.group === null && otherGroupNodes.value.length === 0 && (
         <a class="button" href={pathTo('group')}>
           <Icon of={Users} />
           {w.group.start}

@@ -3,11 +3,16 @@
  */
 
 import { LogOut, Plug, Plus } from 'lucide'
-import { useLayoutEffect, useRef, useState } from 'preact/hooks'
+import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { MAIN_NODE } from '../../base/node-names.ts'
 import type { Group } from '../../node/api/group-shapes.ts'
 import { callApi, isAdmin, NODE } from '../api/client.ts'
-import { distinctGroupName, openNode } from '../api/group-nodes.ts'
+import {
+  distinctGroupName,
+  openNode,
+  otherGroupNodes,
+  refreshGroupNodesInBackground
+} from '../api/group-nodes.ts'
 import { shares, status } from '../api/live.ts'
 import { Icon } from '../ui/icon.tsx'
 import { isAddingGroup } from '../ui/invitation.ts'
@@ -179,16 +184,23 @@ function Create({ isAdding = false }: { isAdding?: boolean }) {
 function Leave({ group }: { group: Group }) {
   const { group: w, groups, notWithdrawn } = uiStrings.value
   const isMain = NODE === MAIN_NODE
+  const other = otherGroupNodes.value[0]
+  const isOnlyGroup = isMain && other === undefined
   const [isConfirming, setConfirming] = useState(false)
+  // No event reports a group that was added elsewhere.
+  useEffect(refreshGroupNodesInBackground, [isConfirming])
+
   const leave = async (force: boolean): Promise<void> => {
     const { isStillListed } = await callApi('POST /group/leave', { body: { force } })
-    const left = isMain ? w.left : groups.left(group.name)
+    const left = isOnlyGroup ? w.left : groups.left(group.name)
     const text = isStillListed ? `${left} ${notWithdrawn}` : left
 
-    if (!isMain) openNode(MAIN_NODE, { text, isWarning: Boolean(isStillListed) })
+    const next = other?.problem ? MAIN_NODE : (other?.name ?? MAIN_NODE)
+    if (next !== NODE) openNode(next, { text, isWarning: Boolean(isStillListed) })
     else if (isStillListed) showWarningToast(text)
     else showToast(text)
   }
+
   return (
     <Option label={w.leave} hint={w.leaveHint}>
       <button type="button" aria-haspopup="dialog" aria-label={w.leave} onClick={() => setConfirming(true)}>
@@ -202,7 +214,8 @@ function Leave({ group }: { group: Group }) {
           run={leave}
           onClose={() => setConfirming(false)}
         >
-          <p>{isMain ? w.leaveHelp : groups.leaveHelp}</p>
+          <p>{isOnlyGroup ? w.leaveHelp : groups.leaveHelp}</p>
+          {isMain && !isOnlyGroup && <p>{groups.leaveMain}</p>}
           {group.isFounder && <p>{w.leaveFounder}</p>}
         </NetworkSwitchDialog>
       )}

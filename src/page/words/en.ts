@@ -428,6 +428,7 @@ export const en = {
     absent: (name: string) => `The group “${name}” is not running on this computer.`,
     leaveHelp:
       'This computer stops sharing with this group, and its unfinished downloads and automatic updates stop. Your files stay on disk, and your other groups are not affected. To rejoin, you need an invitation link.',
+    leaveMain: 'The open network takes this group’s place, and nothing is shared there until you share it.',
     left: (name: string) => `You left “${name}”.`,
     shared: (name: string) => `${name} is shared.`,
     backingUp: (name: string) => `Backups of ${name} have been requested.`,

@@ -419,6 +419,8 @@ export const es: UiStrings = {
     absent: name => `El grupo «${name}» no está en marcha en este equipo.`,
     leaveHelp:
       'Este equipo deja de compartir con este grupo, y se detienen sus descargas sin terminar y sus actualizaciones automáticas. Tus archivos siguen en el disco y tus otros grupos no cambian. Para volver necesitas un enlace de invitación.',
+    leaveMain:
+      'La red abierta ocupa el lugar de este grupo, y allí no se comparte nada hasta que lo compartas.',
     left: name => `Has salido de «${name}».`,
     shared: name => `Se comparte ${name}.`,
     backingUp: name => `Se han pedido copias de seguridad de ${name}.`,
