@@ -99,9 +99,9 @@ describe('the text preview of an office document', () => {
     assert.deepEqual([sections[0].text.length, problem], [MAX_PREVIEW_LENGTH, 'cut'])
   })
 
-  it("is for administrators and users if the file is public, or in this node's restricted share", async () => {
+  it("is for administrators and users if the file is public, but not in this node's restricted share", async () => {
     await assertReaders((await share(ben, write('public.docx'))).link, [true, true, false])
-    await assertReaders((await share(ana, write('family.docx'), [ben.peerId])).cid, [true, true, false])
+    await assertReaders((await share(ana, write('family.docx'), [ben.peerId])).cid, [true, false, false])
   })
 
   it("is only for administrators if the file is in a peer's restricted share", async () => {

@@ -84,7 +84,7 @@ describe("Ben's copy of Ana's course", () => {
     await settle()
     await ana.kill()
 
-    assert.equal((await ben.get({ target: link, update: true })).updated?.isOwnerUnavailable, true)
+    assert.equal((await ben.get({ target: link, update: true, yes: true })).updated?.isOwnerUnavailable, true)
     assert.deepEqual(await saved(), { ...COURSE, 'Week 1/exam.txt': 'moved to 5 May' })
   })
 

@@ -185,11 +185,11 @@ class History {
 
     const before = textsIn(ana.copy!)
     const request = { target: ana.links.at(-1)!, output: ana.output }
-    await assert.rejects(this.#request(request), { reason: 'unconfirmed-version' })
+    await assert.rejects(this.#request({ ...request, ifConfirmed: true }), { reason: 'unconfirmed-version' })
     assert.deepEqual(textsIn(ana.copy!), before)
 
     for (let i = 0; i < 2; i++) {
-      const done = await this.#request({ ...request, yes: true })
+      const done = await this.#request(request)
       assert.deepEqual([done.path, done.isUnconfirmed, saysUpToDate(done)], [ana.copy, true, false])
     }
     this.#assertCurrent(ana)
