@@ -120,7 +120,7 @@ describe('the web UI, used by keyboard', () => {
       downloader.put({ path: await noteOf(downloader), replicas: 1 })
     ])
     await goTo(page, 'My shares')
-    await page.getByText('1 of 1 backup').waitFor()
+    await page.getByText('1 of 1 replica').waitFor()
     await tabTo(page, 'Share a folder')
     await page.keyboard.press('Enter')
     await page.getByRole('dialog').waitFor()

@@ -254,7 +254,7 @@ describe(`the web UI for browsing${chromium === undefined ? ' [skipped: no chrom
     await limit.press('Enter')
     await page.getByText('Enter a limit such as 10MB.').waitFor()
     await page.getByText('Advanced', { exact: true }).click()
-    const space = page.getByLabel('Space for backups', { exact: true })
+    const space = page.getByLabel('Space for replicas', { exact: true })
     await space.fill('2,5GB')
     await space.press('Enter')
     await page.getByRole('button', { name: 'Restart now' }).click()

@@ -185,8 +185,8 @@ export const en = {
     strandedHeld: (name: string) => `This node may hold the last copy of ${name}.`,
     restore: 'Get my files back',
     restored: (folder: string) => `Your files are in ${folder}.`,
-    handOver: 'Pass the backups to others',
-    handedOver: 'Others now have the backups.',
+    handOver: 'Pass the replicas to others',
+    handedOver: 'Others now have the replicas.',
     notHandedOver: (names: string) => `No other computer accepted ${names}.`,
     force: 'Proceed anyway, and accept that these files may be lost',
     joinTitle: 'Join a group',
@@ -431,7 +431,7 @@ export const en = {
     leaveMain: 'The open network takes this group’s place, and nothing is shared there until you share it.',
     left: (name: string) => `You left “${name}”.`,
     shared: (name: string) => `${name} is shared.`,
-    backingUp: (name: string) => `Backups of ${name} have been requested.`,
+    backingUp: (name: string) => `Replicas of ${name} have been requested.`,
     folderReady: 'The group folder is ready.',
     settings:
       'Each group has its own settings. Accounts, starting at login and stopping the node apply to all groups.',
@@ -874,7 +874,7 @@ export const en = {
     speed: 'Speed',
     hints: {
       checks: 'Network, disks and shares',
-      advanced: 'Theme, startup, resharing and backup space',
+      advanced: 'Theme, startup, resharing and space for replicas',
       access: 'Accounts, trusted networks and blocked people',
       about: 'Version and addresses'
     },
@@ -897,8 +897,8 @@ export const en = {
       ],
       reshare: ['Reshare downloads', 'Lets peers download public files that you have downloaded.'],
       pledge: [
-        'Space for backups',
-        'Disk space that others may use for backups of their files, such as 10 GB'
+        'Space for replicas',
+        'Disk space that others may use for replicas of their files, such as 10 GB'
       ],
       bootstrap: ['Bootstrap addresses', 'Nodes to connect to at every start, one per line.'],
       rendezvous: [
@@ -1197,37 +1197,37 @@ export const en = {
   },
 
   copies: {
-    order: 'Back up',
-    ownTitle: 'Backups on other computers',
+    order: 'Store replicas',
+    ownTitle: 'Replicas on other computers',
     putAt: (time: string) => `Version from ${time}.`,
     old: 'A newer version exists.',
     changed: 'The original has since changed.',
-    damaged: 'has a damaged or incomplete backup.',
-    leftOut: (names: string) => `Not included in the backups: ${names}`,
+    damaged: 'has a damaged or incomplete replica.',
+    leftOut: (names: string) => `Not included in the replicas: ${names}`,
     ownHelp:
-      'Backups stay available for up to 90 days while you are offline. Anyone in the network can find and read them, unless they are encrypted.',
-    stayPublic: 'Backups on other computers stay public until you choose “Delete the backups”.',
-    keptTitle: 'Backups that you keep for others',
+      'Replicas stay available for up to 90 days while you are offline. Anyone in the network can find and read them, unless they are encrypted.',
+    stayPublic: 'Replicas on other computers stay public until you choose “Delete the replicas”.',
+    keptTitle: 'Replicas that you keep for others',
     room: (used: string, free: string) => `${used} used, ${free} free.`,
     count: (copies: number, wanted: number) =>
-      `${copies} of ${wanted} ${wanted === 1 ? 'backup' : 'backups'}`,
+      `${copies} of ${wanted} ${wanted === 1 ? 'replica' : 'replicas'}`,
     states: {
       safe: '',
       copying: 'Copying…',
       short:
-        'No other computer has space right now. Others can offer space in Settings, under “Space for backups”.',
-      lost: 'Unavailable: this node no longer shares this version, and nobody online has an intact backup.'
+        'No other computer has space right now. Others can offer space in Settings, under “Space for replicas”.',
+      lost: 'Unavailable: this node no longer shares this version, and nobody online has an intact replica.'
     },
     holders: {
-      here: (since: string) => `has had a backup since ${since}.`,
-      coming: (since: string) => `has been downloading a backup since ${since}.`,
-      away: (since: string) => `has had a backup since ${since}, but is offline.`
+      here: (since: string) => `has had a replica since ${since}.`,
+      coming: (since: string) => `has been downloading a replica since ${since}.`,
+      away: (since: string) => `has had a replica since ${since}, but is offline.`
     },
     checked: (time: string) => `Last checked: ${time}.`,
-    dropOwn: 'Delete the backups',
-    dropKept: 'Delete this backup',
-    dropAuthor: (name: string) => `Delete all backups for ${name}`,
-    dropAll: 'Delete all these backups'
+    dropOwn: 'Delete the replicas',
+    dropKept: 'Delete this replica',
+    dropAuthor: (name: string) => `Delete all replicas for ${name}`,
+    dropAll: 'Delete all these replicas'
   },
 
   pickSend: (member?: string) => `Choose what to send${member ? ` to ${member}` : ''}`,

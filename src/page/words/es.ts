@@ -182,8 +182,8 @@ export const es: UiStrings = {
     strandedHeld: name => `Este nodo podría tener la última copia de ${name}.`,
     restore: 'Recuperar mis archivos',
     restored: folder => `Tus archivos están en ${folder}.`,
-    handOver: 'Pasar las copias de seguridad a otros',
-    handedOver: 'Otros ya tienen las copias de seguridad.',
+    handOver: 'Pasar las réplicas a otros',
+    handedOver: 'Otros ya tienen las réplicas.',
     notHandedOver: names => `Ningún otro equipo aceptó ${names}.`,
     force: 'Continuar de todos modos y aceptar que estos archivos pueden perderse',
     joinTitle: 'Unirse a un grupo',
@@ -423,7 +423,7 @@ export const es: UiStrings = {
       'La red abierta ocupa el lugar de este grupo, y allí no se comparte nada hasta que lo compartas.',
     left: name => `Has salido de «${name}».`,
     shared: name => `Se comparte ${name}.`,
-    backingUp: name => `Se han pedido copias de seguridad de ${name}.`,
+    backingUp: name => `Se han pedido réplicas de ${name}.`,
     folderReady: 'La carpeta del grupo está lista.',
     settings:
       'Cada grupo tiene sus propios ajustes. Las cuentas, el inicio automático y la parada afectan a todos.',
@@ -879,7 +879,7 @@ export const es: UiStrings = {
     speed: 'Velocidad',
     hints: {
       checks: 'Red, discos y carpetas compartidas',
-      advanced: 'Tema, arranque, descargas compartidas y espacio para copias de seguridad',
+      advanced: 'Tema, arranque, descargas compartidas y espacio para réplicas',
       access: 'Redes de confianza, personas bloqueadas y cuentas',
       about: 'Versión y direcciones'
     },
@@ -904,8 +904,8 @@ export const es: UiStrings = {
         'Permite que otros obtengan los archivos públicos que has descargado.'
       ],
       pledge: [
-        'Espacio para copias de seguridad',
-        'Espacio en disco que otros pueden usar para copias de seguridad de sus archivos. Por ejemplo: 10 GB'
+        'Espacio para réplicas',
+        'Espacio en disco que otros pueden usar para réplicas de sus archivos. Por ejemplo: 10 GB'
       ],
       bootstrap: ['Direcciones de arranque', 'Nodos a los que conectarse en cada inicio, uno por línea.'],
       rendezvous: [
@@ -1214,37 +1214,37 @@ export const es: UiStrings = {
   },
 
   copies: {
-    order: 'Hacer copia de seguridad',
-    ownTitle: 'Copias de seguridad en otros equipos',
+    order: 'Guardar réplicas',
+    ownTitle: 'Réplicas en otros equipos',
     putAt: time => `Versión del ${time}.`,
     old: 'Versión antigua: hay otra más reciente.',
     changed: 'El original ha cambiado desde entonces.',
-    damaged: 'tiene una copia dañada o incompleta.',
-    leftOut: names => `No incluido en las copias: ${names}`,
+    damaged: 'tiene una réplica dañada o incompleta.',
+    leftOut: names => `No incluido en las réplicas: ${names}`,
     ownHelp:
-      'Las copias siguen disponibles hasta 90 días mientras no estás. Cualquiera en la red puede encontrarlas y leerlas, salvo que estén cifradas.',
+      'Las réplicas siguen disponibles hasta 90 días mientras no estás. Cualquiera en la red puede encontrarlas y leerlas, salvo que estén cifradas.',
     stayPublic:
-      'Las copias que guardan otros equipos siguen siendo públicas hasta que elijas «Eliminar las copias».',
-    keptTitle: 'Copias de seguridad que guardas para otros',
+      'Las réplicas que guardan otros equipos siguen siendo públicas hasta que elijas «Eliminar las réplicas».',
+    keptTitle: 'Réplicas que guardas para otros',
     room: (used, free) => `${used} en uso, ${free} libres.`,
-    count: (copies, wanted) => `${copies} de ${wanted} ${wanted === 1 ? 'copia' : 'copias'}`,
+    count: (copies, wanted) => `${copies} de ${wanted} ${wanted === 1 ? 'réplica' : 'réplicas'}`,
     states: {
       safe: '',
       copying: 'Copiando…',
       short:
-        'Ningún otro equipo tiene espacio ahora. Los demás pueden ofrecerlo en Ajustes, en «Espacio para copias de seguridad».',
-      lost: 'No disponible: este nodo ya no comparte esta versión y ningún equipo accesible tiene una copia intacta.'
+        'Ningún otro equipo tiene espacio ahora. Los demás pueden ofrecerlo en Ajustes, en «Espacio para réplicas».',
+      lost: 'No disponible: este nodo ya no comparte esta versión y ningún equipo accesible tiene una réplica intacta.'
     },
     holders: {
-      here: since => `tiene una copia (desde: ${since}).`,
+      here: since => `tiene una réplica (desde: ${since}).`,
       coming: since => `la está descargando (desde: ${since}).`,
-      away: since => `tiene una copia (desde: ${since}), pero no responde.`
+      away: since => `tiene una réplica (desde: ${since}), pero no responde.`
     },
     checked: time => `Última comprobación: ${time}.`,
-    dropOwn: 'Eliminar las copias',
-    dropKept: 'Eliminar esta copia',
-    dropAuthor: name => `Eliminar todas las copias de ${name}`,
-    dropAll: 'Eliminar todas estas copias'
+    dropOwn: 'Eliminar las réplicas',
+    dropKept: 'Eliminar esta réplica',
+    dropAuthor: name => `Eliminar todas las réplicas de ${name}`,
+    dropAll: 'Eliminar todas estas réplicas'
   },
 
   pickSend: member => `Elige qué enviar${member ? ` a ${member}` : ''}`,
