@@ -13,6 +13,8 @@ const SECRETS = [
   'BitLocker Recovery Key 12AB.TXT',
   'ana_accessKeys.csv',
   'client_secret_123.apps.example.json',
+  'Passwords.xlsx',
+  'env.production',
   'prod.env',
   'prod.env.bak'
 ]

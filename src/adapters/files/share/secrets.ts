@@ -36,6 +36,10 @@ const BY_NAME: ReadonlyArray<[RegExp, string]> = [
     /(?:recovery|backup)[ _-]?codes.*\.(?:txt|csv)$|recovery[ _-]?key.*\.txt$|^1password emergency kit/,
     'a file of credentials'
   ],
+  [
+    /^passwords\.(?:txt|xlsx?|ods)$|^env\.(?:local|dev|development|staging|prod|production)$/,
+    'a file of credentials'
+  ],
   // The names under which cloud providers offer access keys.
   [
     /(?:accesskeys|credentials|^rootkey)\.csv$|^client_secret.*\.json$|\.publishsettings$|(?:^|\.)kubeconfig$/,
