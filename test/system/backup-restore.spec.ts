@@ -36,5 +36,6 @@ describe('a backup', () => {
       assert.equal(code, 0, `${run}: ${err}`)
       assert.deepEqual(await net.read('back'), { ...expected, 'twin.txt': 'mine', 'twin (2).txt': 'other' })
     }
+    assert.match((await ana.cli('replicas')).out, /diary\.txt \(encrypted\)/)
   }).timeout(180_000)
 })

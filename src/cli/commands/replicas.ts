@@ -130,7 +130,7 @@ function hintsFor({ isOwn, state, reason, isOld, hasChanged, isEncrypted }: Repl
     isOld && 'old: a newer version is stored; free the space with: p2pnode replicas --drop CID',
     hasChanged && !isOld && 'outdated: the original has changed; to store the new version: p2pnode put PATH',
     isEncrypted &&
-      'encrypted copies can be read only with their link; to show a link saved on this node: p2pnode replicas CID'
+      'only this node, or someone with the link, can read an encrypted copy; to show its link: p2pnode replicas CID'
   ]
   return isOwn ? hints.filter(hint => typeof hint === 'string') : []
 }

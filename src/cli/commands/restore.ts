@@ -62,7 +62,10 @@ function printSummary({ out }: Context, { restored, failed, unlisted }: RestoreE
     )
     return EXIT_CODES.nothingFound
   }
-  if (restored > 0) out.note('unencrypted files are reshared like other downloads; see: p2pnode shares')
+  if (restored > 0)
+    out.note(
+      'restored files are reshared like other downloads, unless their put was encrypted; see: p2pnode shares'
+    )
   out.note(`restored ${restored} of ${formatCount(restored + failed, 'put')}`)
   return failed > 0 ? EXIT_CODES.partlyDone : EXIT_CODES.done
 }

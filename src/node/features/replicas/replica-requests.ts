@@ -3,7 +3,7 @@
  */
 
 import { formatPlainLink, parsePastedLink } from '../../../content/index.ts'
-import { formatEncryptedLink } from '../../../encryption/index.ts'
+import { formatEncryptedLink, hasDerivedKey } from '../../../encryption/index.ts'
 import type { ReplicatedFile } from '../../../replicas/index.ts'
 import { parseQueryOrTarget } from '../../../typed/parse-target.ts'
 import type {
@@ -50,6 +50,7 @@ export class ReplicaRequests implements ReplicasApi {
       if (await this.#hasChanged(file, replica)) replica.hasChanged = true
       if (!isOwner) continue
       if (path !== undefined) replica.path = path
+      if (hasDerivedKey(order.name)) replica.name = (await encrypted.keyOf(order.name))?.name ?? order.name
       if (cid !== undefined && (!isEncrypted || (await encrypted.keyOf(order.name))))
         replica.link = await this.#linkOf(file)
     }
