@@ -23,7 +23,10 @@ describe(`Settings on a desktop${chromium === undefined ? ' [skipped: no chromiu
   let page: Page
 
   const p2pnode = (...args: string[]) => desktop.run(process.execPath, PROGRAM, ...args)
-  const choose = () => button(page, `${en.manage.choose}: Downloads folder`).click()
+  const choose = async () => {
+    await button(page, `${en.manage.choose}: Downloads folder`).click()
+    await button(page, 'Music').waitFor()
+  }
   const shown = (text: string) => page.locator('.option').getByText(text, { exact: true }).waitFor()
 
   const saved = async () => JSON.parse(await readFile(join(desktop.data, 'settings.json'), 'utf8'))
