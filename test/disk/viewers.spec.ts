@@ -21,7 +21,7 @@ const FOR_ALL = ['public', 'reshared', 'single']
 
 const VIEWERS: Array<{ viewer: Viewer; sees: string[]; alsoByCid: string[] }> = [
   { viewer: 'owner', sees: ['friends', 'lan', 'unlisted'], alsoByCid: [] },
-  { viewer: 'account', sees: ['unlisted'], alsoByCid: ['friends', 'lan'] },
+  { viewer: 'account', sees: ['unlisted'], alsoByCid: [] },
   { viewer: { peer: 'friend' }, sees: ['friends'], alsoByCid: ['unlisted'] },
   { viewer: { peer: 'lan-peer' }, sees: ['lan'], alsoByCid: ['unlisted'] },
   { viewer: { peer: 'stranger' }, sees: [], alsoByCid: ['unlisted'] },

@@ -75,7 +75,7 @@ describe('the list of folders that peers have recently added', function () {
     await expectFolders(ana.api)
   })
 
-  it('hides a restricted folder from peers outside its audience, and from non-admin accounts, which cannot see its name in the upload list either', async () => {
+  it('hides a restricted folder from peers outside its audience, and from non-admin accounts, which cannot see its uploads either', async () => {
     const cleo = await nodes.join('cleo')
     await nodes.write('Tax/2025/return.txt')
     await ana.share(nodes.path('Tax'), { to: [ben.peerId] })
@@ -87,7 +87,7 @@ describe('the list of folders that peers have recently added', function () {
       await ben.get({ target: `${ana.peerId}/${path}` })
     const folders = (api: GuestApi) => api.uploads().map(({ folder }) => folder)
     assert.deepEqual(folders(ana.api), ['Music/Old', 'Tax/2025'])
-    assert.deepEqual(folders(ana.api.asGuest('dan')), ['Music/Old', undefined])
+    assert.deepEqual(folders(ana.api.asGuest('dan')), ['Music/Old'])
   })
 
   const expectRows = (...expected: string[]): Promise<unknown> =>
