@@ -120,7 +120,7 @@ describe('thumbnails', () => {
     }
     await seenBy(...Object.keys(viewers))
     await ana.cli('share', net.path('Album'), '--to', ben.peerId, '--yes')
-    await seenBy('ben', 'account of ana')
+    await seenBy('ben')
     await ana.cli('unshare', net.path('Album'))
     await seenBy()
 
