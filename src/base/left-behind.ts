@@ -65,7 +65,11 @@ const LITTER = anyOf(
 )
 
 /** The entries of a data folder, including those that only earlier releases wrote. */
-const STATE_NAMES = new Set([...Object.keys(STATE_FILES), 'temporary.db'])
+const STATE_NAMES = new Set([
+  ...Object.keys(STATE_FILES),
+  ...['private-files.json', 'private-paths.json', 'private-files.damaged', 'restricted.json'],
+  ...['hashes.db', 'tags.db', 'catalogue.db', 'temporary.db']
+])
 /**
  * What the node, SQLite, editors and file managers add to the name of a copy, at its end or before its
  * extension.

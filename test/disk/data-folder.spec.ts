@@ -9,6 +9,7 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { Key } from 'interface-datastore'
 import { openDataFolder, toOpenError } from '../../src/adapters/system/data-folder.ts'
+import { upgradeData } from '../support/old-data.ts'
 import { IS_WINDOWS } from '../support/platform.ts'
 import { type TemporaryFolder, temporaryFolder } from './files/temporary.ts'
 
@@ -45,14 +46,18 @@ describe('openDataFolder', () => {
         const store = await createFilledStore(folder)
         const name = (await readdir(store)).find(name => file.test(name)) as string
         await corrupt(join(store, name))
-        const { datastore, damage, close } = await openDataFolder(folder.path)
+        const {
+          datastore,
+          damage: [damage],
+          close
+        } = await openDataFolder(folder.path)
         assert.equal(damage?.path, `${store}.corrupt-1`)
         assert.ok((await readdir(damage.path)).some(name => name.endsWith('.ldb') || name.endsWith('.log')))
         assert.equal(await datastore.has(KEY), false)
         await datastore.put(KEY, new Uint8Array(1))
         await close()
         const again = await openDataFolder(folder.path)
-        assert.equal(again.damage, undefined)
+        assert.deepEqual(again.damage, [])
         assert.equal(await again.datastore.has(KEY), true)
         await again.close()
       })
@@ -63,13 +68,7 @@ describe('openDataFolder', () => {
     await using folder = await temporaryFolder()
     const first = await openDataFolder(folder.path)
     await assert.rejects(openDataFolder(folder.path), /another node uses the data folder/)
-    assert.deepEqual(await readdir(folder.path), [
-      '.gitignore',
-      'datastore',
-      'format.json',
-      'group-datastore',
-      'peers'
-    ])
+    assert.deepEqual(await readdir(folder.path), ['.gitignore', 'datastore', 'group-datastore', 'peers'])
     await first.close()
   })
 
@@ -81,13 +80,7 @@ describe('openDataFolder', () => {
     // On Windows, LevelDB reports every failure to open its lock file as a held lock.
     const reason = IS_WINDOWS ? /another node uses/ : /cannot be used: .*LOCK: Is a directory/
     await assert.rejects(openDataFolder(folder.path), reason)
-    assert.deepEqual(await readdir(folder.path), [
-      '.gitignore',
-      'datastore',
-      'format.json',
-      'group-datastore',
-      'peers'
-    ])
+    assert.deepEqual(await readdir(folder.path), ['.gitignore', 'datastore', 'group-datastore', 'peers'])
   })
 
   it('fails on Windows on ARM, and advises installing the x64 version of Node.js', async () => {
@@ -118,7 +111,7 @@ describe('An unreadable format.json in a data folder', () => {
   it('prevents the folder from opening, instead of being treated as a missing file', async () => {
     await using folder = await temporaryFolder()
     await mkdir(folder.join('format.json'))
-    await assert.rejects(openDataFolder(folder.path), /cannot be used: .*format\.json/)
+    await assert.rejects(upgradeData(folder.path), /cannot be used: .*format\.json/)
     assert.deepEqual(await readdir(folder.path), ['format.json'])
   })
 })

@@ -5,6 +5,7 @@ import { mkdir, readdir, rename, rm, stat, symlink, truncate, writeFile } from '
 import { dirname, join } from 'node:path'
 import { HashPool, Scanner } from '../../src/adapters/files/index.ts'
 import { SqlitePublishedPathStore } from '../../src/adapters/sqlite/index.ts'
+import { withPrivacyLedger } from '../../src/daemon/core/privacy-ledger-store.ts'
 import { NodeError } from '../../src/node/api/errors.ts'
 import type { FileHasher } from '../../src/node/files/share/share-ports.ts'
 import { completeClock, systemClock } from '../../src/node/timing/system-clock.ts'
@@ -242,6 +243,11 @@ describe('A share whose published files become unavailable', () => {
     assert.deepEqual(marks(), [])
   })
 
+  const damageLedger = () =>
+    withPrivacyLedger({ data: net.folder.join('data'), onCorrupt: assert.fail }, store =>
+      store.setGap('damaged')
+    )
+
   it('keeps withholding the files of a disk that was unmounted when the owner ran `shares --confirm`', async () => {
     disks = ['usb']
     await share({ 'usb/one': '1', kept: 'b' })
@@ -250,7 +256,7 @@ describe('A share whose published files become unavailable', () => {
       disks = []
       await writeTree(mount, { passport: 'passport' })
       await rename(mount, elsewhere)
-      await net.folder.write('data/private-files.damaged', '')
+      await damageLedger()
     })
     await net.shares.confirm()
     const { remarks } = onlyShare(net)
@@ -268,7 +274,7 @@ describe('A share whose published files become unavailable', () => {
   it("still warns that the database of private files is damaged if the owner runs `shares --confirm` while one of the share's disks is unmounted", async () => {
     disks = ['usb']
     await share({ 'usb/one': '1' })
-    await restart(() => net.folder.write('data/private-files.damaged', ''))
+    await restart(damageLedger)
     disks = []
     await net.shares.confirm()
     assert.equal(net.shares.warnings().length, 1)

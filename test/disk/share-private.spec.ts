@@ -1,16 +1,6 @@
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
-import {
-  appendFile,
-  copyFile,
-  readFile,
-  rename,
-  rm,
-  stat,
-  symlink,
-  truncate,
-  writeFile
-} from 'node:fs/promises'
+import { appendFile, copyFile, rename, rm, stat, symlink, truncate, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { JsonShareStore, Scanner } from '../../src/adapters/files/index.ts'
 import { withheldWarnings } from '../../src/node/files/share/share-summary.ts'
@@ -22,7 +12,6 @@ import { cidOf, onlyShare, ShareFixture } from './share-fixture.ts'
 describe('Privately received files inside a shared folder', () => {
   let net: ShareFixture
   let root: string
-  const stored = async (name: string) => JSON.parse(await readFile(net.folder.join('data', name), 'utf8'))
   async function shared(): Promise<string[]> {
     await net.scan()
     return [...net.entries(), ...net.unannounced({ peer: 'friend' })]
@@ -283,20 +272,6 @@ describe('Privately received files inside a shared folder', () => {
     // The next download gets the same inode number.
     await net.ledger.markPrivate(join(root, 'moved'), cidOf('next'))
     assert.equal(net.ledger.classify({ id: 'album' }, { ...edited, cid: cidOf('next, edited') }), 'private')
-  })
-
-  it('are imported once from the legacy list of withheld paths in shares.json', async () => {
-    await share()
-    await restart(async () => {
-      const [saved] = await stored('shares.json')
-      const incoming = [{ id: 'needs-newer-version', path: '', shared: [] }]
-      await net.folder.write('data/shares.json', JSON.stringify([{ ...saved, withheld: ['note'], incoming }]))
-      await writeTree(root, { note: 'received', fresh: 'fresh' })
-    })
-    await restart(async () =>
-      assert.doesNotMatch(JSON.stringify(await stored('shares.json')), /note|incoming/)
-    )
-    assert.deepEqual([await shared(), net.ledger.gap], [['album/fresh', 'album/own'], undefined])
   })
 
   it('are recorded in a database whose revision changes only when its records do', async () => {

@@ -5,6 +5,7 @@ import { Scanner } from '../../src/adapters/files/index.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { writeTree } from '../support/file-tree.ts'
 import { mountExfat } from '../support/fuse-disks.ts'
+import { upgradeData } from '../support/old-data.ts'
 import { requires } from '../support/platform.ts'
 import { cidOf, ShareFixture } from './share-fixture.ts'
 
@@ -108,6 +109,7 @@ describe('A privately received file on an exFAT disk', function () {
       await net.folder.write('data/private-files.json', JSON.stringify([record]))
       const path = { kind: 'file', path: at('got/salary'), at: record.at }
       await net.folder.write('data/private-paths.json', JSON.stringify([path]))
+      await upgradeData(net.folder.join('data'))
       await remount()
     })
     assert.deepEqual(await shared(), ['public/heir', 'public/menu'])

@@ -8,6 +8,7 @@ import { cacheHashes, type FinalizedFile } from '../../src/node/files/share/hash
 import type { SavedShare } from '../../src/node/files/share/share-ports.ts'
 import { problemsOf } from '../../src/node/files/share/share-summary.ts'
 import { BLOCK_BYTES } from '../../src/wire/limits.ts'
+import { upgradeData } from '../support/old-data.ts'
 import { requires } from '../support/platform.ts'
 import { zeroManifest } from '../unit/content/files.ts'
 import { onlyShare, ShareFixture } from './share-fixture.ts'
@@ -239,10 +240,12 @@ describe('Resharing a finished download', () => {
     await cacheHashes([a, b, c, d], { cache, scanner: new Scanner() })
     await cache.close()
     const saved = JSON.parse(await readFile(folder.join('data/shares.json'), 'utf8')) as SavedShare[]
-    for (const share of saved) Object.assign(share, { cids: undefined, only: share.only && ['c', 'd'] })
+    for (const share of saved)
+      Object.assign(share, { network: undefined, isFolder: undefined, only: share.isFolder && ['c', 'd'] })
     await rm(folder.join('data/placed.db'))
     await writeFile(folder.join('data/shares.json'), JSON.stringify(saved))
     for (const { placed } of [b, d]) await appendFile(placed, 'mine')
+    await upgradeData(folder.join('data'))
     for (let run = 1; run <= 2; run++) {
       const net = await ShareFixture.start({ folder })
       await net.scan()
@@ -252,6 +255,7 @@ describe('Resharing a finished download', () => {
     // Without that version's hash cache, earlier changes cannot be detected.
     for (const name of ['files.db', 'placed.db']) await rm(folder.join('data', name))
     await writeFile(folder.join('data/shares.json'), JSON.stringify(saved))
+    await upgradeData(folder.join('data'))
     await using net = await ShareFixture.start({ folder })
     await net.scan()
     assert.deepEqual(net.paths, ['a', 'b', 'f/c', 'f/d'])

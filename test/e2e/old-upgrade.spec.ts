@@ -2,9 +2,11 @@
  * Tests the first start on a data folder from each release. Each fixture's `offered.json` records the files
  * that the release itself shared.
  */
+
 import assert from 'node:assert/strict'
 import { cp, readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { createNode } from '../../src/index.ts'
 import { eventually, type TestApi } from '../../src/testnet/index.ts'
 import { remoteApi } from '../../src/testnet/process-node.ts'
 import { BLOCK_BYTES } from '../../src/wire/limits.ts'
@@ -16,7 +18,7 @@ for (const [release, fixture, names] of RELEASES)
   describe(`A data folder of ${release}`, function () {
     requires(this, 'POSIX paths')
     this.timeout(180_000)
-    const { expected, pathOf, start, startAndVerify, assertUndamaged } = upgradeFixture(fixture)
+    const { expected, pathOf, use, start, startAndVerify, assertUndamaged } = upgradeFixture(fixture)
     const [first] = names
 
     async function startApi(name: string): Promise<TestApi> {
@@ -106,6 +108,60 @@ for (const [release, fixture, names] of RELEASES)
           assert.ok(paths.includes('music/Herons/Estuary/01.txt'))
           assert.doesNotMatch(paths.join(), /Night|Tides|Hedge|Estuary\/02/)
         })
+    }
+
+    if (fixture === 'data-11') {
+      const textOf = async (path: string): Promise<string> => (await readFile(pathOf(path), 'utf8')).trim()
+
+      it("upgrades its group node, which withholds the main node's private download and continues its follow", async () => {
+        const ben = await startApi('ben')
+        await eventually(async () => {
+          assert.deepEqual(await offeredBy(pathOf('ben/groups/class')), expected['ben/groups/class'])
+        }, WITHIN)
+        for (const data of ['ben', 'ben/groups/class'])
+          assert.equal(JSON.parse(await textOf(`${data}/format.json`)).format, 8)
+        assert.equal((await ben.status()).rates.upload, 8_000_000)
+
+        const eva = await startApi('eva')
+        const { url, token } = JSON.parse(await textOf('ben/groups/class/api.json'))
+        const status = await fetch(`${url}/api/v1/status`, { headers: { authorization: `Bearer ${token}` } })
+        await eva.connect(((await status.json()) as { addresses: [string] }).addresses[0])
+        await writeFile(pathOf('course/week1.txt'), 'revised')
+        await eventually(
+          async () => (await textOf('ben-downloads-class/course/week1.txt')) === 'revised',
+          WITHIN
+        )
+      })
+
+      it('accepts its invitation and its link, and restores its backup without the private download', async () => {
+        const open = async (name: string) => {
+          const options = {
+            data: pathOf(name),
+            downloads: pathOf(`${name}-downloads`),
+            listen: '127.0.0.1:0'
+          }
+          const { node } = use(await createNode({ ...options, lan: false, dht: false, dial: false }))
+          return node
+        }
+        const [ana, cy, spare] = [await open('ana'), await open('cy'), await open('spare')]
+        const signal = AbortSignal.timeout(WITHIN.within)
+
+        await cy.group.join(await textOf('cy.link'))
+        await cy.connect(ana.status().addresses[0] as string, { signal })
+        await Array.fromAsync(cy.get({ target: await textOf('maps.link') }, { signal }))
+        assert.equal(await textOf('cy-downloads/maps/south.txt'), 'maps/south.txt')
+
+        await spare.group.restore(pathOf('ben.key'), {
+          moved: [{ from: '/tmp/p2pnode-data-11', to: pathOf('') }]
+        })
+        await spare.confirmShares()
+        await spare.scan(undefined, { signal })
+        const shared = spare.entries().map(({ path }) => path)
+        assert.deepEqual(
+          shared.filter(path => path.startsWith('desk/')),
+          ['desk/own.txt']
+        )
+      })
     }
 
     if (fixture === 'data-6')

@@ -36,6 +36,7 @@ describe(`the network trust policy${ifLan}`, function () {
     // Earlier releases have neither the file nor its witness, and are recognised by their catalog.
     await writeFile(join(owner.folder, 'data/catalogue.db'), '')
     await rm(saved)
+    await rm(join(owner.folder, 'data/format.json'))
     await rm(join(owner.folder, 'data/witnesses'), { recursive: true })
     owner = await net.start(0, HOLDER)
     await untilNeighbours(owner, guest)

@@ -296,7 +296,7 @@ describe('A computer in several groups', () => {
           async folder => JSON.parse(await readFile(`${folder}/format.json`, 'utf8')).format
         )
       ),
-      [7, 6]
+      [8, 8]
     )
     await rm(`${data}/format.json`)
     await assert.rejects(

@@ -39,8 +39,11 @@ describe('The groups of one computer', () => {
     await Promise.all([family.scan(), school.scan()])
   }
 
-  /** Clears the main node's gap as a release without group nodes does. */
-  async function confirmWithOlderRelease(): Promise<void> {
+  /** Leaves a data folder of 0.10.0 whose main node's gap 0.9.0 has cleared. */
+  async function confirmWithOlderRelease(lacksCommits: boolean): Promise<void> {
+    writeFileSync(join(family.data, 'format.json'), '{"format":6,"hasLedger":true}')
+    writeFileSync(join(family.data, 'witnesses/private.db.groups'), lacksCommits ? '1' : '0')
+
     const database = new PrivacyLedgerDatabase(family.data, () => {})
     database.open()
     database.updateState({ doubt: undefined, commits: 1_000 })
@@ -145,7 +148,7 @@ describe('The groups of one computer', () => {
 
         await world.restart(async () => {
           await lose()
-          await confirmWithOlderRelease()
+          await confirmWithOlderRelease(how === 'replaced by an older one')
           await write('Notes/new.txt')
         })
         await school.expect('Notes', ['old.txt'])

@@ -23,7 +23,8 @@ export const RELEASES = [
   ['0.6.0', 'data-7', ['ben', 'ana']],
   ['0.7.0', 'data-8', ['ben', 'ana']],
   ['0.8.0', 'data-9', ['ben', 'ana']],
-  ['0.9.0', 'data-10', ['ben', 'ana']]
+  ['0.9.0', 'data-10', ['ben', 'ana']],
+  ['0.10.0', 'data-11', ['ben', 'ana', 'eva']]
 ] as const
 
 /** Unpacks a fixture before each test of the enclosing suite, and stops its nodes afterwards. */

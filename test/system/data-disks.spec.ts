@@ -130,7 +130,7 @@ describe(`With a full data disk${whyNot === undefined ? '' : ` [skipped: ${whyNo
       await data.close()
     }
     const again = await openDataFolder(folder.join('data'))
-    assert.deepEqual([await again.datastore.has(c).finally(again.close), again.damage], [false, undefined])
+    assert.deepEqual([await again.datastore.has(c).finally(again.close), again.damage], [false, []])
   })
 })
 

@@ -53,7 +53,20 @@ const MAY_IMPORT: Record<string, string[]> = {
     'encryption',
     'node'
   ],
-  daemon: ['base', 'wire', 'content', 'catalog', 'search', 'swarm', 'replicas', 'reach', 'node', 'adapters'],
+  migrations: ['base', 'wire', 'catalog', 'node', 'adapters'],
+  daemon: [
+    'base',
+    'wire',
+    'content',
+    'catalog',
+    'search',
+    'swarm',
+    'replicas',
+    'reach',
+    'node',
+    'adapters',
+    'migrations'
+  ],
   client: ['base', 'wire', 'node', 'adapters'],
   testnet: ['base', 'wire', 'node', 'adapters', 'daemon', 'client'],
   cli: [
@@ -65,6 +78,7 @@ const MAY_IMPORT: Record<string, string[]> = {
     'replicas',
     'node',
     'adapters',
+    'migrations',
     'daemon',
     'client',
     'testnet',
@@ -241,6 +255,22 @@ describe('the source code', () => {
       for (const name of file.imports)
         assert.ok(!isIn('features', inside(file, name)), `${file.path} must not import ${name}`)
     }
+  })
+
+  it('knows the stored layouts of earlier releases only in src/migrations', () => {
+    const isOutside = (path: string): boolean => !path.startsWith('migrations/')
+    const oldLayouts =
+      /private-(files|paths)\.json|restricted\.json|(hashes|tags|catalogue)\.db|\.json2|\binternetCode\b|needs-newer-version/
+    // A share must leave out the data folders of all releases, so it knows their file names.
+    assert.deepEqual(using(oldLayouts).filter(isOutside), ['base/left-behind.ts'])
+
+    assert.deepEqual(using(/\/migrations\/(?!index\.ts)/), [])
+    assert.deepEqual(using(/\/migrations\//).sort(), [
+      'cli/commands/group.ts',
+      'daemon/core/open-data.ts',
+      'daemon/features/group-backup.ts'
+    ])
+    assert.deepEqual(using(/\bopenDataFolder\b/).filter(isOutside), ['adapters/system/data-folder.ts'])
   })
 
   it('has no import cycle between files, even through type imports', () => {

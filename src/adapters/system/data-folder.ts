@@ -6,18 +6,16 @@
  */
 
 import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs'
-import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises'
+import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { debuglog } from 'node:util'
 import type { LevelDatastore } from 'datastore-level'
 import { conflictError, NodeError } from '../../node/api/errors.ts'
 import { dataPath, STATE_FILES } from '../../node/stored-state.ts'
-import { quarantineFile, syncFolder, TEMPORARY_SUFFIX } from '../os/atomic-write.ts'
+import { quarantineFile } from '../os/atomic-write.ts'
 import { inRequestOrder } from '../os/background-work.ts'
 import { DataFolderGuard } from '../os/data-folder-guard.ts'
-import { renameFile } from '../os/rename.ts'
 import { DOWNGRADE_BARRIER_TEXT } from '../os/spare-block.ts'
-import { checkFormatVersion, writeFormatVersion } from './data-format.ts'
 import { PeerStore } from './peer-store.ts'
 import { lockStore, StoreInUseError } from './store-guard.ts'
 
@@ -30,12 +28,6 @@ const DAMAGE = /: No such file or directory$|\.(ldb|sst): Invalid argument$/
 /** Errors of a file system without lock support, as on some network disks: ENOLCK, ENOSYS, EOPNOTSUPP. */
 const NO_LOCKS = /No locks available|Function not implemented|Operation not supported/
 
-/**
- * The peer store folders of releases up to 0.4.0, for a group and for the open network. The first that exists
- * is the active store.
- */
-const OLD_STORES = ['group-datastore', 'datastore'] as const
-
 const debug = debuglog('p2pnode')
 
 export interface DataFolder {
@@ -43,44 +35,40 @@ export interface DataFolder {
   datastore: LevelDatastore
   /** The store behind `datastore`. */
   peers: Pick<PeerStore, 'problem' | 'clear'>
-  /** Set if the peer store was damaged. It has been moved to `path`, and `datastore` was recreated empty. */
-  damage?: { path: string; error: unknown }
+  /** The files that were found damaged while the folder was opened, with the paths to which they were moved. */
+  damage: Array<{ path: string; error: unknown }>
   /** Returns an error once the data folder has disappeared. Nothing is written to the folder after that. */
   folderLostError(): NodeError | undefined
   close(): Promise<void>
 }
 
 /**
- * @param onError - receives the error if the format number cannot be stored, which is not fatal: a node must
- * start on a full disk
- * @param isGroupNode - whether the caller knows that the folder has no privacy ledger of its own
- * @throws NodeError `conflict` for a newer format, or when another node uses the folder, naming its process;
- *   `disk` when it cannot be used
+ * Locks a data folder, without checking or upgrading its format.
+ *
+ * @throws NodeError `conflict` when another node uses the folder, naming its process; `disk` when it cannot be
+ * used
  */
-export async function openDataFolder(
-  path: string,
-  onError?: (error: unknown) => void,
-  isGroupNode = false
-): Promise<DataFolder> {
-  const hasFormat = await checkFormatVersion(path, isGroupNode)
+export async function openDataFolder(path: string): Promise<DataFolder> {
   try {
     await mkdir(path, { recursive: true, mode: 0o700 })
   } catch (cause) {
     const message = `the data folder ${path} cannot be created: ${(cause as Error).message}`
     throw new NodeError({ code: 'disk', message }, { cause })
   }
-  const damage = await retireOldStores(path).catch(async error => {
-    throw error instanceof NodeError ? error : await toOpenError(path, error)
-  })
+
+  try {
+    for (const name of ['group-datastore', 'datastore'] as const) writeBarrier(dataPath(path, name))
+  } catch (error) {
+    throw await toOpenError(path, error as Error)
+  }
+
   const store = await openOrRecreate(path, dataPath(path, 'peers'))
-  if (!hasFormat) await writeFormatVersion(path).catch(error => onError?.(error))
-  if (!hasFormat) await hideFromGit(path).catch(error => onError?.(error))
+  await hideFromGit(path).catch(error => debug('cannot write .gitignore: %s', error))
   const folderGuard = new DataFolderGuard(path, [dataPath(path, 'format.json'), dataPath(path, 'key')], () =>
     folderLostError(path)
   )
   return {
     path,
-    ...(damage && { damage }),
     ...store.contents,
     folderLostError: () => (folderGuard.isFolderLost() ? folderLostError(path) : undefined),
     close: () => store.close().finally(() => folderGuard[Symbol.dispose]())
@@ -92,7 +80,9 @@ export async function openDataFolder(
  * files is left alone.
  */
 async function hideFromGit(path: string): Promise<void> {
-  const isNew = (await readdir(path)).every(name => name in STATE_FILES && name !== '.gitignore')
+  const isNew = (await readdir(path)).every(
+    name => name in STATE_FILES && !['.gitignore', 'format.json'].includes(name)
+  )
   if (isNew) await writeFile(dataPath(path, '.gitignore'), '*\n')
 }
 
@@ -107,40 +97,8 @@ interface Store {
   close(): Promise<void>
 }
 
-/**
- * Moves the peer store of an earlier release to `peers`, and replaces both old stores with plain files that
- * stop older releases from starting. Opening a store takes the locks that every release uses, so this fails
- * while an older node runs. Each step is safe to repeat.
- */
-async function retireOldStores(path: string): Promise<DataFolder['damage']> {
-  const stores = OLD_STORES.map(name => dataPath(path, name))
-  const folders = stores.filter(isFolder)
-  let damage: DataFolder['damage']
-  {
-    await using locks = new AsyncDisposableStack()
-    for (const folder of folders) {
-      const { contents, close } = await openOrRecreate(path, folder)
-      locks.defer(close)
-      damage ??= contents.damage
-    }
-    // Windows cannot rename a folder with open files, so the locks are released first. If another node takes
-    // the lock in between, its open files make the rename fail.
-    if (process.platform === 'win32') await locks.disposeAsync()
-    const peers = dataPath(path, 'peers')
-    for (const store of stores) {
-      if (folders.includes(store)) {
-        await rm(store + TEMPORARY_SUFFIX, { recursive: true, force: true })
-        await renameFile(store, existsSync(peers) ? store + TEMPORARY_SUFFIX : peers)
-      }
-      writeBarrier(store)
-    }
-  }
-  if (folders.length > 0) await syncFolder(path)
-  for (const store of stores) await rm(store + TEMPORARY_SUFFIX, { recursive: true, force: true })
-  return damage
-}
-
-function writeBarrier(path: string): void {
+/** Creates a file that keeps the earliest releases out of the folder. See `DOWNGRADE_BARRIER_TEXT`. */
+export function writeBarrier(path: string): void {
   try {
     writeFileSync(path, DOWNGRADE_BARRIER_TEXT, {
       flag: statSync(path, { throwIfNoEntry: false })?.size === 0 ? 'w' : 'wx'
@@ -149,24 +107,22 @@ function writeBarrier(path: string): void {
     // Another node has just created its store at this path.
     if (isFolder(path)) throw new StoreInUseError(undefined)
     if (!existsSync(path)) throw error
-    // On a full disk the file that replaces the old store may stay empty, which still stops older releases
-    // from starting.
+    // On a full disk the file may stay empty, which has the same effect.
     if ((error as NodeJS.ErrnoException).code !== 'EEXIST') debug('cannot write %s: %s', path, error)
   }
 }
 
-function isFolder(path: string): boolean {
-  return statSync(path, { throwIfNoEntry: false })?.isDirectory() === true
+export function isFolder(path: string): boolean {
+  return existsSync(path) && statSync(path).isDirectory()
 }
 
-async function openOrRecreate(path: string, store: string): Promise<Store> {
+export async function openOrRecreate(path: string, store: string): Promise<Store> {
   try {
     return await openStore(store)
   } catch (error) {
-    if (error instanceof NodeError) throw error
     if (!isDamage(error) && !isWindowsDamage(error, store)) throw await toOpenError(path, error as Error)
     try {
-      const damage = { path: quarantineFile(store), error }
+      const damage = [{ path: quarantineFile(store), error }]
       const { contents, close } = await openStore(store)
       return { contents: { ...contents, damage }, close }
     } catch (cause) {
@@ -183,7 +139,10 @@ async function openStore(path: string): Promise<Store> {
   datastore.db = peers as unknown as typeof datastore.db
   await peers.open(error => isDiskError(error, path))
   const guard = opening.move()
-  return { contents: { datastore, peers }, close: () => datastore.close().finally(() => guard.dispose()) }
+  return {
+    contents: { datastore, peers, damage: [] },
+    close: () => datastore.close().finally(() => guard.dispose())
+  }
 }
 
 /**
@@ -232,6 +191,8 @@ function reasonOf(error: Error): NodeJS.ErrnoException {
 
 /** Converts an error from opening the store to a user-facing error. */
 export async function toOpenError(path: string, error: Error): Promise<NodeError> {
+  if (error instanceof NodeError) return error
+
   const reason = reasonOf(error)
   const isLocked = reason.code === 'LEVEL_LOCKED' && !NO_LOCKS.test(reason.message)
   if (!isLocked && !(error instanceof StoreInUseError)) {

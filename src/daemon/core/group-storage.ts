@@ -167,7 +167,7 @@ export class GroupStorage {
   /** Assigns the open network's shares to the group. Shares of another group are unchanged. */
   async #moveShares(group: PeerKey, files: StateFileOptions): Promise<void> {
     const store = new JsonShareStore(this.#pathOf('shares.json'), files)
-    const open = (await store.load()).filter(({ network = OPEN_NETWORK }) => network === OPEN_NETWORK)
+    const open = (await store.load()).filter(({ network }) => network === OPEN_NETWORK)
     await store.update(open.map(share => ({ ...share, network: group })))
     await store.compact()
   }

@@ -2,7 +2,6 @@
  * Wires the listings of other nodes' restricted shares.
  */
 
-import { legacyCidList } from '../../adapters/files/download/restricted-cid-store.ts'
 import { RestrictedStreams } from '../../adapters/libp2p/restricted/restricted-streams.ts'
 import { SqliteRestrictedCidStore } from '../../adapters/sqlite/restricted-cid-store.ts'
 import { RestrictedCids } from '../../node/network/restricted/restricted-cids.ts'
@@ -33,7 +32,6 @@ export function createRestrictedSharesFeature(
 
   const cids = new RestrictedCids({
     store: new SqliteRestrictedCidStore(dataPath('restricted.db'), context.onCorrupt),
-    legacyList: legacyCidList(dataPath('restricted.json'), context),
     catalog: catalog.store,
     clock: context.clock,
     onError: err => log.warn({ err }, 'the list of restricted cids was not saved')

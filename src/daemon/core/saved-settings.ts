@@ -154,7 +154,7 @@ export class SavedSettings {
   async reload(): Promise<void> {
     this.#texts = { ...(await this.#file.load()) }
 
-    // Up to version 0.10.0, a rate such as `8Mb/s` could be saved, and meant bytes.
+    // In a saved rate, `b` means bytes. Commands also read this file while its folder is not upgraded yet.
     for (const { name, savedAs } of ROWS) {
       const text = this.#texts[name]
       if (savedAs === 'rate' && typeof text === 'string') this.#texts[name] = text.replace('b', 'B')

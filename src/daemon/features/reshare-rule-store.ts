@@ -58,7 +58,7 @@ export function createReshareRuleStore(
       if (!existsSync(path)) await list.rewrite()
       if (isInFormatFile) return
 
-      await writeFormatVersion(data, 'hasReshareRules').catch(error => {
+      await writeFormatVersion(data, { hasReshareRules: true }).catch(error => {
         throw diskError(error, 'write', dataPath(data, 'format.json'))
       })
       isInFormatFile = true

@@ -84,7 +84,7 @@ export class SharedPrivacy implements Privacy {
 
       await this.store.flush()
       if (isCopy) markDataFolderAsOriginal(folder)
-      if (isNew) await writeFormatVersion(folder, 'hasLedger')
+      if (isNew) await writeFormatVersion(folder, { hasLedger: true })
     }
     await recordInFolder().catch(this.#onError)
   }

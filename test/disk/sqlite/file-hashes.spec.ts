@@ -5,6 +5,7 @@ import { DatabaseSync } from 'node:sqlite'
 import type { FileMetadata } from '../../../src/node/files/share/share-ports.ts'
 import { fileStampOf } from '../../../src/node/network/local-content/file-stamp.ts'
 import { BLOCK_BYTES } from '../../../src/wire/limits.ts'
+import { upgradeData } from '../../support/old-data.ts'
 import { requires } from '../../support/platform.ts'
 import { zeroManifest } from '../../unit/content/files.ts'
 import { temporaryFolder } from '../files/temporary.ts'
@@ -155,8 +156,8 @@ describe('The hashes in the file index', () => {
       insert.run(smallFile.absolute, fileStampOf(smallFile), small.root, null)
       insert.run(largeFile.absolute, fileStampOf(largeFile), large.root, large.digests)
     }
+    await upgradeData(folder.path)
     await using index = openIndex(folder.join('files.db'))
-    await index.importFrom(folder.path)
     assert.equal(index.cidOf(smallFile), small.root)
     assert.deepEqual(Buffer.from(index.digests(largeFile)!), Buffer.from(large.digests))
     assert.equal(existsSync(folder.join('hashes.db')), false)

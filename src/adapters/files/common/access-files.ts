@@ -31,6 +31,7 @@ export class BlocklistFile extends JsonFile<Block[]> {
 
 const TRUST = z.object({
   isDecided: z.boolean(),
+  isPending: z.literal(true).optional(),
   networks: z.array(
     z.looseObject({
       subnet: z.string(),

@@ -31,6 +31,12 @@ const PUBLISHED = z.codec(z.string(), z.array(z.tuple([z.string(), z.string()]))
   encode: paths => gzipSync(JSON.stringify(paths), { level: 1 }).toString('base64')
 })
 
+/** The stored form of `ListedPrivatePaths`. */
+export const LISTED_PRIVATE_PATHS = {
+  withheld: z.array(z.string()).optional(),
+  incoming: z.array(z.object({ id: z.string(), path: z.string(), shared: z.array(z.string()) })).optional()
+}
+
 const BACKUP = z.object({
   format: z.literal(FORMAT),
   createdAt: z.number(),
@@ -44,7 +50,8 @@ const BACKUP = z.object({
       path: z.string(),
       name: z.string(),
       kind: z.literal('share'),
-      to: z.union([z.enum(['all', 'lan']), z.array(z.string())])
+      to: z.union([z.enum(['all', 'lan']), z.array(z.string())]),
+      ...LISTED_PRIVATE_PATHS
     })
   ),
   privateFiles: z.array(z.looseObject({ inode: z.string(), born: z.string(), at: z.number() })),

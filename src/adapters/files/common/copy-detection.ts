@@ -15,7 +15,7 @@ import { dataPath } from '../../../node/stored-state.ts'
 import { renameFileSync } from '../../os/rename.ts'
 
 /** FAT stores times in steps of two seconds. */
-const TOLERANCE_MS = 3_000
+export const TOLERANCE_MS = 3_000
 
 /** Returns undefined if the data folder is the original. Creates the marker file if there is none. */
 export function detectDataFolderCopy(data: string): DataFolderCopy | undefined {
@@ -23,10 +23,9 @@ export function detectDataFolderCopy(data: string): DataFolderCopy | undefined {
   const stats = statSync(path, { throwIfNoEntry: false })
   if (!stats?.size) return void markDataFolderAsOriginal(data)
   const { ctimeMs, mtimeMs, birthtimeMs } = stats
-  // Marker files of earlier releases contain only the time, or lack the folder's identity.
   const [time, identity, folder, since, foundAt] = readFileSync(path, 'utf8').split(' ')
   const markedAt = Number(time)
-  const isOther = identity === undefined ? birthtimeMs > markedAt : identity !== identityOf(stats)
+  const isOther = identity !== identityOf(stats)
   const differs = (time: number): boolean => Math.abs(time - markedAt) > TOLERANCE_MS
   const isBornLater = markedAt < birthtimeMs && birthtimeMs <= ctimeMs
   const isCopy = differs(ctimeMs) ? differs(mtimeMs) || birthtimeMs === 0 || isOther : isOther && isBornLater

@@ -2,7 +2,6 @@
  * Detects the loss of a stored file that restricts access, which would otherwise read as "no restrictions". A
  * marker file in `witnesses/` records the minimum size, or number of changes, that the stored file must have.
  */
-import { hash } from 'node:crypto'
 import { readFileSync, rmSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { debuglog } from 'node:util'
@@ -37,14 +36,6 @@ export class DataLossMarker {
     await this.#write(String(bytes))
   }
 
-  /**
-   * Whether `text` is outdated content of the protected file. Markers of version 0.4.0 listed the content
-   * digests of some files.
-   */
-  isSuperseded(text: string): boolean {
-    return this.#read().split(' ').indexOf(digestOf(text)) > 0
-  }
-
   /** Removes the marker. Call it before deliberately removing the protected file. */
   async remove(): Promise<void> {
     rmSync(this.path, { force: true })
@@ -70,8 +61,4 @@ export class DataLossMarker {
       debug('cannot write %s: %s', this.path, error)
     }
   }
-}
-
-function digestOf(text: string): string {
-  return hash('sha256', text).slice(0, 16)
 }

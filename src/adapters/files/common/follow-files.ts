@@ -2,13 +2,12 @@
  * Stores the followed folders, and the version history and recoveries of this node's own shared folders.
  */
 
-import { existsSync } from 'node:fs'
 import * as z from 'zod'
 import type { FollowStore, SavedFollow } from '../../../node/features/follow/ports.ts'
 import type { SavedHistory } from '../../../node/features/follow/share-history-log.ts'
 import type { SavedRecovery } from '../../../node/features/follow/share-recoveries.ts'
 import { dataPath } from '../../../node/stored-state.ts'
-import { JsonFile, JsonList, SeqFile, type StateFileOptions } from './state-files.ts'
+import { JsonFile, JsonList, type StateFileOptions } from './state-files.ts'
 
 const RUN_MARK = z.object({ run: z.string().regex(/^[\da-f]{16}$/), seq: z.int().min(0) })
 const VERSION = z.object({ seq: z.int().min(0), root: z.string(), envelope: z.string() })
@@ -45,15 +44,7 @@ export const FOLLOW_SCHEMA = z.object({
 
 export class JsonFollowStore extends JsonList<SavedFollow> implements FollowStore {
   constructor(path: string, options?: StateFileOptions) {
-    super(
-      path,
-      {
-        schema: FOLLOW_SCHEMA,
-        keyOf: ({ id }) => id,
-        formats: { newest: 2, formatOf: () => 2 }
-      },
-      options
-    )
+    super(path, { schema: FOLLOW_SCHEMA }, options)
   }
 }
 
@@ -65,7 +56,7 @@ const RECOVERY = z.object({
 
 export class ShareRecoveryFile extends JsonList<SavedRecovery> {
   constructor(path: string, options?: StateFileOptions) {
-    super(path, { schema: RECOVERY, keyOf: ({ share }) => share }, options)
+    super(path, { schema: RECOVERY }, options)
   }
 }
 
@@ -83,20 +74,7 @@ const HISTORY = z.object({
 export const EMPTY_VERSION_HISTORY: SavedHistory = { firstRunSeq: 0, shares: [] }
 
 export class VersionHistoryFile extends JsonFile<SavedHistory> {
-  readonly #path: string
-  readonly #counter: SeqFile
-
   constructor(data: string, options?: StateFileOptions) {
-    const path = dataPath(data, 'version-history.json')
-    super(path, { schema: HISTORY, empty: EMPTY_VERSION_HISTORY }, options)
-    this.#path = path
-    this.#counter = new SeqFile(dataPath(data, 'version-seq.json'), options)
-  }
-
-  /** Falls back to `version-seq.json`, because releases up to 0.3.0 stored only the last sequence number. */
-  override async load(): Promise<SavedHistory> {
-    return existsSync(this.#path)
-      ? await super.load()
-      : { firstRunSeq: await this.#counter.load(), shares: [] }
+    super(dataPath(data, 'version-history.json'), { schema: HISTORY, empty: EMPTY_VERSION_HISTORY }, options)
   }
 }

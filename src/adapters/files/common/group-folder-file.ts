@@ -24,7 +24,7 @@ export class GroupFolderFile {
   readonly #list: JsonList<z.infer<typeof GROUP_FOLDER_SCHEMA>>
 
   constructor(path: string, options: StateFileOptions) {
-    this.#list = new JsonList(path, { schema: GROUP_FOLDER_SCHEMA, keyOf: ({ id }) => id }, options)
+    this.#list = new JsonList(path, { schema: GROUP_FOLDER_SCHEMA }, options)
   }
 
   /** @throws NodeError `disk` */

@@ -2,7 +2,7 @@
  * `account-items.json`: which account started which download, or uploaded which file.
  */
 import * as z from 'zod'
-import { type GuestItem, keyOf } from '../../../node/features/guests/guest-items.ts'
+import type { GuestItem } from '../../../node/features/guests/guest-items.ts'
 import { JsonList, type StateFileOptions } from './state-files.ts'
 
 const ITEM = z.object({
@@ -15,6 +15,6 @@ const ITEM = z.object({
 
 export class JsonGuestItemStore extends JsonList<GuestItem> {
   constructor(path: string, options?: StateFileOptions) {
-    super(path, { schema: ITEM, keyOf }, options)
+    super(path, { schema: ITEM }, options)
   }
 }

@@ -46,13 +46,13 @@ export class JournaledList<Item extends object> {
 
   constructor(
     path: string,
-    { schema, keyOf }: { schema: z.ZodObject & z.ZodType<Item>; keyOf: (item: Item) => string },
+    { schema, keyOf }: { schema: z.ZodType<Item>; keyOf: (item: Item) => string },
     options: StateFileOptions = {}
   ) {
-    this.#list = new JsonList<Item>(path, { schema, keyOf }, options)
+    this.#list = new JsonList<Item>(path, { schema }, options)
     this.#journal = `${path}.journal`
     this.#lossMarker = DataLossMarker.forFile(path, '.journal')
-    this.#line = z.array(z.tuple([z.string(), z.nullable(schema as z.ZodType<Item>)]))
+    this.#line = z.array(z.tuple([z.string(), z.nullable(schema)]))
     this.#keyOf = keyOf
     this.#options = options
     this.#spare =
@@ -84,11 +84,6 @@ export class JournaledList<Item extends object> {
     for (const key of removedKeys) this.#next.batch.set(key, null)
     for (const item of changed) this.#next.batch.set(this.#keyOf(item), item)
     return this.#next.written
-  }
-
-  /** Like `update`, but takes the removed items instead of their keys. */
-  addAndRemove(added: readonly Item[], removed: readonly Item[]): Promise<void> {
-    return this.update(added, removed.map(this.#keyOf))
   }
 
   /** Waits for earlier updates, then merges the journal into the list. @throws NodeError `disk` */

@@ -106,47 +106,22 @@ export class JsonFile<Value> {
   }
 }
 
-/**
- * The format number of list elements; an element without one has format 1. A later release must use a higher
- * number for any element that this release would misread.
- */
-const FORMAT = 1
-const ELEMENT = z.object({ format: z.number().default(1) })
+/** A list stored in a JSON file. Each element is parsed separately, so an unreadable one does not affect the others. */
+export class JsonList<Item> {
+  readonly #file: JsonFile<readonly unknown[]>
+  readonly #schema: z.ZodType<Item>
 
-interface Formats<Item> {
-  newest: number
-  formatOf(item: Item): number
-}
-
-/**
- * A list stored in a JSON file. Each element is parsed separately, so an unreadable one does not affect the
- * others. Fields and whole elements written by a newer release are ignored but preserved, so they survive a
- * downgrade.
- */
-export class JsonList<Item extends object> {
-  readonly #file: JsonFile<unknown[]>
-  readonly #schema: z.ZodObject & z.ZodType<Item>
-  readonly #keyOf: (item: Item) => string
-  readonly #formats: Formats<Item>
-  #newer: unknown[] = []
-  readonly #unknownFields = new Map<string, object>()
-
-  /** @param kind.keyOf - returns the key that matches a saved item with the one that was loaded */
   constructor(
     path: string,
-    kind: {
-      schema: z.ZodObject & z.ZodType<Item>
-      keyOf: (item: Item) => string
-      most?: number
-      formats?: Formats<Item>
-    },
+    { schema, most = Infinity }: { schema: z.ZodType<Item>; most?: number },
     options?: StateFileOptions
   ) {
-    const { schema, keyOf, most = Infinity } = kind
     this.#schema = schema
-    this.#keyOf = keyOf
-    this.#formats = kind.formats ?? { newest: FORMAT, formatOf: () => FORMAT }
-    this.#file = new JsonFile(path, { schema: z.array(z.unknown()).max(most), empty: [] }, options)
+    this.#file = new JsonFile<readonly unknown[]>(
+      path,
+      { schema: z.array(z.unknown()).max(most), empty: [] },
+      options
+    )
   }
 
   /**
@@ -156,17 +131,10 @@ export class JsonList<Item extends object> {
   async load(): Promise<Item[]> {
     const items: Item[] = []
     let damage: unknown
-    this.#newer = []
     for (const element of await this.#file.load()) {
-      if ((ELEMENT.safeParse(element).data?.format ?? 1) > this.#formats.newest) {
-        this.#newer.push(element)
-        continue
-      }
       const { data, error } = this.#schema.safeParse(element)
       damage ??= error
-      if (data === undefined) continue
-      items.push(data)
-      this.#unknownFields.set(this.#keyOf(data), this.#unknownFieldsOf(element as object))
+      if (data !== undefined) items.push(data)
     }
     if (damage !== undefined) {
       this.#file.quarantine(damage)
@@ -178,16 +146,7 @@ export class JsonList<Item extends object> {
 
   /** Saves the items. Writes happen in call order. @throws NodeError `disk` */
   async save(items: readonly Item[]): Promise<void> {
-    const known = items.map(item => ({
-      ...this.#unknownFields.get(this.#keyOf(item)),
-      ...item,
-      format: this.#formats.formatOf(item)
-    }))
-    await this.#file.save([...known, ...this.#newer])
-  }
-
-  #unknownFieldsOf(element: object): object {
-    return Object.fromEntries(Object.entries(element).filter(([name]) => !(name in this.#schema.shape)))
+    await this.#file.save(items)
   }
 }
 
@@ -195,8 +154,7 @@ const VALUE = z.object({ name: z.string().min(1), value: z.string().refine(isDec
 
 export class JsonValueStore extends JsonList<NamedValue> {
   constructor(path: string, options?: StateFileOptions) {
-    const keyOf = ({ name, value }: NamedValue): string => `${value} ${name}`
-    super(path, { schema: VALUE, keyOf, most: MAX_NODE_VALUES }, options)
+    super(path, { schema: VALUE, most: MAX_NODE_VALUES }, options)
   }
 }
 
@@ -224,7 +182,7 @@ export const SAVED_SEARCH_SCHEMA = z.object({
 
 export class JsonSavedSearchStore extends JsonList<SavedSearchRecord> implements SavedSearchStore {
   constructor(path: string, options?: StateFileOptions) {
-    super(path, { schema: SAVED_SEARCH_SCHEMA, keyOf: ({ id }) => id }, options)
+    super(path, { schema: SAVED_SEARCH_SCHEMA }, options)
   }
 }
 
@@ -238,7 +196,7 @@ const ACCOUNT = z.object({
 /** The accounts that can log in to the API. Only a hash of each password is stored. */
 export class JsonAccountStore extends JsonList<z.infer<typeof ACCOUNT>> {
   constructor(path: string, options?: StateFileOptions) {
-    super(path, { schema: ACCOUNT, keyOf: ({ name }) => name }, options)
+    super(path, { schema: ACCOUNT }, options)
   }
 }
 

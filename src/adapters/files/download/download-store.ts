@@ -3,8 +3,7 @@
  * verified blocks, so that a damaged file does not affect other downloads.
  */
 
-import { existsSync } from 'node:fs'
-import { readdir, readFile, rm, unlink } from 'node:fs/promises'
+import { readdir, readFile, unlink } from 'node:fs/promises'
 import { join } from 'node:path'
 import type {
   DownloadData,
@@ -14,15 +13,11 @@ import type {
 import type { DownloadRecord } from '../../../node/files/download/download-record.ts'
 import { KeyedTaskQueue } from '../../../node/timing/keyed-task-queue.ts'
 import { quarantineFile, TEMPORARY_SUFFIX, writeAtomically } from '../../os/atomic-write.ts'
-import { renameFile } from '../../os/rename.ts'
 import { diskError, isMissing } from '../common/disk-error.ts'
 import { ensureFolderDurably } from '../common/sync-folder.ts'
-import { decodeRecord, encodeRecord } from './saved-record.ts'
+import { decodeRecord, encodeRecord, VALID_ID } from './saved-record.ts'
 
-const DATA_KINDS: readonly DownloadData[] = ['have', 'hashes', 'files', 'fetched', 'inherited', 'nodes']
-
-/** Download ids are limited to these characters because they become file names. */
-const VALID_ID = /^[A-Za-z0-9_-]{1,64}$/
+const DATA_KINDS: readonly DownloadData[] = ['have', 'hashes']
 
 export class DiskDownloadStore implements DownloadStorePort {
   readonly #folder: string
@@ -41,13 +36,6 @@ export class DiskDownloadStore implements DownloadStorePort {
 
   /** Returns all downloads, unordered. Call it at startup, before anything is saved. */
   async load(): Promise<SavedDownload[]> {
-    // Versions up to 0.4.0 used the suffix `.json2` for replica downloads and decrypting downloads.
-    for (const name of (await this.#listFileNames()).filter(name => name.endsWith('.json2'))) {
-      const path = join(this.#folder, name)
-      await renameFile(path, path.slice(0, -1)).catch(error => {
-        throw diskError(error, 'rename', path)
-      })
-    }
     const names = await this.#listFileNames()
     const downloads: SavedDownload[] = []
     for (const name of names.filter(name => name.endsWith('.json'))) {
@@ -82,20 +70,6 @@ export class DiskDownloadStore implements DownloadStorePort {
     })
   }
 
-  /**
-   * Migration from data folder format 2, which had a separate queue for replicas in `folder`. Safe to repeat
-   * after a crash.
-   */
-  async adoptReplicas(folder: string): Promise<void> {
-    if (!existsSync(folder)) return
-    for (const { record, have } of await new DiskDownloadStore(folder, this.#onCorrupt).load()) {
-      if (record.state === 'done') continue
-      if (have !== undefined) await this.saveData(record.id, 'have', have)
-      await this.save({ ...record, owner: 'replica' })
-    }
-    await rm(folder, { recursive: true })
-  }
-
   async loadData(id: string, kind: DownloadData): Promise<Uint8Array | undefined> {
     return VALID_ID.test(id) ? await this.#readBytes(`${id}.${kind}`) : undefined
   }
@@ -126,10 +100,7 @@ export class DiskDownloadStore implements DownloadStorePort {
       throw diskError(error, 'read', path)
     }
     try {
-      const record = decodeRecord(text)
-      const id = name.slice(0, -'.json'.length)
-      if (record.id !== id || !VALID_ID.test(id)) throw new Error(`its id is ${JSON.stringify(record.id)}`)
-      return record
+      return decodeRecord(text, name)
     } catch (error) {
       const aside = quarantineFile(path)
       this.#onCorrupt(aside, error)

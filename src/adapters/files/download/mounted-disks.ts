@@ -38,11 +38,7 @@ export class MountedDisks {
     this.#topFolders = options.topFolders ?? (() => [])
     this.#file = file
     this.#onError = options.onError
-    this.#list = new JsonList(
-      file,
-      { schema: z.object({ path: z.string() }), keyOf: ({ path }) => path },
-      options
-    )
+    this.#list = new JsonList(file, { schema: z.object({ path: z.string() }) }, options)
   }
 
   /**

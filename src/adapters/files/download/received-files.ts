@@ -47,7 +47,7 @@ export class DiskReceivedFiles implements ReceivedFiles {
     this.#options = options
     this.#marks = options.marks ?? new MarkOfTheWeb()
     const schema = z.object({ path: z.string().endsWith('.part') })
-    this.#list = new JsonList(file, { schema, keyOf: ({ path }) => path }, options)
+    this.#list = new JsonList(file, { schema }, options)
   }
 
   /**

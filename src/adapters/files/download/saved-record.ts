@@ -4,18 +4,21 @@
 import * as z from 'zod'
 import type { DownloadRecord } from '../../../node/files/download/download-record.ts'
 
+/** Download ids are limited to these characters because they become file names. */
+export const VALID_ID = /^[A-Za-z0-9_-]{1,64}$/
+
 const PATHS = z.array(z.string())
 const SOURCE = z.object({ peerId: z.string(), bytes: z.number(), rate: z.number(), state: z.string() })
-/** The schema of a download's record file. Fields written by later releases are preserved. */
+/** The schema of a download's record file. Unlisted fields are not validated. */
 const SCHEMA = z.looseObject({
-  id: z.string(),
+  id: z.string().regex(VALID_ID),
   cid: z.string(),
   name: z.string(),
   target: z.string(),
   path: z.string().nullable(),
   onExists: z.enum(['rename', 'skip', 'overwrite', 'fail']),
   isFolder: z.boolean().optional(),
-  copy: z.string().optional(),
+  copy: z.string(),
   identity: z.string().optional(),
   places: z.array(z.object({ peer: z.string(), path: z.string() })).optional(),
   place: z
@@ -35,7 +38,7 @@ const SCHEMA = z.looseObject({
   waitingFiles: z.number().optional(),
   forwarding: z.object({ asOf: z.number(), holder: z.string() }).optional(),
   madeFolder: z.boolean().optional(),
-  position: z.number().optional(),
+  position: z.number(),
   isCleared: z.boolean().optional(),
   replaces: z.array(z.string()).optional(),
   sequential: z.boolean(),
@@ -55,8 +58,6 @@ const SCHEMA = z.looseObject({
   code: z.string().optional(),
   codeAt: z.number().optional(),
   offer: z.object({ from: z.string(), size: z.number() }).optional(),
-  /** Versions 0.3.0 and 0.4.0 stored the access code of a `p2pnode send` transfer over the Internet here. */
-  internetCode: z.string().optional(),
   rendezvous: z.array(z.string()).optional(),
   restricted: z.boolean().optional(),
   from: z.string().optional(),
@@ -99,16 +100,17 @@ const SCHEMA = z.looseObject({
   sources: z.array(SOURCE)
 })
 
-/** Parses a stored record. @throws if the text is not a valid record */
-export function decodeRecord(text: string): DownloadRecord {
-  const { forReaders, isReplica, isTemporary, restricted, decrypts, from, key, internetCode, ...rest } =
-    SCHEMA.parse(JSON.parse(text))
+/** Parses the record in the file `name`. @throws if the text is not a valid record for that file */
+export function decodeRecord(text: string, name: string): DownloadRecord {
+  const { forReaders, isReplica, isTemporary, restricted, decrypts, from, key, ...rest } = SCHEMA.parse(
+    JSON.parse(text)
+  )
+  if (name !== `${rest.id}.json`) throw new Error(`its id is ${rest.id}`)
   if (decrypts && key === undefined && rest.state !== 'done') throw new Error('its decryption key is missing')
   return {
     ...rest,
     owner: isReplica ? 'replica' : forReaders ? 'reader' : 'user',
     finish: decrypts ? 'decrypt' : restricted || isTemporary ? 'keep-private' : 'hold',
-    ...(internetCode !== undefined && { code: internetCode }),
     ...(from !== undefined && { sourcePolicy: { only: from } }),
     ...(key !== undefined && { key: new Uint8Array(Buffer.from(key, 'base64')) })
   }

@@ -10,6 +10,6 @@ export type ConfiguredShare = z.infer<typeof CONFIGURED_SHARE>
 
 export class JsonConfiguredShareStore extends JsonList<ConfiguredShare> {
   constructor(path: string, options?: StateFileOptions) {
-    super(path, { schema: CONFIGURED_SHARE, keyOf: ({ id }) => id }, options)
+    super(path, { schema: CONFIGURED_SHARE }, options)
   }
 }

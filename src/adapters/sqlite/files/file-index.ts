@@ -22,7 +22,6 @@ import { type HashCacheRecord, inodeKey, toHashCacheRecord } from './hash-cache.
 import { IndexReader } from './index-reader.ts'
 import type { StorageOptions } from './index-storage.ts'
 import type { IndexTask, IndexTaskResult } from './index-tasks.ts'
-import { importLegacyIndex } from './legacy-index.ts'
 import { first48Bits, sectionOf } from './schema.ts'
 import { type FileRowColumns, parseStoredTags, SELECT_ROWS, StoredRow } from './stored-row.ts'
 
@@ -84,13 +83,9 @@ export class SqliteFileIndex extends IndexReader implements FileIndex {
     return this.storage.problem
   }
 
-  /** Imports the hashes from the legacy databases in a data folder, then deletes those databases. */
-  async importFrom(dataFolder: string): Promise<void> {
-    await importLegacyIndex(dataFolder, {
-      now: this.#options.now(),
-      storeHashes: files => this.#cacheHashes(files),
-      sync: () => this.storage.sync()
-    }).catch(this.#options.onError)
+  /** Flushes all changes to disk. @returns false if they are only in memory */
+  sync(): Promise<boolean> {
+    return this.storage.sync()
   }
 
   async close(): Promise<void> {
@@ -220,7 +215,7 @@ export class SqliteFileIndex extends IndexReader implements FileIndex {
   }
 
   async put(files: readonly HashedFile[]): Promise<void> {
-    await this.#cacheHashes(files.map(file => toHashCacheRecord(file, this.#options.now()))).catch(
+    await this.storeHashRecords(files.map(file => toHashCacheRecord(file, this.#options.now()))).catch(
       this.#options.onError
     )
   }
@@ -279,7 +274,7 @@ export class SqliteFileIndex extends IndexReader implements FileIndex {
     return result
   }
 
-  async #cacheHashes(files: readonly HashCacheRecord[]): Promise<void> {
+  async storeHashRecords(files: readonly HashCacheRecord[]): Promise<void> {
     const size = files.reduce(
       (sum, { digests }) => sum + (digests?.length ?? 0) / HASH_BYTES / 4,
       files.length / 4

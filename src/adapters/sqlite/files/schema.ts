@@ -68,7 +68,7 @@ const SCHEMA = `
     terms, content = '', contentless_delete = 1, detail = none, tokenize = "ascii tokenchars '@/.+-_'"
   );
 
-  -- Files without a row. at: when the hash was last used; null for a file that a legacy hash cache listed as shared.
+  -- Files without a row. at: when the hash was last used; null for a file that a migration has marked as shared.
   create table hashed (
     absolute text not null, stamp text not null, status text, inode integer, cid text not null,
     was_shared integer not null, since integer, tags text, at integer, primary key (absolute, stamp)

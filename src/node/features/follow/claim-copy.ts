@@ -1,13 +1,11 @@
 /**
- * Finds the index rows that a follow starts from: rows migrated from an older p2pnode version, rows of
- * earlier downloads of the folder or its parts, or rows rebuilt by hashing after the index was lost.
+ * Finds the index rows that a follow starts from: rows of earlier downloads of the folder or its parts, or rows
+ * rebuilt by hashing after the index was lost.
  */
 
-import { basename, dirname, join, posix, relative, sep } from 'node:path'
+import { basename, dirname, join, posix } from 'node:path'
 import { setImmediate as yieldTurn } from 'node:timers/promises'
 import { folderIdentityOf } from '../../files/download/download-record.ts'
-import type { Downloads } from '../../files/download/downloads.ts'
-import { findDownloadToReplace } from '../../files/download/owners.ts'
 import {
   type DownloadedFileRow,
   isFolderRow,
@@ -32,9 +30,7 @@ import type { TreeBackup } from './tree-backup.ts'
 
 const CONCURRENT_FILES = 32
 
-export interface ClaimPorts extends TakeOverPorts {
-  downloads: Pick<Downloads, 'recordsByDestination'>
-}
+export type ClaimPorts = TakeOverPorts
 
 /**
  * @returns the local copy that now belongs to the follow @throws NodeError `disk`, or the reason of `signal`
@@ -54,9 +50,7 @@ export async function claimCopy(
   // A local copy of another share by the same author is at this path only if the user chose the path
   // explicitly.
   const isEnded = (copy: LocalCopy): boolean => isFormerFollow(copy, identity)
-  const earlier = saved.isNew
-    ? (atPath.findLast(isSame) ?? atPath.findLast(isEnded))
-    : legacyCopy(saved, ports)
+  const earlier = saved.isNew ? (atPath.findLast(isSame) ?? atPath.findLast(isEnded)) : undefined
 
   const exists = (await files.stat(saved.path))?.isFolder === true
   const target = followedAt(saved.path, { identity, name: saved.name })
@@ -65,7 +59,6 @@ export async function claimCopy(
 
   const isReused = earlier?.root === saved.path && downloadedFiles.totals(earlier.id).written > 0
   const id = isReused ? earlier.id : `follow-${saved.id}`
-  const unlisted = saved.isNew ? [] : [...unlistedRows(saved, id, ports)]
 
   if (!isReused) {
     // A moved folder may come from a new share of its author, which no reshare rule matches.
@@ -74,9 +67,8 @@ export async function claimCopy(
       !saved.groupFolder &&
       !ports.reshares.isPublic(whole) &&
       !ports.reshares.usesCopy(whole)
-    const isUnknown = saved.isNew ? saved.isUnshared || wasUnshared : earlier === undefined
-    const inherited = saved.isNew ? undefined : earlier?.share
-    const share = isUnknown ? { id: UNKNOWN_SHARE, real: saved.path } : inherited
+    const isUnknown = !saved.isNew || saved.isUnshared || wasUnshared
+    const share = isUnknown ? { id: UNKNOWN_SHARE, real: saved.path } : undefined
 
     downloadedFiles.drop(id)
     downloadedFiles.create({ id, target: saved.path, root: saved.path, isFolder: true, identity, share })
@@ -111,11 +103,11 @@ export async function claimCopy(
         rows.push(row)
   }
 
-  const isAdopting = saved.isNew === true || (!isReused && saved.applied === version.root)
+  const isAdopting = saved.isNew === true || saved.applied === version.root
   const follow = { id: saved.id, cid: '', marks: [], keepsDeleted: saved.keepDeleted === true, isAdopting }
   const change = {
     copy: { follow, identity, hasFinished: false, removed: undefined },
-    rows: [...rows, ...unlisted]
+    rows
   }
 
   downloadedFiles.write(id, { ...change, isDurable: true })
@@ -260,34 +252,6 @@ async function equalRows(
       rows.push({ ...row, written: found.content })
   })
   return rows
-}
-
-function legacyCopy(
-  { name, path }: SavedFollow,
-  { downloads, downloadedFiles }: ClaimPorts
-): LocalCopy | undefined {
-  const updates = downloads.recordsByDestination(path).filter(({ update }) => update !== undefined)
-  return downloadedFiles.localCopy(findDownloadToReplace({ name, target: path }, updates)?.copy ?? '')
-}
-
-/**
- * Yields index rows for the follow state that an older p2pnode version stored outside the file list of its
- * last finished update.
- */
-function* unlistedRows(
-  { path: root, conflicts }: SavedFollow,
-  id: string,
-  { downloads, downloadedFiles }: ClaimPorts
-): Iterable<DownloadedFileRow> {
-  for (const { path, savedAs } of conflicts) {
-    const inside = relative(root, path).replaceAll(sep, '/')
-    if (savedAs === null && !downloadedFiles.row(id, inside))
-      yield { ...newRow(inside, inside), state: 'orphan' }
-  }
-  for (const { copy, state, update } of downloads.recordsByDestination(root))
-    if (copy !== undefined && copy !== id && state !== 'done' && update !== undefined)
-      for (const row of downloadedFiles.rows(copy))
-        yield { ...(downloadedFiles.row(id, row.source) ?? row), placing: row.placing, state: 'pending' }
 }
 
 /**

@@ -91,9 +91,6 @@ export class Follower {
   }
 
   start(): void {
-    // p2pnode releases up to 0.3.0 did not store `mark`, the checkpoint in the author's version history.
-    if (this.watch.latest !== undefined && !this.saved.isNew)
-      this.saved.mark ??= historyPointOf(this.watch.latest)
     if (this.watch.latest !== undefined) this.copy.versions.onVersion(this.watch.latest)
     this.watch.reportRetainedFiles(this.copy.versions.lostFiles().length)
     const stop = new AbortController()

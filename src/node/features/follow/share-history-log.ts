@@ -12,10 +12,7 @@ export interface ShareHistory {
 }
 
 export interface SavedHistory {
-  /**
-   * The last folder version number used by p2pnode releases up to 0.3.0, which stored no history. 0 if there
-   * is none.
-   */
+  /** The number of the last folder version that was signed without a history. 0 if there is none. */
   firstRunSeq: number
   shares: ShareHistory[]
 }

@@ -81,6 +81,6 @@ export class GuestItems {
   }
 }
 
-export function keyOf({ id, account }: GuestItem): string {
+function keyOf({ id, account }: GuestItem): string {
   return `${id} ${account}`
 }

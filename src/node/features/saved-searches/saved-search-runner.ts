@@ -5,7 +5,6 @@
 
 import type { Clock, PeerKey } from '../../../base/ports.ts'
 import type { KnownProvider } from '../../../catalog/index.ts'
-import { withoutTextFilter } from '../../../catalog/index.ts'
 import type { GapReason } from '../../../search/index.ts'
 import type { Hit, SearchQuery } from '../../api/api.ts'
 import type { SavedSearchRecord } from '../../network/search/ports.ts'
@@ -116,7 +115,7 @@ export class SavedSearchRunner {
       for (const { peer, seq } of providers) asked.set(peer, { seq, at: clock.steadyNow(), gap: gapOf(peer) })
     }
     record(() => 'busy')
-    const request = { ...query, text: withoutTextFilter(want.text), network: true, limit: MAX_MATCHES }
+    const request = { ...query, text: want.text, network: true, limit: MAX_MATCHES }
     for await (const event of searches.search(request, {
       signal: this.#stopping.signal,
       publicOnly: true,

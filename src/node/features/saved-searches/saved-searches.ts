@@ -20,7 +20,7 @@ import type { Gap, NodeEvent, Want, WantMatch, WantOptions } from '../../api/api
 import { badInputError, NodeError } from '../../api/errors.ts'
 import { FOLDER_MIME } from '../../network/library/folder-pages.ts'
 import type { SavedSearchRecord, SavedSearchStore } from '../../network/search/ports.ts'
-import { checkQueryText, withoutSecrets } from '../../secrets.ts'
+import { checkQueryText } from '../../secrets.ts'
 import { SavedSearchFetches } from './saved-search-fetches.ts'
 
 export const MAX_SAVED_SEARCHES = 256
@@ -92,7 +92,7 @@ export class SavedSearches {
   async start(): Promise<void> {
     for (const saved of await this.#ports.store.load()) {
       try {
-        this.#add(saved, parseQuery(withoutTextFilter(saved.text), this.#ports.clock.now()))
+        this.#add(saved, parseQuery(saved.text, this.#ports.clock.now()))
       } catch (error) {
         this.#unparsed.push(saved)
         this.#ports.onError?.(error)
@@ -287,7 +287,7 @@ export class SavedSearches {
 
   #parse(text: string): ParsedQuery {
     try {
-      return parseQuery(withoutTextFilter(text), this.#ports.clock.now())
+      return parseQuery(text, this.#ports.clock.now())
     } catch (cause) {
       if (!(cause instanceof QueryError)) throw cause
       throw new NodeError({ code: 'bad-input', field: 'text', message: cause.message }, { cause })
@@ -309,11 +309,10 @@ export class SavedSearches {
   }
 
   #view(saved: SavedSearchRecord): Want {
-    const { fetched: _, account: _account, text, matches, ...rest } = saved
+    const { fetched: _, account: _account, matches, ...rest } = saved
     const atLimit: Gap[] = matches.length < MAX_MATCHES ? [] : [{ reason: 'more', count: 0, peers: [] }]
     const gaps = [...atLimit, ...(this.#ports.coverageGapsOf?.(saved) ?? [])]
-    // Redact the text, because earlier releases accepted transfer codes and keys as saved searches.
-    return { ...rest, text: withoutSecrets(text), matches: [...matches], count: matches.length, gaps }
+    return { ...rest, matches: [...matches], count: matches.length, gaps }
   }
 }
 

@@ -7,7 +7,7 @@ import { isInside } from '../../paths.ts'
 import { isFolderRow, savedPathOf } from '../downloaded-files/downloaded-file-index.ts'
 import type { MissingState } from './download-item.ts'
 import type { DownloadsOptions } from './download-ports.ts'
-import { type DownloadRecord, localCopyIdOf } from './download-record.ts'
+import type { DownloadRecord } from './download-record.ts'
 
 const LARGE_FOLDER_FILES = 1_000
 const BATCH_ROWS = 500
@@ -15,7 +15,7 @@ const BATCH_ROWS = 500
 type Ports = Pick<DownloadsOptions, 'files' | 'downloadedFiles'>
 
 export function isLargeFolder(record: DownloadRecord, { downloadedFiles }: Ports): boolean {
-  return record.isFolder === true && downloadedFiles.totals(localCopyIdOf(record)).files > LARGE_FOLDER_FILES
+  return record.isFolder === true && downloadedFiles.totals(record.copy).files > LARGE_FOLDER_FILES
 }
 
 export async function isMissing(record: DownloadRecord, { files }: Ports): Promise<boolean> {
@@ -31,7 +31,7 @@ export async function findDeletion(
   const { files, downloadedFiles } = ports
   if (await isMissing(record, ports)) return 'missing'
 
-  const copy = downloadedFiles.localCopy(localCopyIdOf(record))
+  const copy = downloadedFiles.localCopy(record.copy)
   if (copy === undefined || record.isFolder !== true) return undefined
 
   for (const rows of batchesOf(downloadedFiles.rows(copy.id), BATCH_ROWS)) {

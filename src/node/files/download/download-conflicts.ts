@@ -8,7 +8,7 @@ import { pathInside } from '../../paths.ts'
 import { type DownloadedFileRow, type LocalCopy, newRow } from '../downloaded-files/downloaded-file-index.ts'
 import { keepVersion } from '../saving/conflicts.ts'
 import type { DownloadsOptions } from './download-ports.ts'
-import { type DownloadRecord, localCopyIdOf } from './download-record.ts'
+import type { DownloadRecord } from './download-record.ts'
 import type { DiscoveredRecordFields } from './job-ports.ts'
 import { followConflictError } from './owners.ts'
 
@@ -25,7 +25,7 @@ export async function resolveDownloadConflict(
   ports: Ports
 ): Promise<string> {
   const { files, downloadedFiles, destinations, reshares } = ports
-  const copy = downloadedFiles.localCopy(localCopyIdOf(record))
+  const copy = downloadedFiles.localCopy(record.copy)
   const conflict =
     copy &&
     record.updated?.conflicts.find(({ path, savedAs }) =>

@@ -11,7 +11,7 @@ import { PreviouslyDownloadedFiles } from '../saving/previously-downloaded-files
 import { directoryOf, findSavedParts, type SavedTarget } from '../saving/saved-parts.ts'
 import { takeOverFiles } from '../saving/take-over.ts'
 import type { DownloadsOptions } from './download-ports.ts'
-import { type DownloadRecord, isReceivedPrivately, localCopyIdOf } from './download-record.ts'
+import { type DownloadRecord, isReceivedPrivately } from './download-record.ts'
 import type { JobPorts, PlannedFolder } from './job-ports.ts'
 import { versionChangesOf } from './jobs/folder-changes.ts'
 import type { LocalContent } from './sources/usable-content.ts'
@@ -80,7 +80,7 @@ async function prepareCopy(
   signal: AbortSignal
 ): Promise<LocalCopy[]> {
   const { downloadedFiles, placements, progress } = options
-  const id = localCopyIdOf(record)
+  const id = record.copy
   const placement = placements.get(id)
   let copy = downloadedFiles.localCopy(id)
   if (copy?.follow !== undefined) return []

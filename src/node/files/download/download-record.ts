@@ -135,9 +135,9 @@ export interface RecordFields extends FileTask {
   isFolder?: boolean | undefined
   /**
    * The id of the download's local copy in the downloaded-file index. An update reuses the local copy of the
-   * download that it replaces. Absent in legacy records.
+   * download that it replaces.
    */
-  copy?: string | undefined
+  copy: string
   /**
    * A key that identifies a folder across versions: its author, share and path. Set if the share link names
    * them.
@@ -159,8 +159,8 @@ export interface RecordFields extends FileTask {
   forwarding?: { asOf: number; holder: PeerKey } | undefined
   /** The download created its directory. */
   madeFolder?: boolean | undefined
-  /** The position in the queue; the lowest starts first. Absent in legacy records. */
-  position?: number | undefined
+  /** The position in the queue; the lowest starts first. */
+  position: number
   /** The download is finished, and hidden from the list. */
   isCleared?: boolean | undefined
   /** For an update, the ids of the local copies that hold earlier versions. */
@@ -246,6 +246,7 @@ export function newRecord(
   return {
     id,
     copy: request.copy ?? id,
+    position: 0,
     identity: folderIdentityOf(target),
     places: target.places,
     place: remotePathOf(request),
@@ -319,10 +320,6 @@ export function isReceivedPrivately({ finish, recovery }: DownloadRecord): boole
 /** Returns the only peer that may deliver a download, such as the sender of a code. */
 export function senderOf(policy: SourcePolicy | undefined): PeerKey | undefined {
   return policy !== undefined && 'only' in policy ? policy.only : undefined
-}
-
-export function localCopyIdOf({ copy, id }: DownloadRecord): string {
-  return copy ?? id
 }
 
 export function folderIdentityOf({

@@ -1,8 +1,7 @@
 /**
- * Derives missing reshare rules from the share list and the index of downloaded files. Data format 5 recorded
- * an unshared download only as a link to a share that no longer exists. An `unshare` on a full disk, or a
- * lost rule file, leaves the same state, so this runs at every start. It only narrows audiences, and is safe
- * to repeat.
+ * Derives missing reshare rules from the share list and the index of downloaded files. After an `unshare` on a
+ * full disk, or without a rule file, only a link to a share that no longer exists records an unshared download.
+ * This runs at every start, and only narrows audiences.
  */
 
 import { containsRealPath } from '../../paths.ts'
@@ -103,7 +102,7 @@ async function pathsFromLeftGroups({
   return paths
 }
 
-/** Whether a local copy of data format 5 records only that something was unshared. */
+/** Whether a local copy belongs to no download, and records only its reshare. */
 function isPlaceholder({ target, cid }: LocalCopy): boolean {
   return target === '' && cid === undefined
 }

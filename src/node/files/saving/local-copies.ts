@@ -25,11 +25,10 @@ export function openCopy(
   const root = resolve(folder ?? dirname(record.target))
   const matches = (copy: LocalCopy | undefined): copy is LocalCopy =>
     copy?.isFolder === isFolder && copy.root === root
-  const known = [record.copy ?? record.id, record.id].map(id => downloadedFiles.localCopy(id)).find(matches)
+  const known = [record.copy, record.id].map(id => downloadedFiles.localCopy(id)).find(matches)
   if (known !== undefined) return known
 
-  const isLost =
-    record.copy !== undefined && record.copy !== record.id && !downloadedFiles.localCopy(record.copy)
+  const isLost = record.copy !== record.id && !downloadedFiles.localCopy(record.copy)
   const share = isLost ? { id: UNKNOWN_SHARE, real: root } : undefined
   const { id, target, identity, cid, place } = record
   const copy = { id, target, root, isFolder, identity, share, requested: { cid, place } }

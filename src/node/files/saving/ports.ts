@@ -53,7 +53,7 @@ export interface UpdateOptions {
 export interface DownloadToSave extends Readonly<StoredOrigin> {
   id: string
   cid: string
-  copy?: string | undefined
+  copy: string
   target: string
   onExists: OnExists
   owner: 'user' | 'reader' | 'preview' | 'replica'

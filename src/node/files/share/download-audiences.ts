@@ -92,7 +92,8 @@ export class DownloadAudiences {
       onError?.(saving.reason)
     }
 
-    const ended: SavedShare = { id: '', path: real, name: basename(real), kind: 'download', to }
+    const { network } = this.#list
+    const ended: SavedShare = { id: '', network, path: real, name: basename(real), kind: 'download', to }
     return { ended: shared.length + inner.length > 0 ? ended : undefined, hadInnerReshares: inner.length > 0 }
   }
 

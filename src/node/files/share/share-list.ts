@@ -65,16 +65,10 @@ export class ShareList {
     })
   }
 
-  /** @param owners - each owner migrates and activates the shares of its kind @throws NodeError `disk` */
+  /** @param owners - each owner activates the shares of its kind @throws NodeError `disk` */
   async load(owners: ReadonlyArray<{ load(): Promise<void> | void }>): Promise<void> {
-    const all = await this.#ports.store.load()
-    const before = JSON.stringify(all)
-    for (const saved of all) {
-      saved.network ??= this.network
-      this.#saved.set(saved.id, saved)
-    }
+    for (const saved of await this.#ports.store.load()) this.#saved.set(saved.id, saved)
     for (const owner of owners) await owner.load()
-    if (JSON.stringify(all) !== before) this.save(all).catch(this.#onError)
   }
 
   /**
@@ -183,7 +177,7 @@ export class ShareList {
    */
   async add<Opened extends ActiveShare>(
     { real, kind }: RootMetadata,
-    settings: Omit<SavedShare, 'id' | 'path' | 'name'> & { id?: string },
+    settings: Omit<SavedShare, 'id' | 'path' | 'name' | 'network'> & { id?: string },
     open: Open<Opened>,
     replaced: readonly SavedShare[] = []
   ): Promise<Opened> {

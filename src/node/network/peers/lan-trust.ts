@@ -40,6 +40,11 @@ export interface SavedTrust {
    * home.
    */
   isDecided: boolean
+  /**
+   * Set by a migration. During the next start, a feature that depends on the LAN makes the current networks
+   * trusted.
+   */
+  isPending?: true | undefined
   networks: Array<{
     subnet: string
     gateway: string | null
@@ -69,8 +74,6 @@ export interface LanTrustPorts {
   configured: readonly string[]
   /** Decides whether a network with a router may become home. Undefined for a node that seeks no home. */
   mayBeHome: ((network: LocalNetwork) => boolean) | undefined
-  /** Whether a node has run in this data folder before. */
-  hasRun: boolean
   clock: Clock
   onGranted(subnet: string): void
   onError(error: unknown): void
@@ -84,8 +87,8 @@ export class LanTrust {
   readonly #refreshListeners: Array<() => void> = []
   #refreshing: Promise<void> | undefined
   #saved: { isDecided: boolean; networks: Grant[] } = { isDecided: false, networks: [] }
-  /** True during the first start after an upgrade from a version that trusted every LAN. */
-  #isUpgrading = false
+  /** See `SavedTrust.isPending`. */
+  #isPending = false
   #isUsed = false
   #lastTrusted = ''
 
@@ -98,24 +101,17 @@ export class LanTrust {
   }
 
   async start(): Promise<void> {
-    const { store, hasRun, onError } = this.#ports
+    const { store, onError } = this.#ports
     const saved = await store.load()
     this.#saved = saved ?? this.#saved
-    this.#isUpgrading = saved === undefined && hasRun
-    if (saved === undefined && !hasRun) await store.save(this.#saved).catch(onError)
+    this.#isPending = saved?.isPending === true
+    if (saved === undefined) await store.save(this.#saved).catch(onError)
   }
 
-  /**
-   * Ends the upgrade from a version that trusted every LAN. Call it when all features have loaded their
-   * state.
-   *
-   * @returns false if the trusted networks could not be saved
-   */
-  async finishMigration(): Promise<boolean> {
-    const saving = this.#isUpgrading ? this.#save(this.#saved) : Promise.resolve()
-    const isSaved = await saving.then(() => true, this.#ports.onError)
-    this.#isUpgrading = false
-    return isSaved === true
+  /** Call it when all features have loaded their state. Never rejects. */
+  async endPendingTrust(): Promise<void> {
+    if (this.#isPending) await this.#save(this.#saved).catch(this.#ports.onError)
+    this.#isPending = false
   }
 
   async stop(): Promise<void> {
@@ -155,12 +151,12 @@ export class LanTrust {
   }
 
   /**
-   * Records that a feature depends on the LAN, so that an untrusted one gets a warning. During the upgrade from
-   * a version that trusted every LAN, it also trusts the current networks. Never rejects.
+   * Records that a feature depends on the LAN, so that an untrusted one gets a warning. While trust is
+   * pending, it also trusts the current networks. Never rejects.
    */
   async markLanInUse(): Promise<void> {
     this.#isUsed = true
-    if (!this.#isUpgrading || this.#saved.isDecided) return
+    if (!this.#isPending || this.#saved.isDecided) return
 
     await this.#changeGrants(present =>
       this.#saved.isDecided ? undefined : this.#firstGrants(preferRouted(present))
@@ -179,7 +175,7 @@ export class LanTrust {
       if (this.#saved.isDecided) return this.#currentGrants(present)
 
       const home = present.filter(each => each.scope === 'private' && hasRouter(each) && mayBeHome?.(each))
-      return home.length === 0 || this.#isUpgrading ? undefined : this.#firstGrants(home)
+      return home.length === 0 || this.#isPending ? undefined : this.#firstGrants(home)
     })
       .catch(onError)
       .finally(() => {

@@ -41,9 +41,3 @@ export interface RestrictedCidStore {
   put(cids: readonly RestrictedCid[]): void
   close(): void
 }
-
-/** The list of restricted cids that p2pnode versions up to 0.3.0 write. */
-export interface LegacyCidList {
-  load(): Promise<RestrictedCid[]>
-  remove(): Promise<void>
-}

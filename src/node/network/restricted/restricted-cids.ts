@@ -6,7 +6,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises'
 import type { Clock, PeerKey } from '../../../base/ports.ts'
 import type { EntryStore } from '../../../catalog/index.ts'
 import { DelayedTask } from '../../timing/delayed-task.ts'
-import type { LegacyCidList, RestrictedCid, RestrictedCidStore } from './ports.ts'
+import type { RestrictedCid, RestrictedCidStore } from './ports.ts'
 
 /** The maximum number of cids per transaction. */
 const SAVE_BATCH_SIZE = 2_000
@@ -16,7 +16,6 @@ const RETRY_MS = 10_000
 
 export interface RestrictedCidsPorts {
   store: RestrictedCidStore
-  legacyList: LegacyCidList
   catalog: Pick<EntryStore, 'byCid'>
   clock: Clock
   onError(error: unknown): void
@@ -35,14 +34,6 @@ export class RestrictedCids {
   constructor(ports: RestrictedCidsPorts) {
     this.#ports = ports
     this.#retry = new DelayedTask(ports.clock, () => this.#save(), ports.onError)
-  }
-
-  async start(): Promise<void> {
-    const { legacyList, onError } = this.#ports
-    const cids = await legacyList.load()
-    for (const cid of cids) this.#record(cid)
-    await this.#save()
-    if (cids.length > 0 && this.#unsaved.size === 0) await legacyList.remove().catch(onError)
   }
 
   async stop(): Promise<void> {

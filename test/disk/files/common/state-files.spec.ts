@@ -2,7 +2,6 @@ import assert from 'node:assert/strict'
 import callbackFs, { fstatSync, statSync } from 'node:fs'
 import fs, { readdir, readFile, stat } from 'node:fs/promises'
 import { syncBuiltinESMExports } from 'node:module'
-import { z } from 'zod'
 import {
   JsonSavedSearchStore,
   JsonShareStore,
@@ -13,7 +12,7 @@ import type { SavedShare } from '../../../../src/node/files/share/share-ports.ts
 import { IS_WINDOWS } from '../../../support/platform.ts'
 import { temporaryFolder } from '../temporary.ts'
 
-const SHARE: SavedShare = { id: '0a1b2c3d', path: '/s', name: 's', kind: 'share', to: 'all' }
+const SHARE: SavedShare = { id: '0a1b2c3d', path: '/s', name: 's', kind: 'share', network: 'open', to: 'all' }
 
 const WANT = { id: 'w', text: 'unicorn', get: false, createdAt: 1, matches: [], fetched: [] }
 
@@ -79,30 +78,7 @@ describe('A state file', () => {
       assert.deepEqual(reported, [`${path}.corrupt-1`])
       assert.equal(await readFile(`${path}.corrupt-1`, 'utf8'), text)
     })
-
-    it(`preserves unknown fields of a ${what}, and a ${what} in a newer format`, async () => {
-      await using folder = await temporaryFolder()
-      const newer = { format: 2, id: 7 }
-      const path = await folder.write('list.json', JSON.stringify([newer, { ...good, colour: 'red' }]))
-      const store = new Store(path, { onCorrupt: path => assert.fail(path) })
-      const items = await store.load()
-      assert.deepEqual(items, [good])
-      // Saves a clone, as the services do, which know only their own fields.
-      const copy = structuredClone(items) as never
-      await ('save' in store ? store.save(copy) : store.update(copy))
-      const kept = JSON.parse(await readFile(path, 'utf8'))
-      assert.deepEqual(kept, [{ ...good, colour: 'red', format: 1 }, newer])
-    })
   }
-
-  it('can be read by version 0.1.0, which predates format numbers', async () => {
-    await using folder = await temporaryFolder()
-    const path = folder.join('values.json')
-    await new JsonValueStore(path).save([{ name: 'a', value: '1' }])
-    // The schema of version 0.1.0.
-    const schema = z.array(z.object({ name: z.string().min(1), value: z.string() }))
-    assert.deepEqual(schema.parse(JSON.parse(await readFile(path, 'utf8'))), [{ name: 'a', value: '1' }])
-  })
 
   it('is saved durably: a temporary file is synced and renamed, and then the folder is synced', async () => {
     await using folder = await temporaryFolder()

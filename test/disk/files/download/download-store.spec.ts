@@ -33,12 +33,12 @@ describe('DiskDownloadStore', () => {
     await using folder = await temporaryFolder()
     const store = new DiskDownloadStore(folder.path)
     await store.save(record('a', '1'))
-    for (const kind of ['have', 'hashes', 'files'] as const) {
+    for (const kind of ['have', 'hashes'] as const) {
       await store.saveData('a', kind, Buffer.from(kind))
       assert.equal((await store.loadData('a', kind))?.toString(), kind)
     }
     await store.remove('a')
-    assert.equal(await store.loadData('a', 'files'), undefined)
+    assert.equal(await store.loadData('a', 'have'), undefined)
     await store.remove('never')
     assert.deepEqual(await readdir(folder.path), [])
   })
@@ -52,7 +52,6 @@ describe('DiskDownloadStore', () => {
     await folder.write('good.json', JSON.stringify(record('good', 'x')))
     await folder.write('lonely.have', 'x')
     await folder.write('lonely.hashes', 'x')
-    await folder.write('lonely.files', 'x')
     await folder.write('good.json.tmp', '{')
     const corrupt: string[] = []
     const store = new DiskDownloadStore(folder.path, path => corrupt.push(path))

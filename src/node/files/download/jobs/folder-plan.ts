@@ -78,7 +78,7 @@ export async function planFolder(
       return readFolder(cid, pool, findLocal, { signal, isOptional: mayMiss && cid !== record.cid, old })
     })
 
-  const copy = downloadedFiles.localCopy(record.copy ?? record.id)
+  const copy = downloadedFiles.localCopy(record.copy)
   // When this node recovers its own share from followers, it signed the file names itself, so they are
   // trusted and only Windows needs their portable form.
   const names = record.recovery && sep === '/' ? { ...files, safeName: String } : files

@@ -25,8 +25,10 @@ export class PrivatePaths {
     this.#store = store
   }
 
+  /** Indexes the stored records. Call it again after an import into the store. */
   load(): void {
-    for (const record of this.#store.activeDownloadPaths()) this.#index('add', record)
+    for (const record of this.#store.activeDownloadPaths())
+      if (this.get(record) === undefined) this.#index('add', record)
   }
 
   get(key: PathKey): PrivatePath | undefined {

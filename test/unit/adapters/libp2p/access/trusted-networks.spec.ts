@@ -93,7 +93,6 @@ class Laptop {
       networks,
       configured,
       mayBeHome: () => true,
-      hasRun: false,
       clock: systemClock,
       onGranted: () => {},
       onError: assert.ifError

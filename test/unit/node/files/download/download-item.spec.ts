@@ -25,9 +25,15 @@ function loaded(fields: object): DownloadItem {
     finishedAt: null,
     mtimeMs: null,
     sources: [],
+    copy: 'copy',
+    position: 1,
     ...fields
   }
-  return new DownloadItem(decodeRecord(JSON.stringify(record)), undefined, {} as DownloadsOptions)
+  return new DownloadItem(
+    decodeRecord(JSON.stringify(record), `${record.id}.json`),
+    undefined,
+    {} as DownloadsOptions
+  )
 }
 
 describe('the failure reason of a download', () => {

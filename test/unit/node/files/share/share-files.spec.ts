@@ -4,7 +4,7 @@ import type { SavedShare } from '../../../../../src/node/files/share/share-ports
 
 describe('ShareFiles', () => {
   it('lists a repeated file error once, and removes it when the errors of its folder or of the whole share are cleared', () => {
-    const saved: SavedShare = { id: 's', path: '/s', name: 's', kind: 'share', to: 'all' }
+    const saved: SavedShare = { id: 's', path: '/s', name: 's', kind: 'share', network: 'open', to: 'all' }
     const files = new ShareFiles(saved)
     const unreadable = { path: 'a/b', message: 'it cannot be read' }
     const other = { path: 'c', message: 'it cannot be read' }

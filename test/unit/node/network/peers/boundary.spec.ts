@@ -91,7 +91,6 @@ class Machine {
       networks: { list: networks, subnets: () => [], refresh: async () => {}, hasPeers: () => true },
       configured: [],
       mayBeHome: network => this.joined.mayBeHome(network),
-      hasRun: false,
       clock: new ManualClock(),
       onGranted() {},
       onError: assert.ifError

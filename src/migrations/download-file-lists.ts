@@ -1,17 +1,24 @@
 /**
- * Migrates the file lists that older p2pnode versions stored with each download into the downloaded-file
- * index.
+ * Up to 0.2.0, each download had its own file lists. They move into the index of downloaded files.
  */
+import { existsSync } from 'node:fs'
+import { readFile } from 'node:fs/promises'
 import { basename, dirname, join, relative, resolve, sep } from 'node:path'
+import { diskPartFiles } from '../adapters/files/index.ts'
+import type { DownloadRecord } from '../node/files/download/download-record.ts'
 import {
+  type DownloadedFileIndex,
   type DownloadedFileRow,
   newRow,
   SINGLE_FILE_SOURCE
-} from '../downloaded-files/downloaded-file-index.ts'
-import { isUntouchedSince } from '../saving/on-disk.ts'
-import { originOf } from '../saving/origins.ts'
-import type { DownloadsOptions } from './download-ports.ts'
-import type { DownloadRecord } from './download-record.ts'
+} from '../node/files/downloaded-files/downloaded-file-index.ts'
+import { isUntouchedSince } from '../node/files/saving/on-disk.ts'
+import { originOf } from '../node/files/saving/origins.ts'
+import type { PartFiles } from '../node/files/saving/ports.ts'
+import type { MigrationContext } from './migration.ts'
+
+/** The suffixes of a download's lists. */
+export const FILE_LISTS = ['files', 'nodes', 'fetched', 'inherited']
 
 /**
  * An element of `ID.files`. The path of an empty folder ends in a slash. The cid is null if no download wrote
@@ -27,67 +34,69 @@ type ListedFile = [
   digests?: string
 ]
 
-type Ports = Pick<DownloadsOptions, 'files' | 'store' | 'downloadedFiles' | 'onError'>
-
-/**
- * Migrates a legacy record, and returns it with the id of its local copy. Safe to repeat after a crash.
- * @throws NodeError `disk`
- */
-export async function migrateRecord(record: DownloadRecord, ports: Ports): Promise<DownloadRecord> {
-  const { id, target, path, state, cid, only } = record
-  const isFolder = record.isFolder === true
-
-  if (path !== null && record.finish !== 'decrypt') {
-    const root = resolve(isFolder ? path : dirname(path))
-
-    const rows = new Map<string, DownloadedFileRow>()
-    const listed = state === 'done' ? await listOf(record, ports) : []
-    for (const file of listed) {
-      const row = await rowOf(record, root, file, ports)
-      rows.set(row.source, row)
-    }
-
-    for (const fetched of await fetchedBy(record, ports)) {
-      const inside = relativePath(root, fetched.path)
-      const isInherited = fetched.kind === 'inherited' || state !== 'done'
-      const row = rows.get(inside) ?? (isInherited ? newRow(inside, inside) : undefined)
-      if (row !== undefined && isInherited)
-        rows.set(inside, { ...row, placing: fetched.cid, state: 'pending' })
-    }
-
-    ports.downloadedFiles.drop(id)
-    const copy = {
-      id,
-      target,
-      root,
-      isFolder,
-      cid,
-      hasFinished: listed.length > 0,
-      only: only && { typed: only, inside: only }
-    }
-    ports.downloadedFiles.create(copy)
-    ports.downloadedFiles.write(id, { rows: rows.values(), isDurable: true })
-  }
-
-  const migrated = { ...record, copy: id }
-  await ports.store
-    .save(migrated)
-    .then(() => ports.store.removeData(id, ['files', 'nodes', 'fetched', 'inherited']))
-    .catch(error => ports.onError(error))
-  return migrated
+interface Ports extends Pick<MigrationContext, 'onError'> {
+  files: Pick<PartFiles, 'lstat'>
+  /** Returns one of the download's lists, or an empty string. */
+  read(suffix: string): Promise<string>
 }
 
-async function listOf(record: DownloadRecord, { store, onError }: Ports): Promise<ListedFile[]> {
-  const { id, cid, path, size, isFolder, finishedAt, wasWritten, sources } = record
+/**
+ * Creates a download's local copy, under the id of the download.
+ *
+ * @param folder - the folder of the record and its lists
+ * @throws NodeError `disk`
+ */
+export async function indexFileLists(
+  record: DownloadRecord,
+  folder: string,
+  placed: DownloadedFileIndex,
+  { onError }: MigrationContext
+): Promise<void> {
+  const { id, target, path, state, cid, only } = record
+  if (path === null || record.finish === 'decrypt') return
+
+  const isFolder = record.isFolder === true
+  const root = resolve(isFolder ? path : dirname(path))
+  const read = async (suffix: string): Promise<string> => {
+    const list = join(folder, `${id}.${suffix}`)
+    return existsSync(list) ? await readFile(list, 'utf8') : ''
+  }
+  const ports = { files: diskPartFiles(), read, onError }
+
+  const rows = new Map<string, DownloadedFileRow>()
+  const listed = state === 'done' ? await listOf(record, ports) : []
+  for (const file of listed) {
+    const row = await rowOf(record, root, file, ports)
+    rows.set(row.source, row)
+  }
+
+  for (const fetched of isFolder ? await fetchedBy(ports) : []) {
+    const inside = relativePath(root, fetched.path)
+    if (fetched.kind === 'inherited' || state !== 'done')
+      rows.set(inside, {
+        ...(rows.get(inside) ?? newRow(inside, inside)),
+        placing: fetched.cid,
+        state: 'pending'
+      })
+  }
+
+  const hasFinished = listed.length > 0
+  placed.drop(id)
+  placed.create({ id, target, root, isFolder, cid, hasFinished, only: only && { typed: only, inside: only } })
+  placed.write(id, { rows: rows.values(), isDurable: true })
+}
+
+async function listOf(record: DownloadRecord, { read, onError }: Ports): Promise<ListedFile[]> {
+  const { cid, path, size, isFolder, finishedAt, wasWritten, sources } = record
   const isWritten = wasWritten ?? sources.some(({ bytes }) => bytes > 0)
   if (!isFolder) return [[basename(path ?? ''), size ?? 0, finishedAt ?? 0, isWritten ? cid : null]]
 
-  const saved = await store.loadData(id, 'files')
+  const saved = await read('files')
   try {
-    const list: ListedFile[] = saved === undefined ? [] : JSON.parse(Buffer.from(saved).toString())
+    const list: ListedFile[] = JSON.parse(saved || '[]')
     return list.filter(([inside, bytes]) => typeof inside === 'string' && Number.isFinite(bytes))
   } catch (error) {
-    // The legacy file list was not written durably, so it may be corrupt.
+    // The list was not written durably, so it may be corrupt.
     onError(error)
     return []
   }
@@ -145,15 +154,10 @@ function namesOf(
 /**
  * Returns the files that unfinished downloads had already saved. A partially written line matches no file.
  */
-async function fetchedBy(
-  { id, isFolder }: DownloadRecord,
-  { store }: Ports
-): Promise<Array<{ kind: string; cid: string; path: string }>> {
+async function fetchedBy({ read }: Ports): Promise<Array<{ kind: string; cid: string; path: string }>> {
   const all = []
-  for (const kind of isFolder ? (['inherited', 'fetched'] as const) : [])
-    for (const line of Buffer.from((await store.loadData(id, kind)) ?? [])
-      .toString()
-      .split('\n')) {
+  for (const kind of ['inherited', 'fetched'])
+    for (const line of (await read(kind)).split('\n')) {
       const [cid = '', path = ''] = line.split(' ')
       if (path !== '') all.push({ kind, cid, path: Buffer.from(path, 'base64').toString() })
     }

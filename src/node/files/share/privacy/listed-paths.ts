@@ -1,6 +1,6 @@
 /**
- * Converts between the privacy ledger's paths and the per-share lists of private paths that group backups and
- * earlier releases use.
+ * The private paths that are listed outside the privacy ledger: in a group backup, and in the index of
+ * downloaded files.
  */
 import { join } from 'node:path'
 import { containsRealPath, pathInside } from '../../../paths.ts'
@@ -13,37 +13,43 @@ import type { SavedShare } from '../share-ports.ts'
 import type { PrivatePath } from './ports.ts'
 import { mayPublishIn } from './publish-permission.ts'
 
-/** A placeholder download id that p2pnode 0.3.0 and 0.4.0 wrote into a saved share's `incoming` list. */
-const GUARD = 'needs-newer-version'
 const FOLLOW = 'follow:'
 
-/** Returns the private paths that a share's own record lists. */
+/** The private downloads in a share, by their paths inside it. */
+export interface ListedPrivatePaths {
+  withheld?: string[] | undefined
+  /** The destinations of follows and unfinished downloads. */
+  incoming?: Array<{ id: string; path: string; shared: string[] }> | undefined
+}
+
+/** Returns the ledger's records for the paths that a share lists. */
 export function privatePathsOfShare({
   path: root,
   withheld = [],
   incoming = [],
   privateUntil = 0
-}: SavedShare): PrivatePath[] {
+}: Pick<SavedShare, 'path' | 'privateUntil'> & ListedPrivatePaths): PrivatePath[] {
   const at = privateUntil + 1
   return [
     ...withheld.map((path): PrivatePath => ({ kind: 'file', path: join(root, path), at })),
-    ...incoming
-      .filter(({ id }) => id !== GUARD)
-      .map(
-        ({ id, path, shared }): PrivatePath => ({
-          ...(id.startsWith(FOLLOW) ? { kind: 'follow' } : { kind: 'download', download: id }),
-          path: join(root, path),
-          shared,
-          at
-        })
-      )
+    ...incoming.map(
+      ({ id, path, shared }): PrivatePath => ({
+        ...(id.startsWith(FOLLOW) ? { kind: 'follow' } : { kind: 'download', download: id }),
+        path: join(root, path),
+        shared,
+        at
+      })
+    )
   ]
 }
 
 /** Returns a copy of a share's record that lists exactly the `paths` that the share must withhold. */
-export function withPrivatePaths(share: SavedShare, paths: readonly PrivatePath[]): SavedShare {
+export function withPrivatePaths(
+  share: SavedShare,
+  paths: readonly PrivatePath[]
+): SavedShare & ListedPrivatePaths {
   const withheld: string[] = []
-  const incoming: NonNullable<SavedShare['incoming']> = []
+  const incoming: NonNullable<ListedPrivatePaths['incoming']> = []
   for (const record of paths) {
     if (
       !containsRealPath(share.path, record.path) ||
@@ -57,10 +63,7 @@ export function withPrivatePaths(share: SavedShare, paths: readonly PrivatePath[
   return { ...share, withheld, incoming }
 }
 
-/**
- * Yields the private paths from the index of downloaded files. Earlier releases recorded no paths outside
- * shares, but that index knows where private downloads were saved.
- */
+/** Yields the paths at which private downloads were saved, according to the index of downloaded files. */
 export function* privatePathsOfDownloads(downloadedFiles: DownloadedFileIndex): Generator<PrivatePath> {
   for (const { id, root, origin, follow } of downloadedFiles.copies()) {
     if (!origin?.startsWith('from ')) continue
