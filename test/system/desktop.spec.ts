@@ -105,7 +105,7 @@ describe('on a desktop', function () {
   })
 
   it('a newer program offers to restart an older node, which keeps its identity and flags', async () => {
-    const old = await installed('0.2.9')
+    const old = await installed('0.10.0')
     await from(old)('start', '--background', '--name', 'ana')
     const before = await status()
     assert.match((await p2pnode('status')).err, /running node is version 0\.2\.9.*\n.* restart --upgrade\n/)

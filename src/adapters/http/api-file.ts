@@ -20,13 +20,13 @@ export interface ApiAccess {
   certificate?: string | undefined
   /** Whether the node was started by a `send` or `get` command, and exits when that command ends. */
   temporary?: boolean | undefined
-  /** The flags with which the `start` command would start this node again. Absent up to version 0.2.0. */
+  /** The flags with which the `start` command would start this node again. */
   args?: string[] | undefined
   /** The environment variables that the config file in `args` needs. Absent up to version 0.10.0. */
   variables?: Record<string, string> | undefined
-  /** The folder of the program that runs the node. Absent up to version 0.2.0. */
+  /** The folder of the program that runs the node. */
   program?: string | undefined
-  /** The version of the program that runs the node. Absent up to version 0.5.0. */
+  /** The version of the program that runs the node. */
   version?: string | undefined
 }
 

@@ -59,8 +59,7 @@ async function remove({ client, out }: Context, id: string) {
 }
 
 function noteGaps(out: Context['out'], wants: readonly Want[]): void {
-  // A node of an earlier release does not report what a saved search may have missed.
-  for (const { id, gaps = [] } of wants) for (const gap of gaps) out.note(`${id}: ${savedSearchGapLine(gap)}`)
+  for (const { id, gaps } of wants) for (const gap of gaps) out.note(`${id}: ${savedSearchGapLine(gap)}`)
 }
 
 function wantLines(
@@ -69,7 +68,7 @@ function wantLines(
   screen: OutputStream
 ): string {
   const uncached = new Map(
-    wants.flatMap(({ gaps = [] }) =>
+    wants.flatMap(({ gaps }) =>
       gaps.flatMap(({ peers }) => peers.map(({ peerId, nickname }) => [peerId, nickname] as const))
     )
   )

@@ -2,7 +2,6 @@ import type { Group } from '../../node/api/api.ts'
 import { t } from '../language/language.ts'
 import { escapeForTerminal } from './safe-text.ts'
 
-/** @param group - undefined if the node runs an older release */
 export function networkName(group: Group | null | undefined): string {
   if (!group) return t`open network`
   const name = escapeForTerminal(group.name)

@@ -107,8 +107,7 @@ export function progressText(download: Download, state = stateText(download)): s
 export function stateText({ state, waitReason, reason, waitingFor = [] }: Download): string {
   const [first] = waitingFor
   const peer = first && shorten(escapeForTerminal(first.nickname || first.peerId.slice(-4)), NICKNAME_COLUMNS)
-  // Nodes up to 0.5.0 report only `waitingFor`, without a wait reason.
-  switch (waitReason ?? (peer && (state === 'queued' ? 'source-busy' : 'no-source'))) {
+  switch (waitReason) {
     case 'source-busy':
       return peer === undefined ? t(state) : t`waiting for ${peer}, who is busy`
     case 'no-source':

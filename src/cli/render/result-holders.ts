@@ -5,7 +5,7 @@ import { baseNameOf } from '../../base/hit-folders.ts'
 import type { FileResult, ResultRow } from '../../node/api/api.ts'
 import { peerName } from '../../typed/peer-name.ts'
 import { t } from '../language/language.ts'
-import { formatCount, formatDate } from './units.ts'
+import { formatDate } from './units.ts'
 
 export type Holder = FileResult['holders'][number]
 
@@ -90,13 +90,8 @@ export function haveText({ have, holders, copyOf, owner, update }: ShownResult):
 }
 
 /** Explains that part of a folder is offline. Returns an empty string otherwise. */
-export function offlineFilesText({ offlineFiles, holders }: ResultRow): string {
-  if (!offlineFiles) return ''
-  if (holders.some(({ isPartial }) => isPartial))
-    return t`only partial copies are online; a download waits for the rest`
-
-  // A node of version 0.6.0 marks no partial holders, and downloads only the smaller copy.
-  return t`a more complete copy is offline: ${formatCount(offlineFiles, 'file')}`
+export function offlineFilesText({ offlineFiles }: ResultRow): string {
+  return offlineFiles ? t`only partial copies are online; a download waits for the rest` : ''
 }
 
 /** A heading claims no equality, so it stands only for the folder that it would download. */

@@ -81,11 +81,6 @@ describe('Search results on a terminal', () => {
     assert.match(linesOf(unreachable, { offline: new Set([ANA.peerId]) })[0] ?? '', /a\.mp3 \(offline\)/)
   })
 
-  it('mention the more complete offline copy that a 0.6.0 node reports', () => {
-    const row = { ...folderAt(1, 'Music/Meadow', []), offlineFiles: 14 }
-    assert.equal(squeezed(linesOf([row]))[1], 'a more complete copy is offline: 14 files')
-  })
-
   it('label a non-public file as "restricted"', () => {
     assert.match(linesOf([fileAt(1, 'Notes/a.txt', { restricted: true })])[0] ?? '', /a\.txt \(restricted\)/)
   })

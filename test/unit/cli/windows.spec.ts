@@ -46,7 +46,7 @@ describe('the command line on Windows', () => {
       for (const text of [
         'p2pnode: failed',
         'p2pnode has arrived',
-        'its older p2pnode drops',
+        'its p2pnode drops',
         'in: C:\\p2pnode is'
       ])
         assert.equal(rewriteCommandHints(text, windows()), text)
