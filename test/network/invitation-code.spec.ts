@@ -58,7 +58,7 @@ describe("a file's code that is typed as an invitation", () => {
   it('is not confirmed to a sender that does not refuse it', async () => {
     await using net = await LocalNodes.inMemory()
     const ana = await net.start('ana')
-    // A node's own code needs no handshake, so it behaves like that of an older sender.
+    // A node's own code needs no handshake, so nothing refuses the request.
     const { code, ended } = await send(ana, [await net.write('letter.txt', 'Dear Ana')])
 
     const content = await ana.node.openContent(

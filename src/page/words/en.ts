@@ -1274,8 +1274,7 @@ export const en = {
       offline: (name: string) => `Waiting for ${name}, which is offline or unreachable.`,
       busy: (name: string) => `Waiting until ${name} can accept another transfer.`,
       pending: (name: string) => `Waiting for ${name} to accept.`,
-      accepted: (name: string) => `${name} has accepted.`,
-      'needs-code': (name: string) => `${name} runs an older version of p2pnode and needs the code.`
+      accepted: (name: string) => `${name} has accepted.`
     }
   },
   guesses: (n: number) => (n === 1 ? 'One wrong code was tried.' : `${n} wrong codes were tried.`),

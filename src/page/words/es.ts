@@ -1291,8 +1291,7 @@ export const es: UiStrings = {
       offline: name => `Esperando a ${name}, que está sin conexión o inaccesible.`,
       busy: name => `Esperando a que ${name} pueda recibir otro envío.`,
       pending: name => `Esperando a que ${name} acepte.`,
-      accepted: name => `${name} ha aceptado.`,
-      'needs-code': name => `${name} usa un p2pnode más antiguo y necesita el código.`
+      accepted: name => `${name} ha aceptado.`
     }
   },
   guesses: n => (n === 1 ? 'Alguien probó un código equivocado.' : `Se probaron ${n} códigos equivocados.`),
