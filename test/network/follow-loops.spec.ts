@@ -76,7 +76,7 @@ describe('Loop detection for folder subscriptions (follows)', function () {
   })
 
   for (const into of ['Docs', 'Docs/in'])
-    it(`pauses a subscription when a node's own files come back into ${into} through a peer that ignores loop checks, as version 0.3.0 does`, async () => {
+    it(`pauses a subscription when a node's own files come back into ${into} through a peer that ignores loop checks`, async () => {
       using undo = new DisposableStack()
       const { respond } = LoopDetector.prototype
       undo.defer(() => void Object.assign(LoopDetector.prototype, { respond }))

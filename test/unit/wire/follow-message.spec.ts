@@ -10,8 +10,6 @@ import {
 } from '../../../src/wire/follow-message.ts'
 import * as pb from '../../../src/wire/generated/follow.js'
 import {
-  DEFAULT_MAX_UNREADABLE_PATHS,
-  MAX_ENVELOPE_BYTES,
   MAX_FOLLOWED_PATH_BYTES,
   MAX_SHARE_ID_BYTES,
   MAX_UNREADABLE_PATHS,
@@ -86,8 +84,6 @@ describe('the codec for folder subscription messages', () => {
 
   it('encodes the largest folder version within the size limit of a signed envelope', () => {
     assert.deepEqual(decodeVersion(encodeVersion(LARGEST)), LARGEST)
-    const forLegacy = { ...LARGEST, unreadable: LARGEST.unreadable.slice(0, DEFAULT_MAX_UNREADABLE_PATHS) }
-    assert.ok(encodeVersion(forLegacy).length + ENVELOPE_OVERHEAD <= MAX_ENVELOPE_BYTES)
     assert.ok(encodeVersion(LARGEST).length + ENVELOPE_OVERHEAD <= MAX_VERSION_ENVELOPE_BYTES)
   })
 

@@ -1,6 +1,6 @@
 /**
- * Decides whether one follow is paused as part of a loop. A loop that cannot be traced, e.g. through a node
- * of version 0.3.0, is detected by an echo: content that this node created reappears in the author's version.
+ * Decides whether one follow is paused as part of a loop. A loop that cannot be traced, e.g. through a
+ * restricted folder, is detected by an echo: content that this node created reappears in the author's version.
  */
 import type { Clock } from '../../../base/ports.ts'
 import { type DownloadedFileIndex, isFolderRow } from '../../files/downloaded-files/downloaded-file-index.ts'

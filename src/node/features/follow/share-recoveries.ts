@@ -88,7 +88,7 @@ export class ShareRecoveries {
 
   /**
    * Whether the share's folder versions are withheld, because a version with only some of the files would
-   * make followers that run p2pnode 0.3.0 or earlier remove the other files.
+   * make followers treat the other files as lost.
    */
   delaysVersions(share: string): boolean {
     return this.forgottenShares.has(share) || this.#states.get(share)?.running?.recovery.isPaused === false

@@ -91,8 +91,6 @@ export function validateVersion(
   version: Omit<SignedVersion, 'envelope'>
 ): 'newer' | 'older' | 'unrelated' | 'foreign' {
   const { author, latest, folder = version } = followed
-  // A mismatch is not a forgery, because a follower that runs p2pnode 0.2.0 selects the version to forward
-  // by folder name.
   if (latest === undefined) return isSameFolder(folder, version) ? 'newer' : 'unrelated'
 
   if (version.signer !== author || !isSameFolder(latest, version)) return 'foreign'

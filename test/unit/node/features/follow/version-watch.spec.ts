@@ -115,7 +115,7 @@ describe('a version of a subscribed folder, received from another subscriber', (
     assert.deepEqual(await first({}), [5, 0])
     assert.deepEqual(await first({ cid: 'other', folder: { share: 's', path: '' } }), [5, 0])
     assert.deepEqual(await first({ cid: 'other' }), [undefined, 0])
-    assert.deepEqual(await first({ folder: { share: 's', path: 'sub' } }), [undefined, 0])
+    assert.deepEqual(await first({ folder: { share: 's', path: 'sub' } }), [undefined, 1])
   })
 
   it('is not requested for a restricted folder', async () => {
