@@ -87,7 +87,7 @@ export function sourceLanguageOf(name: string): string | undefined {
   return LANGUAGES.get(keyOf(name))
 }
 
-/** Corrects the type that the usual table, or an older peer, gives to a name. */
+/** Corrects the type that the usual table, or a peer, gives to a name. */
 export function typeByName({
   name,
   mime,

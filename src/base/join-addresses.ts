@@ -38,9 +38,7 @@ export function addressesForJoining(addresses: readonly string[], isReachable = 
 /** Selects the addresses to embed in a share link, few enough for a legible QR code. */
 export function addressesForLink(addresses: readonly string[]): string[] {
   const nonLocal = addresses.filter(address => !/^\/(ip4\/127\.|ip6\/(::1|fe80:))/.test(address))
-  // Releases up to 0.3.0 need a TCP address, even if it is on loopback.
-  const hasTcp = nonLocal.some(address => !WEBSOCKET.test(address))
-  return preferredAddresses(hasTcp ? nonLocal : addresses, MAX_LINK_ADDRESSES)
+  return preferredAddresses(nonLocal.length > 0 ? nonLocal : addresses, MAX_LINK_ADDRESSES)
 }
 
 /**

@@ -27,7 +27,7 @@ export interface AuditSample {
 export const AUDIT_SAMPLE_SIZES = {
   /** An audit sample of one non-empty block. */
   spot: { bytes: 1, requests: 256 },
-  /** The larger audit sample for replica holders that do not rehash their replica on request. */
+  /** The larger audit sample for a holder that does not rehash its replica for this node. */
   wide: { bytes: 16 * BLOCK_BYTES, requests: 1_024 },
   all: { bytes: Infinity, requests: Infinity }
 } as const satisfies Record<string, AuditSample>

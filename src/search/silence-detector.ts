@@ -11,7 +11,7 @@ const QUIET_SLACK_MS = 250
 const MIN_PONG_MS = 1_000
 const DIAL_RTTS = 8
 const MIN_DIAL_MS = 1_500
-/** Legacy nodes respond to only one ping per second. */
+/** The shortest time between two pings, which keeps them within the peer's rate limit. */
 const PING_INTERVAL_MS = 1_100
 
 export interface LinkActivity {

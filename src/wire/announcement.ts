@@ -5,10 +5,7 @@ import { codecOf } from './frame.ts'
 import * as pb from './generated/catalog.js'
 import { MAX_ANNOUNCEMENT_BYTES, MAX_DELTA_ENTRIES, MAX_ENVELOPE_BYTES } from './limits.ts'
 
-/**
- * The `baseSeq` of changes to an empty catalog. A head's `seq` is a timestamp, so legacy nodes find no such
- * base, and pull.
- */
+/** The `baseSeq` of changes to an empty catalog. No head has this `seq`, which is a timestamp. */
 export const EMPTY_BASE_SEQ = 1
 
 /** A provider's message on the pubsub topic: its new catalog head, and the changes since an earlier head. */

@@ -61,7 +61,7 @@ export type IndexMessage =
    * removes all of them.
    */
   | { type: 'withdraw'; words: string[]; entries: EntryKey[] }
-  /** Sent by nodes of version 0.1.0 to hand over other providers' records. */
+  /** Obsolete: nodes treat it as an unknown request. */
   | { type: 'hand-over' }
   /** The response to `withdraw`, with the number of records removed, or to `hand-over`, with 0. */
   | { type: 'taken'; records: number }

@@ -293,10 +293,7 @@ export const MAX_SINGLE_PAGE_PROVIDERS = 64
 // Following a folder
 
 export const MAX_FOLLOW_FRAME_BYTES = 48 * 1024
-/**
- * The maximum size of a folder version's envelope, in bytes. Nodes of version 0.2.0 accept only
- * MAX_ENVELOPE_BYTES.
- */
+/** The maximum size of a folder version's envelope, in bytes. */
 export const MAX_VERSION_ENVELOPE_BYTES = 44 * 1024
 /**
  * The maximum length of a followed subfolder's path inside its share, in bytes. The folder version, which
@@ -314,7 +311,7 @@ export const MAX_SHARE_ID_BYTES = 32
  * their parent folders.
  */
 export const MAX_UNREADABLE_PATHS = 4_096
-/** The limit on unavailable paths for a follower that specifies no limit, such as a node of version 0.2.0. */
+/** The limit on unavailable paths for a follower that specifies no limit. */
 export const DEFAULT_MAX_UNREADABLE_PATHS = 64
 export const UNREADABLE_PATH_HASH_BYTES = 8
 

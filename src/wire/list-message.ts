@@ -34,11 +34,11 @@ export interface FolderRequest {
   /** The last item of the previous page. */
   after?: ListPosition | undefined
   publicOnly?: boolean | undefined
-  /** Further paths, whose items are listed without their content. Version 0.4.0 ignores them. */
+  /** Further paths, whose items are listed without their content. */
   also?: string[] | undefined
   /**
    * If set and `path` is empty, the provider lists its newest folders instead of its shares, regardless of
-   * `depth` and `after`. Version 0.4.0 ignores this flag.
+   * `depth` and `after`.
    */
   newest?: boolean | undefined
 }

@@ -96,7 +96,7 @@ describe('a client that was written from the specification alone', () => {
     )
   })
 
-  it('announces files to a node, which finds and fetches them (SPEC.md, 3)', async () => {
+  it('announces files to a node, which finds, lists and fetches them (SPEC.md, 3)', async () => {
     await using net = await oneNode()
     await using client = await IndependentClient.start(tls(), await generateKeyPair('Ed25519'))
     const node = net.node(0)
@@ -108,6 +108,13 @@ describe('a client that was written from the specification alone', () => {
     assert.deepEqual(
       hits.map(({ cid, providers }) => [cid, providers.map(({ peerId }) => peerId)]),
       [[beach.cid, [String(client.files.host.peerId)]]]
+    )
+    const from = String(client.files.host.peerId)
+    assert.equal((await node.search({ text: 'beach', from })).hits.length, 1)
+    const listed = await node.browse(from)
+    assert.deepEqual(
+      listed.map(({ path }) => path),
+      ['Summer Tour/beach.txt']
     )
     const { path } = await node.get({ target: beach.cid, timeoutMs: 10_000 })
     assert.equal(await readFile(path, 'utf8'), 'sand')

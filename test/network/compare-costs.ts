@@ -52,7 +52,6 @@ export async function startNetOf(world: World): Promise<TimedNet> {
         seq: 1,
         files: library.fileCountOf(provider),
         listing: 'whole',
-        isLegacy: false,
         hops,
         via: net.node(via).id,
         cacheStamp: isCached ? 1 : undefined

@@ -129,11 +129,6 @@ describe('the distributed word index with a hostile peer', () => {
     assert.deepEqual(taken, { type: 'taken', records: 2 })
   })
 
-  it('accepts no records from the `hand-over` request of a legacy node', async () => {
-    const host = await server(async () => {})
-    assert.deepEqual(await sendRequest(host, { type: 'hand-over' }), { type: 'taken', records: 0 })
-  })
-
   it("hides an index server's invented hits that do not match the query", async () => {
     const fakeHits = [...hitsOf(3, 'casino'), ...hitsOf(2, 'quagga')]
     await serverResponding(() =>

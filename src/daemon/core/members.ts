@@ -139,10 +139,7 @@ export function createMembersFeature(
     push: async (peer, message, signal) => {
       const connection = directConnection(host, peer)
       if (connection === undefined) throw new Error(`not connected to ${peer}`)
-      return await protocols.request(connection, MEMBERS, message, signal).catch((error: Error) => {
-        if (error.name !== 'UnsupportedProtocolError') throw error
-        return undefined
-      })
+      return await protocols.request(connection, MEMBERS, message, signal)
     },
     store: new RosterFile(context.dataPath('members.json'), context),
     clock,

@@ -90,7 +90,7 @@ describe('MemberCatalogs, which stores the catalogs of offline members', () => {
     )
   })
 
-  it('does not retain an expired catalog, or the catalog of a legacy or former member', async () => {
+  it('does not retain an expired catalog, one that may not be kept, or that of a former member', async () => {
     const members = new Set([ANA])
     const node = keeper({ isMember: each => members.has(each) })
     node.offer(await listOf(ANA, entries(3), NOW, false))

@@ -19,7 +19,7 @@ describe('a node message shown in the web interface', () => {
   it('advises no command if it mentions p2pnode only in a path or an ordinary sentence', () => {
     for (const message of [
       '/home/ana/Downloads/p2pnode share is not a folder',
-      'its older p2pnode ignores private modes; a--b.txt (2) stays'
+      'its p2pnode ignores private modes; a--b.txt (2) stays'
     ])
       assert.doesNotMatch(message, CLI_COMMAND_PATTERN)
   })

@@ -78,7 +78,7 @@ const SEARCH_HEX: Record<string, string> = {
 
 const COUNTS = { nodes: 0, queries: 0, answers: 0, bytes: 0, duplicates: 0, truncated: false }
 
-/** Messages with optional fields that legacy nodes do not support. */
+/** Messages with optional fields. */
 const EXTENDED_SEARCH: Array<[SearchMessage, string]> = [
   [{ type: 'hello', nickname: 'ana', library: true }, '0a070a03616e611001'],
   [{ type: 'welcome', nickname: 'bob', library: true }, '12070a03626f621001'],

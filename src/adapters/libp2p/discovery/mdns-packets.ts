@@ -51,7 +51,7 @@ export function queryPackets(service: string, known: readonly Instance[]): Query
 }
 
 /**
- * Returns a response with the first `texts` that fit, in one TXT record, since older nodes read no more.
+ * Returns a response with the first `texts` that fit, in one TXT record.
  * Undefined if none fits.
  */
 export function responsePacket(

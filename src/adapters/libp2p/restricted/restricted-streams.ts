@@ -115,7 +115,6 @@ export class RestrictedStreams extends HostService<RestrictedStreamsOptions> imp
       const listing = yield* readPages(frames, request.limit, signal)
       if (listing !== undefined) onListing?.(listing)
     } catch (error) {
-      if ((error as Error).name === 'UnsupportedProtocolError') return
       this.options.protocols.reportFailure(RESTRICTED_PROTOCOL_SPEC, peer, error)
       throw error
     } finally {

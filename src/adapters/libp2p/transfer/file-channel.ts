@@ -191,7 +191,7 @@ export class FileChannel {
           if (length === undefined ? response.length > BLOCK_BYTES : response.length !== length) {
             throw protocolError('wrong-length')
           }
-          // The response may lack `skip`, because a server of an older release ignores that field and sends
+          // The response may lack `skip`, because a server may ignore that field and send
           // the whole block.
           if (response.skip !== undefined && response.skip !== partial?.length)
             throw protocolError('wrong-length')

@@ -5,14 +5,7 @@
  *          ▲──holder restarted──┘ ▲──unsure──┘
  */
 import type { PeerKey } from '../../../base/ports.ts'
-import {
-  AUDIT_SAMPLE_SIZES,
-  type Audit,
-  isAuditDue,
-  isVerified,
-  type RemoteReplica,
-  type ReplicatedFile
-} from '../../../replicas/index.ts'
+import { AUDIT_SAMPLE_SIZES, type Audit, isAuditDue, type RemoteReplica } from '../../../replicas/index.ts'
 import type { ReplicaStatusResponse } from '../../../wire/replica-message.ts'
 import { KeyedTaskQueue } from '../../timing/keyed-task-queue.ts'
 import type { ReplicaContext } from './replica-context.ts'
@@ -21,17 +14,12 @@ import type { ReplicaPlacer } from './replica-placer.ts'
 const PROOFS_PER_PEER = 4
 /** The slowest rehash rate that an audit waits for, in bytes per ms. */
 const SLOWEST_REHASH = 1_000
-/**
- * How long a replica may be complete but not served, in ms, if its holder does not support rehashing. Such a
- * holder never serves a folder in which it renamed a file.
- */
-const UNSERVED_MS = 15_000
+/** The least time for which an audit waits for a complete replica to be served, in ms. */
+const MIN_WAIT_MS = 15_000
 
 export class ReplicaAuditor {
   readonly #ports: ReplicaContext & { placer: ReplicaPlacer }
   readonly #proofs = new KeyedTaskQueue<PeerKey>(PROOFS_PER_PEER)
-  /** The replica holders that were made to fetch a file again, and have not passed an audit since. */
-  readonly #refetching = new WeakMap<ReplicatedFile, Set<PeerKey>>()
 
   constructor(ports: ReplicaContext & { placer: ReplicaPlacer }) {
     this.#ports = ports
@@ -72,10 +60,7 @@ export class ReplicaAuditor {
     if (holder.audit !== audit || audit.step === 'prove' || (state !== 'here' && bytes < file.order.size))
       return
     audit.completeAt ??= uptime()
-    const limitMs =
-      state !== 'here' && holder.isSampledOnly && bytes > 0
-        ? UNSERVED_MS + file.order.size / SLOWEST_REHASH
-        : Math.max(UNSERVED_MS, options.reserveMs) + heldBytes / SLOWEST_REHASH
+    const limitMs = Math.max(MIN_WAIT_MS, options.reserveMs) + heldBytes / SLOWEST_REHASH
     if (uptime() - audit.completeAt > limitMs) this.recordVerdict(replica, 'failed')
     else if (state !== 'here') return
     else if (rehash === 'running') audit.step = 'await-rehash'
@@ -95,7 +80,6 @@ export class ReplicaAuditor {
     if (verdict === 'passed') {
       holder.checkedAt = holder.audit?.begunAt ?? holder.checkedAt
       holder.badBlock = undefined
-      this.#refetching.get(file)?.delete(holder.peer)
     }
     Object.assign(holder, { verdict, audit: undefined, auditedAt: clock.now() })
     placer.requestReplicas(file)
@@ -128,28 +112,6 @@ export class ReplicaAuditor {
     files.markChanged(file)
     // A rehash makes the holder find the damage and repair it.
     if (holder.isSampledOnly !== true && isFirstFailure) return this.begin(replica)
-    if (holder.isSampledOnly === true) await this.#refetch(replica)
     this.recordVerdict(replica, 'failed')
-  }
-
-  /**
-   * Makes a holder delete a damaged replica so that it is sent again, if an intact source exists. This is for
-   * a holder that cannot rehash, and so cannot repair the replica itself.
-   */
-  async #refetch({ file, holder }: RemoteReplica): Promise<void> {
-    const { self, client, proofs, signal } = this.#ports
-    const { cid, author } = file.order
-    const tried = this.#refetching.get(file) ?? new Set<PeerKey>()
-    if (author !== self || tried.has(holder.peer)) return
-    for (const source of [self, ...file.holders.filter(isVerified).map(({ peer }) => peer)]) {
-      if (
-        (await proofs.request(source, cid, { sample: AUDIT_SAMPLE_SIZES.all, signal })).verdict !== 'passed'
-      )
-        continue
-      this.#refetching.set(file, tried.add(holder.peer))
-      const response = await client.request(holder.peer, { type: 'drop', items: [{ cid, author }] })
-      if (response?.type === 'kept') file.holders = file.holders.filter(each => each !== holder)
-      return
-    }
   }
 }

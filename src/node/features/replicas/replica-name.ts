@@ -1,7 +1,7 @@
 /**
  * The names of replicas. The name on disk includes the author, to distinguish the replica from a share with
  * the same name. Peers find the replica under `replica of AUTHOR/NAME`, so that it is never mistaken for the
- * holder's own share, even when an older p2pnode version lists it.
+ * holder's own share.
  */
 import type { PeerKey } from '../../../base/ports.ts'
 import type { EntryKey } from '../../../wire/entry.ts'

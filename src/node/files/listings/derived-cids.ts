@@ -1,6 +1,6 @@
 /**
  * Derives the cid of an item from a file list that has no cids for subfolders: the list of a replica, or of a
- * peer that runs version 0.3.0 or earlier.
+ * client without the library protocol.
  */
 import { formatBytes } from '../../../base/format-bytes.ts'
 import type { ListedEntry } from '../../../wire/entry.ts'

@@ -186,7 +186,7 @@ export class CatalogPuller {
 
   /**
    * Pulls several single-page catalogs in one request. No page list is needed, because the head's root covers
-   * the page's hash. A legacy source ignores `single` and sends no page.
+   * the page's hash. A source may ignore `single` and send no page.
    */
   async #pullBatch(source: PeerKey, batch: readonly PendingPull[]): Promise<void> {
     const { known, links, onChange } = this.#init

@@ -32,8 +32,8 @@ export interface RosterSyncPorts {
   ownRecord(): Omit<DeviceRecord, 'seq' | 'ticket'>
   connectedPeers(): PeerKey[]
   neighbours(): PeerKey[]
-  /** Sends a message and returns the response. Undefined if the peer does not support the protocol. */
-  push(peer: PeerKey, message: MembersMessage, signal: AbortSignal): Promise<MembersMessage | undefined>
+  /** Sends a message and returns the response. */
+  push(peer: PeerKey, message: MembersMessage, signal: AbortSignal): Promise<MembersMessage>
   store: { load(): Promise<RosterEntry[]>; save(entries: RosterEntry[]): Promise<void> }
   clock: Clock
   onAddresses(peer: PeerKey, addresses: string[], from: PeerKey): void
@@ -54,8 +54,6 @@ export class RosterSync {
   readonly #pushes = new Map<PeerKey, Promise<void>>()
   /** The `internet` statement that each neighbour has been sent. */
   readonly #sentOption = new Map<PeerKey, Uint8Array>()
-  /** Connected peers whose p2pnode version does not support roster exchange. */
-  readonly #unsupported = new Set<PeerKey>()
   #running = AbortSignal.abort()
   /** The content of this device's record, as last signed since the node started. */
   #signed: string | undefined
@@ -93,14 +91,12 @@ export class RosterSync {
   onNeighbour(peer: PeerKey): void {
     this.#ports.roster.resendAll(peer)
     this.#sentOption.delete(peer)
-    this.#unsupported.delete(peer)
     this.scheduleSync()
   }
 
   onDisconnected(peer: PeerKey): void {
     this.#ports.roster.onDisconnected(peer)
     this.#sentOption.delete(peer)
-    this.#unsupported.delete(peer)
     this.scheduleSync()
   }
 
@@ -187,7 +183,7 @@ export class RosterSync {
       onChange()
     }
     for (const peer of neighbours()) {
-      if (this.#pushes.has(peer) || this.#unsupported.has(peer)) continue
+      if (this.#pushes.has(peer)) continue
       this.#pushes.set(
         peer,
         this.#push(peer).finally(() => this.#pushes.delete(peer))
@@ -219,7 +215,6 @@ export class RosterSync {
         if (internet !== undefined) this.#sentOption.set(peer, internet)
         using limit = timeLimit(clock, PUSH_MS, this.#running)
         const response = await push(peer, { ...updates, internet, wanted: [] }, limit.signal)
-        if (response === undefined) return void this.#unsupported.add(peer)
         roster.onRecordsRequested(peer, response.wanted)
       }
     } catch (error) {

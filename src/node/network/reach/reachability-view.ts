@@ -91,7 +91,7 @@ export interface ReachabilityStatus extends HostStatus {
 }
 
 const INSTALL_ADVICE =
-  'install the package node-datachannel with its binary for this system: it is needed for direct connections to peers that run p2pnode 0.2.0'
+  'install the package node-datachannel with its binary for this system: it is needed for direct connections when hole punching with TCP fails'
 const RELAY_ON_ADVICE = 'start without --relay off'
 const MAP_UDP_ADVICE =
   'allow UDP port mappings in your router: it mapped only TCP, so some peers that use this node as a relay cannot switch to a direct connection'

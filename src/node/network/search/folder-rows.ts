@@ -29,7 +29,7 @@ type Listed = Pick<Entry, 'path' | 'size' | 'mime'>
 
 /**
  * Numbers the ancestor folders of hits, except folders that are hits themselves. Most are not shown, but they
- * keep their numbers because older CLI versions print them.
+ * keep their numbers for the API's clients.
  */
 export function hitFolderRows(hits: Iterable<Hit>): NumberedFolder[] {
   const all = [...hits]

@@ -87,8 +87,6 @@ export class IndexResponder implements IndexServer {
         return this.#put(from, request)
       case 'withdraw':
         return this.#withdraw(from, request)
-      case 'hand-over':
-        return { type: 'taken', records: 0 }
       default:
         throw new WireError({ code: 'unknown-message', field: 'frame' })
     }

@@ -150,7 +150,7 @@ async function requestChangedShards(
   signal: AbortSignal
 ): Promise<FolderOrFile | undefined> {
   const found = await requestNodes(clock, cid, session, signal, [])
-  // A legacy peer sends all shards in one response.
+  // A peer that ignores `slots` sends all shards in one response.
   if (found.kind !== 'shards') return found
 
   const { shards } = found

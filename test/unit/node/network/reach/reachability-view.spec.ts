@@ -46,7 +46,7 @@ const CASES: Array<[facts: Partial<ReachabilityStatus>, by: string, detail: stri
       { relays: ['cy'], findsPaths: false },
       'relay',
       'from anywhere, directly or through the relay CY, within a daily quota',
-      /^turn on UPnP.*also install the package node-datachannel.*0\.2\.0/
+      /^turn on UPnP.*also install the package node-datachannel.*TCP fails/
     ],
     [
       { relays: ['cy'], randomPorts: { router: 'own', peer: 'di' } },

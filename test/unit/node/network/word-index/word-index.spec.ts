@@ -67,7 +67,7 @@ describe('WordIndex', () => {
     assert.equal(cluster.totalRecords(), 0)
   })
 
-  it('flags its lookup responses as `full` below 512 providers, so that a legacy requester falls back to flooding', async () => {
+  it('flags its lookup responses as `full` below 512 providers, so that a requester falls back to flooding', async () => {
     const cluster = await IndexCluster.of(2)
     const isFull = (providers: number): boolean => {
       cluster.catalogState.providers = providers
