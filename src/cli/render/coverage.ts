@@ -164,7 +164,7 @@ function remedyOf(
     busy: next === undefined ? t`retry later` : t`run p2pnode search --more`,
     timeout: t`increase --timeout`,
     unreachable: isFlood || wide || all ? t`retry later` : t`retry later, or add --wide`,
-    'old-version': t`upgrade the older node`,
+    'old-version': t`upgrade the older node, or use --from PEER`,
     unlisted: t`if a scan is running, retry after it finishes`,
     joining: t`retry in a few seconds`,
     horizon: wholeWordsOnly
