@@ -36,6 +36,7 @@ export const REASONS = [
   'invalid-address',
   'connection-failed',
   'peer-unreachable',
+  'peer-outdated',
   'corrupt-sources',
   'not-offered',
   'dialling-disabled',

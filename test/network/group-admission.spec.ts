@@ -15,6 +15,7 @@ import { GROUP_SIGNER } from '../../src/adapters/libp2p/group/group-signer.ts'
 import { DialPolicy } from '../../src/adapters/libp2p/host/dial-policy.ts'
 import { AccessPolicy } from '../../src/node/network/peers/access.ts'
 import { Blocklist } from '../../src/node/network/peers/blocklist.ts'
+import { OutdatedPeers } from '../../src/node/network/peers/outdated-peers.ts'
 import { withoutSecrets } from '../../src/node/secrets.ts'
 import { Testnet } from '../../src/testnet/index.ts'
 import { joinedNetworks } from '../support/access.ts'
@@ -71,6 +72,7 @@ describe('admission to a group', () => {
     const access = new AccessPolicy({
       joined: joinedNetworks(),
       hasStrangers: false,
+      outdated: new OutdatedPeers(() => 0),
       blocks,
       group,
       lan: undefined as never,

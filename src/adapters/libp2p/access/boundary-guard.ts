@@ -16,13 +16,12 @@ import { PROTOCOL_IDS } from '../../../wire/protocol-ids.ts'
 import type { StrangerReason } from '../../../wire/search-message.ts'
 import { ipOf, isHolePunched, isLinkLocal, isWebSocket, scopeOfIp } from '../host/addresses.ts'
 import type { Host } from '../host/host.ts'
+import { BEFORE_VERDICT } from '../host/identify.ts'
 import { socketOf } from '../host/own-address-monitor.ts'
 import { HostService } from '../host-service.ts'
 import { toPeerId } from '../peer-ids.ts'
 import type { LocalNetworks } from './local-networks.ts'
 
-/** These protocols run before a verdict, which needs the result of identify. */
-const BEFORE_VERDICT = new Set(['/ipfs/id/1.0.0', '/ipfs/id/push/1.0.0', '/ipfs/ping/1.0.0'])
 const IDENTIFY_TIMEOUT_MS = 30_000
 /** The markers by which a node states its distance from the Internet; the index is that distance. */
 const MARKERS = Array.from({ length: MAX_INTERNET_HOPS + 1 }, (_, hops) => `${PROTOCOL_IDS.internet}/${hops}`)

@@ -3,13 +3,17 @@
  * served by a second pair of identify services, which see only the public addresses.
  */
 import { type IdentifyPushComponents as Components, identify, identifyPush } from '@libp2p/identify'
-import type { Connection, StreamHandler } from '@libp2p/interface'
+import type { Connection, IdentifyResult, StreamHandler } from '@libp2p/interface'
 import { withOverrides } from '../../../base/with-overrides.ts'
 import { isWebSocket, scopeOf } from './addresses.ts'
 
-/** @param onFailed - called if a new connection cannot be identified, which libp2p would not report */
+export const IDENTIFY_PROTOCOL = '/ipfs/id/1.0.0'
+/** These protocols run before a verdict on a peer, which needs the result of identify. */
+export const BEFORE_VERDICT = new Set([IDENTIFY_PROTOCOL, '/ipfs/id/push/1.0.0', '/ipfs/ping/1.0.0'])
+
+/** @param onIdentifying - called for each new connection, because libp2p would not report a failure */
 export function identifyServices(
-  onFailed?: (connection: Connection, error: Error) => void
+  onIdentifying?: (connection: Connection, result: Promise<IdentifyResult>) => void
 ): Record<string, (components: Components) => unknown> {
   /**
    * The handlers of the identify services that disclose only public addresses, by protocol. They are
@@ -46,7 +50,9 @@ export function identifyServices(
     identify: components => {
       const service = identify({ runOnConnectionOpen: false })(full(components))
       components.events.addEventListener('connection:open', ({ detail: connection }) => {
-        service.identify(connection).catch(error => onFailed?.(connection, error))
+        const result = service.identify(connection)
+        result.catch(() => undefined)
+        onIdentifying?.(connection, result)
       })
       return service
     },

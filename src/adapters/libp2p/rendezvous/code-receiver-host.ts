@@ -8,7 +8,9 @@ import { abortable } from '../../../base/abort.ts'
 import type { PeerKey } from '../../../base/ports.ts'
 import { type Problem, problemOf, reasonOf } from '../../../base/reasons.ts'
 import { describeDht } from '../../../base/rendezvous-nodes.ts'
+import { OutdatedPeers } from '../../../node/network/peers/outdated-peers.ts'
 import { ChangeSignal } from '../../../node/timing/change-signal.ts'
+import { VersionGuard } from '../access/version-guard.ts'
 import { directConnection } from '../connected.ts'
 import { ConnectionMonitor } from '../host/connection-monitor.ts'
 import { createDialOnlyHost, type DialOnlyHost, type DialOnlyHostOptions } from '../host/host.ts'
@@ -34,6 +36,7 @@ export class CodeReceiverHost implements AsyncDisposable {
   readonly #topic: Uint8Array
   readonly #nodes: readonly string[]
   readonly #monitor: ConnectionMonitor
+  readonly #outdated = new OutdatedPeers(() => performance.now())
   /** The dialled keys, each with its peer once a dial has succeeded. */
   readonly #keys = new Map<DhtKey, PeerKey | undefined>()
   /** Why the last DHT lookup failed. */
@@ -46,6 +49,12 @@ export class CodeReceiverHost implements AsyncDisposable {
     this.#rendezvous = new Rendezvous({ nodes, onDebug, upgrading: host.services.upgrading })
     this.#monitor = new ConnectionMonitor({ host, onDebug })
     this.#monitor.start()
+
+    const versions = new VersionGuard(this.#outdated)
+    host.addEventListener('connection:open', ({ detail }) =>
+      versions.onIdentifying(detail, host.services.identify.identify(detail))
+    )
+    host.use(versions.guard)
   }
 
   /** @throws the errors of the `Rendezvous` constructor */
@@ -86,6 +95,8 @@ export class CodeReceiverHost implements AsyncDisposable {
   /** Returns the reason why no sender is connected, or undefined if one is. */
   connectionProblem(): Problem | undefined {
     if (this.#host.getPeers().length > 0) return undefined
+    const [outdated] = this.#outdated.warnings('the sender')
+    if (outdated !== undefined) return outdated
     if (this.#outage !== undefined) return this.#outage
     if (this.#keys.size === 0)
       return {

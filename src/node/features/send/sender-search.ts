@@ -105,7 +105,8 @@ export class SenderSearch {
           if (response !== 'unknown' && response !== 'unreachable') refusal = response
           else if (tried.has(peer)) refusal = 'wrong'
         }
-        if (this.#ports.connectionProblem?.()?.reason === 'random-ports') break
+        const reason = this.#ports.connectionProblem?.()?.reason
+        if (reason === 'random-ports' || reason === 'peer-outdated') break
         const delayMs = backoffMs(attempt, MIN_BACKOFF_MS, MAX_BACKOFF_MS)
         // The sender may start late, and a new neighbour may know it.
         await this.#nextJoin(seen, Math.max(0, Math.min(delayMs, remainingMs())), searchSignal)

@@ -106,16 +106,19 @@ function stallError(item: DownloadItem, view: DownloadView, hasTimedOut: boolean
     return record.bytesDone === 0 && !('isAway' in state && state.isAway) ? diskErrorOf(item) : undefined
   if (!hasTimedOut) return undefined
 
-  const disallowed = view.disallowedSource
+  const refused = view.refusedSource
   if (item.isCidUnresolved) {
     const message =
-      disallowed?.message ??
-      `${view.render().waitingFor?.[0]?.nickname || record.place?.peer} cannot be reached`
-    return new NodeError({ code: 'unreachable', reason: 'peer-unreachable', message })
+      refused?.message ?? `${view.render().waitingFor?.[0]?.nickname || record.place?.peer} cannot be reached`
+    return new NodeError({
+      code: 'unreachable',
+      reason: refused?.reason === 'peer-outdated' ? refused.reason : 'peer-unreachable',
+      message
+    })
   }
 
   const error = job?.problem ?? noSourceError(record.name, 'unreachable', undefined)
-  return disallowed !== undefined && hasErrorCode(error, 'no-source')
-    ? new NodeError({ code: 'no-source', reason: 'dialling-disabled', message: disallowed.message })
+  return refused !== undefined && hasErrorCode(error, 'no-source')
+    ? new NodeError({ code: 'no-source', ...refused })
     : error
 }

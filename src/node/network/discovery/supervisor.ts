@@ -7,6 +7,7 @@ import type { Clock, DebugLog, PeerKey, Random } from '../../../base/ports.ts'
 import type { Warning } from '../../../base/reasons.ts'
 import { setMostRecent } from '../../../base/set-most-recent.ts'
 import type { StrangerReason } from '../../../wire/search-message.ts'
+import { unreachableError } from '../../api/errors.ts'
 import { OnDemandInterval } from '../../timing/on-demand-interval.ts'
 import { timeLimit } from '../../timing/time-limit.ts'
 import type { AccessPolicy } from '../peers/access.ts'
@@ -70,7 +71,7 @@ export interface SupervisorOptions {
   /** The number of neighbours that this node aims for. Default: TARGET_NEIGHBOURS. */
   maxChosen?: number | undefined
   /** Records the peers that the owner has specified by address, or has disconnected. */
-  access: Pick<AccessPolicy, 'disconnected' | 'isStranger'> & {
+  access: Pick<AccessPolicy, 'disconnected' | 'isStranger' | 'outdated'> & {
     joined: Pick<JoinedNetworks, 'named' | 'isNamed' | 'name' | 'unname' | 'setBootstrap'>
   }
   /** Called when a peer starts or stops treating this node as a stranger. */
@@ -261,6 +262,8 @@ export class ConnectionSupervisor {
     try {
       await saving
       await this.#openLink(peer, signal)
+      const outdated = access.outdated.problemOf(peer, `the node at ${address}`)
+      if (outdated !== undefined) throw unreachableError(outdated.message, outdated.reason)
       // A peer that rejects this node closes the connection once the handshake has identified it.
       if (!contacts.list().some(contact => contact.peer === peer))
         throw new Error(

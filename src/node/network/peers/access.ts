@@ -10,6 +10,7 @@ import type { Membership } from '../group/membership.ts'
 import type { Blocklist } from './blocklist.ts'
 import type { JoinedNetworks } from './joined-networks.ts'
 import type { LanTrust, LocalNetwork } from './lan-trust.ts'
+import type { OutdatedPeers } from './outdated-peers.ts'
 import { StrikeList } from './strike-list.ts'
 
 /** Where one connection comes from. */
@@ -61,6 +62,7 @@ export interface AccessPorts {
   blocks: Blocklist
   lan: LanTrust
   joined: JoinedNetworks
+  outdated: OutdatedPeers
   /** False in a group and for a temporary node. */
   hasStrangers: boolean
   /** The group membership. Undefined in the open network. */
@@ -77,6 +79,7 @@ export class AccessPolicy {
   readonly lan: LanTrust
   readonly strikes = new StrikeList()
   readonly joined: JoinedNetworks
+  readonly outdated: OutdatedPeers
   readonly hasStrangers: boolean
   /** The connected peers that do not belong to this node's network, or have not been judged yet. */
   readonly strangers = new Set<PeerKey>()
@@ -92,6 +95,7 @@ export class AccessPolicy {
     this.blocks = ports.blocks
     this.lan = ports.lan
     this.joined = ports.joined
+    this.outdated = ports.outdated
     this.hasStrangers = ports.hasStrangers
   }
 

@@ -16,6 +16,7 @@ import { Machine } from '../../../../../src/adapters/libp2p/host/machine.ts'
 import { AccessPolicy } from '../../../../../src/node/network/peers/access.ts'
 import { Blocklist } from '../../../../../src/node/network/peers/blocklist.ts'
 import { LanTrust, type SavedTrust } from '../../../../../src/node/network/peers/lan-trust.ts'
+import { OutdatedPeers } from '../../../../../src/node/network/peers/outdated-peers.ts'
 import { systemClock } from '../../../../../src/node/timing/system-clock.ts'
 import { joinedNetworks } from '../../../../support/access.ts'
 import { pretendSystem, replaceBuiltin, stopPretending } from '../../../../support/pretend.ts'
@@ -100,6 +101,7 @@ class Laptop {
     this.#access = new AccessPolicy({
       joined: joinedNetworks(),
       hasStrangers: true,
+      outdated: new OutdatedPeers(() => 0),
       blocks: new Blocklist({ load: async () => [], save: async () => {} }),
       lan: this.lan,
       originsOf: () => this.#connections.map(connection => networks.originOf(connection)),

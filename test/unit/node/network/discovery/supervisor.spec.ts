@@ -3,6 +3,7 @@ import * as fc from 'fast-check'
 import type { Clock, PeerKey } from '../../../../../src/base/ports.ts'
 import { seededRandom } from '../../../../../src/base/random.ts'
 import { ConnectionSupervisor } from '../../../../../src/node/network/discovery/supervisor.ts'
+import { OutdatedPeers } from '../../../../../src/node/network/peers/outdated-peers.ts'
 import type {
   ConnectedPeer,
   LinkOutcome,
@@ -37,7 +38,12 @@ class FakeNetwork {
     this.supervisor = new ConnectionSupervisor({
       self: 'me',
       maxChosen: options.maxChosen,
-      access: { joined: joinedNetworks(), disconnected: new Set(), isStranger: () => false },
+      access: {
+        joined: joinedNetworks(),
+        disconnected: new Set(),
+        isStranger: () => false,
+        outdated: new OutdatedPeers(() => 0)
+      },
       dial: options.dial ?? true,
       clock: options.clock ?? completeClock({ now: () => this.now }),
       random: seededRandom(5),
