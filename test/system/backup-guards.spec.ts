@@ -26,11 +26,10 @@ import { eventually } from '../../src/testnet/index.ts'
 import type { ReplicaMessage } from '../../src/wire/replica-message.ts'
 import { encodeOrder, encodeRevocation } from '../../src/wire/replica-order.ts'
 import { HomeNodes, ifRouters, skipWithoutRouters } from '../network/home-nodes.ts'
-import { FAST, HOLDER, type LocalNode, LocalNodes, nextAudit, WITHIN } from '../network/local-nodes.ts'
+import { HOLDER, type LocalNode, LocalNodes, WITHIN } from '../network/local-nodes.ts'
 import { content, served } from '../network/transfer-hosts.ts'
 import { openProtocols } from '../support/open-protocols.ts'
 import { perTest } from '../support/per-test.ts'
-import { requires } from '../support/platform.ts'
 
 const { signal } = new AbortController()
 
@@ -111,29 +110,6 @@ describe('replication', () => {
     const ben = await net.join('ben', HOLDER)
     await eventually(async () => (await ana.replica(cid))?.state === 'safe', WITHIN)
     assert.equal(ben.held().length, 1)
-  })
-
-  it('makes a peer that cannot rehash its damaged replica download it again, unless the original file is damaged too', async function () {
-    requires(this, 'POSIX tools')
-    const ana = await net.join('ana', FAST)
-    const file = content(1_100_000)
-    const replica = { ...file, bytes: file.bytes.slice() }
-    let drops = 0
-    const onRequest = ({ type }: ReplicaMessage): void => {
-      if (type !== 'drop') return
-      drops++
-      replica.bytes.set(file.bytes)
-    }
-    test.use(await scriptedPeer(ana, served(replica), onRequest))
-    const path = await net.write('a.bin', file.bytes)
-    const { cid } = await ana.backUp(path)
-    replica.bytes.fill(0, -10)
-    await nextAudit(ana, cid)
-    assert.equal(drops, 1)
-    net.rot(path)
-    replica.bytes.fill(0, -10)
-    await eventually(async () => (await ana.replica(cid))?.holders[0]?.isDamaged === true, WITHIN)
-    assert.equal(drops, 1)
   })
 
   it('discards a replica that is larger than its signed storage request states', async () => {

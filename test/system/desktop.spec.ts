@@ -108,7 +108,7 @@ describe('on a desktop', function () {
     const old = await installed('0.10.0')
     await from(old)('start', '--background', '--name', 'ana')
     const before = await status()
-    assert.match((await p2pnode('status')).err, /running node is version 0\.2\.9.*\n.* restart --upgrade\n/)
+    assert.match((await p2pnode('status')).err, /running node is version 0\.10\.0.*\n.* restart --upgrade\n/)
 
     const opening = p2pnode('open', '--desktop')
     const question = await desktop.nextTab()
