@@ -4,9 +4,10 @@
 
 import { backoffMs } from '../../../base/backoff.ts'
 import type { PeerKey } from '../../../base/ports.ts'
+import type { Problem } from '../../../base/reasons.ts'
 import { reasonOf, withReason } from '../../../base/reasons.ts'
 import type { Download, Follow } from '../../api/api.ts'
-import { disallowedPeerMessage, isTemporaryDiskError, NodeError } from '../../api/errors.ts'
+import { isTemporaryDiskError, NodeError } from '../../api/errors.ts'
 import type { Downloads } from '../../files/download/downloads.ts'
 import type { ProviderFinder } from '../../files/download/sources/provider-finder.ts'
 import { isMarkedUnreadable } from '../../files/downloaded-files/marks.ts'
@@ -50,8 +51,8 @@ export interface FollowerPorts extends WatchPorts, Pick<LoopGuardPorts, 'loops'>
   >
   finder: Pick<ProviderFinder, 'addHints' | 'knownProviders'>
   nicknameOf(peer: PeerKey): string | undefined
-  /** Whether the peer has only addresses that this node may not dial. */
-  isDisallowed?(peer: PeerKey): boolean
+  /** Returns the reason, if any, why this node does not connect to a peer. */
+  refusalOf(peer: PeerKey, name: string): Problem | undefined
   onUpdated(follow: Follow): void
 }
 
@@ -226,10 +227,9 @@ export class Follower {
   #getErrorMessage(): string | null {
     const error = this.#getCurrentError()
     const { author, nickname } = this.saved
-    if (error === undefined && this.#ports.isDisallowed?.(author))
-      return disallowedPeerMessage(nickname ?? author)
+    if (error === undefined) return this.#ports.refusalOf(author, nickname ?? author)?.message ?? null
 
-    return error instanceof NeedsConfirmationError ? error.summary : (error?.message ?? null)
+    return error instanceof NeedsConfirmationError ? error.summary : error.message
   }
 
   /** Runs the update loop until `signal` aborts. Never rejects. */
