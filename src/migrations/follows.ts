@@ -11,7 +11,7 @@ import { DiskDownloadStore, SeqFile } from '../adapters/files/index.ts'
 import { FOLDER_VERSION_ENVELOPE, openEnvelope } from '../adapters/libp2p/announce/envelope.ts'
 import { SqliteDownloadedFileIndex } from '../adapters/sqlite/index.ts'
 import type { SavedFollow } from '../node/features/follow/ports.ts'
-import { type DownloadRecord, folderIdentityOf } from '../node/files/download/download-record.ts'
+import type { DownloadRecord } from '../node/files/download/download-record.ts'
 import { findDownloadToReplace } from '../node/files/download/owners.ts'
 import { type DownloadedFileRow, newRow } from '../node/files/downloaded-files/downloaded-file-index.ts'
 import { historyPointOf } from '../node/files/versions/history.ts'
@@ -38,7 +38,7 @@ export const FOLLOWS: Migration = {
 
       const version = decodeVersion(signed.payload)
       follow.mark ??= historyPointOf(version)
-      adoptLastUpdate(follow, folderIdentityOf({ from: signed.signer, folder: version }), updates, placed)
+      adoptLastUpdate(follow, updates, placed)
     }
 
     await store.save(follows)
@@ -58,7 +58,6 @@ export const VERSION_HISTORY: Migration = {
 /** Makes the local copy of a follow's last update the follow's own. Without one, the follow rebuilds it. */
 function adoptLastUpdate(
   saved: SavedFollow,
-  identity: string | undefined,
   allUpdates: readonly DownloadRecord[],
   placed: SqliteDownloadedFileIndex
 ): void {
@@ -98,7 +97,7 @@ function adoptLastUpdate(
     isAdopting: false
   }
   placed.write(id, {
-    copy: { follow, identity, hasFinished: false, removed: undefined },
+    copy: { follow, hasFinished: false, removed: undefined },
     rows: [...settled, ...orphans, ...interrupted],
     isDurable: true
   })

@@ -2,6 +2,7 @@
  * Opens the data folder of any release, and upgrades it before a feature reads it. Only this folder knows the
  * layouts of earlier releases.
  */
+
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { type DataFolder, openDataFolder } from '../adapters/system/data-folder.ts'
@@ -22,6 +23,7 @@ import { HASH_CACHE } from './hash-cache.ts'
 import { JSON_LEDGER, OUTSIDE_JSON_LEDGER } from './json-ledger.ts'
 import { LAN_TRUST } from './lan-trust.ts'
 import type { Migration, MigrationContext } from './migration.ts'
+import { ORIGINS } from './origins.ts'
 import { retirePeerStores } from './peer-stores.ts'
 import { RESTRICTED_LIST } from './restricted-list.ts'
 import { SAVED_SEARCHES } from './saved-searches.ts'
@@ -42,7 +44,8 @@ const MIGRATIONS: readonly Migration[] = [
   DOWNLOADS,
   FOLLOWS,
   VERSION_HISTORY,
-  SAVED_SEARCHES
+  SAVED_SEARCHES,
+  ORIGINS
 ]
 
 /** The format of a group node's folder in 0.10.0. */

@@ -4,7 +4,6 @@
  * - Up to 0.2.0, a share had no `network`, and a reshare listed its files in `only` and `cids`. Later, `only`
  *   remained as the sign of a folder.
  * - Up to 0.4.0, and after `group restore`, a share listed its private downloads in `withheld` and `incoming`.
- * - Up to 0.8.0, the reshare of a folder had the name that the user gave the directory.
  */
 import { existsSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
@@ -16,7 +15,6 @@ import { JournaledList } from '../adapters/files/common/journaled-list.ts'
 import { SHARE_SCHEMA } from '../adapters/files/share/share-store.ts'
 import { SqliteDownloadedFileIndex } from '../adapters/sqlite/index.ts'
 import { type DownloadedFileRow, newRow } from '../node/files/downloaded-files/downloaded-file-index.ts'
-import { hasChosenName } from '../node/files/placement/placements.ts'
 import { type ListedPrivatePaths, privatePathsOfShare } from '../node/files/share/privacy/listed-paths.ts'
 import { OPEN_NETWORK } from '../node/files/share/share-ports.ts'
 import { dataPath } from '../node/stored-state.ts'
@@ -91,8 +89,6 @@ async function upgradeReshares(reshares: OldShare[], context: MigrationContext):
   // A current reshare has no `cids` either, but it has a network.
   for (const share of reshares.filter(({ cids, network }) => (cids ? cids.length > 0 : !network)))
     await indexFiles(share, placed, context)
-
-  useOwnersNames(reshares, placed)
 }
 
 /** Moves a reshare's file list into the index. The reshare measures the files once their disk is present. */
@@ -128,18 +124,5 @@ async function lastCidsAt(
     return paths.map(path => index.lastCidAt(join(root, path)))
   } finally {
     await index.close()
-  }
-}
-
-function useOwnersNames(reshares: readonly OldShare[], placed: SqliteDownloadedFileIndex): void {
-  const unnamed = new Map(reshares.filter(({ called }) => called === undefined).map(each => [each.id, each]))
-
-  for (const placement of placed.placements()) {
-    const { copy, path, name, kind, isGone } = placement
-    if (kind === 'file' || isGone || hasChosenName(placement)) continue
-
-    const link = placed.localCopy(copy)?.share
-    const share = link && unnamed.get(link.id)
-    if (share !== undefined && [path, link?.real].includes(share.path)) share.called = name.normalize()
   }
 }

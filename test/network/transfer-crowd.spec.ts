@@ -57,6 +57,7 @@ describe('A downloader in a swarm', () => {
           reshares: {
             add,
             usesCopy: () => false,
+            extendRules: async () => {},
             retireGone: async () => {},
             onFilesChanged: () => {},
             copyRules: async () => {},

@@ -3,7 +3,6 @@
  * disk) and their files. It is created by the first write, and set aside when it is damaged.
  */
 
-import { basename } from 'node:path'
 import type { DatabaseSync, SQLInputValue, SQLOutputValue } from 'node:sqlite'
 import { cidText, sha256 } from '../../content/index.ts'
 import { conflictError, NodeError, stoppingError } from '../../node/api/errors.ts'
@@ -19,7 +18,6 @@ import {
   type RowState,
   savedPathOf
 } from '../../node/files/downloaded-files/downloaded-file-index.ts'
-import { originFrom } from '../../node/files/placement/origin.ts'
 import type { Placement, PlacementStore } from '../../node/files/placement/placements.ts'
 import type { FolderNodes } from '../../node/network/local-content/ports.ts'
 import { batchPerTick } from '../os/batch-per-tick.ts'
@@ -75,7 +73,10 @@ const COUNT_ONLY_CONTENT = `
     begin ${counting('old', '-')} ${counting('new', '+')} end;
 `
 
-const MIGRATIONS = [SCHEMA, COUNT_ONLY_CONTENT, addPlacements]
+const PLACEMENTS =
+  'create table placements (number integer primary key, copy text not null unique, json text not null) strict'
+
+const MIGRATIONS = [SCHEMA, COUNT_ONLY_CONTENT, PLACEMENTS]
 
 const COLUMNS = `path, key, is_folder, is_renamed, saved_as, wanted, wanted_size, cid, size, stamp, digests, placing, origin,
   is_users, state, note`
@@ -379,35 +380,6 @@ export class SqliteDownloadedFileIndex implements DownloadedFileIndex, Placement
         : isDiskFull(cause) && { reason: 'disk-full' as const }
       throw new NodeError({ code: 'disk', message, ...why }, { cause })
     }
-  }
-}
-
-/**
- * Migration: gives each downloaded folder a placement. Those in the download list are completed from their
- * records.
- */
-function addPlacements(connection: DatabaseSync): void {
-  connection.exec(
-    'create table placements (number integer primary key, copy text not null unique, json text not null) strict'
-  )
-
-  const insert = connection.prepare(PUT_PLACEMENT)
-  for (const { copy } of readCopies(connection).values()) {
-    const { id, root, isFolder, isSelection, identity, requested, cid = requested?.cid } = copy
-    if (!isFolder || !(cid || identity)) continue
-
-    const place = requested?.place
-    const placement: Placement = {
-      copy: id,
-      path: root,
-      name: basename(place?.path ?? root),
-      origin: originFrom({ cid, identity, place }),
-      place,
-      isDownload: place?.pinned !== undefined && identity === undefined,
-      kind: isSelection ? 'selection' : 'folder',
-      chosenBy: place?.isDefault ? 'node' : 'user'
-    }
-    insert.run(id, JSON.stringify(placement))
   }
 }
 

@@ -19,7 +19,8 @@ const SCHEMA = z.looseObject({
   onExists: z.enum(['rename', 'skip', 'overwrite', 'fail']),
   isFolder: z.boolean().optional(),
   copy: z.string(),
-  identity: z.string().optional(),
+  owned: z.object({ signer: z.string(), share: z.string(), path: z.string() }).optional(),
+  shownAt: z.object({ peer: z.string(), path: z.string() }).optional(),
   places: z.array(z.object({ peer: z.string(), path: z.string() })).optional(),
   place: z
     .object({

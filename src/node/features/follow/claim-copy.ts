@@ -5,7 +5,6 @@
 
 import { basename, dirname, join, posix } from 'node:path'
 import { setImmediate as yieldTurn } from 'node:timers/promises'
-import { folderIdentityOf } from '../../files/download/download-record.ts'
 import {
   type DownloadedFileRow,
   isFolderRow,
@@ -17,7 +16,8 @@ import {
   UNKNOWN_SHARE
 } from '../../files/downloaded-files/downloaded-file-index.ts'
 import { hasMoved } from '../../files/downloaded-files/moved-files.ts'
-import { compareLocations, originFrom } from '../../files/placement/origin.ts'
+import { compareLocations, type Origin, originOf } from '../../files/placement/origin.ts'
+import { ownedFolderOf } from '../../files/placement/placements.ts'
 import { entriesIn } from '../../files/saving/local-changes.ts'
 import { hasOtherDate, inspectPath, isIntact } from '../../files/saving/on-disk.ts'
 import { findSavedParts, type SavedPartPorts, type SavedTarget } from '../../files/saving/saved-parts.ts'
@@ -41,19 +41,21 @@ export async function claimCopy(
   ports: ClaimPorts & { backup: TreeBackup },
   signal: AbortSignal
 ): Promise<LocalCopy> {
-  const { downloadedFiles, files } = ports
-  const identity = folderIdentityOf({ from: version.signer, folder: version })
+  const { downloadedFiles, placements, files } = ports
+  const origin = originOf(version)
   const isSame = (copy: LocalCopy): boolean =>
     copy.isFolder &&
-    (copy.identity === identity || copy.cid === version.root || (saved.cid !== '' && copy.cid === saved.cid))
+    (isCopyOf(copy, origin, ports) ||
+      copy.cid === version.root ||
+      (saved.cid !== '' && copy.cid === saved.cid))
   const atPath = downloadedFiles.copies({ target: saved.path })
   // A local copy of another share by the same author is at this path only if the user chose the path
   // explicitly.
-  const isEnded = (copy: LocalCopy): boolean => isFormerFollow(copy, identity)
+  const isEnded = (copy: LocalCopy): boolean => isFormerFollow(copy, origin, ports)
   const earlier = saved.isNew ? (atPath.findLast(isSame) ?? atPath.findLast(isEnded)) : undefined
 
   const exists = (await files.stat(saved.path))?.isFolder === true
-  const target = followedAt(saved.path, { identity, name: saved.name })
+  const target = followedAt(saved.path, { origin, name: saved.name }, ports)
   const parts = saved.isNew && exists ? await findSavedParts(target, ports) : []
   const whole = parts.findLast(({ relation }) => relation === 'same')?.copy
 
@@ -71,7 +73,14 @@ export async function claimCopy(
     const share = isUnknown ? { id: UNKNOWN_SHARE, real: saved.path } : undefined
 
     downloadedFiles.drop(id)
-    downloadedFiles.create({ id, target: saved.path, root: saved.path, isFolder: true, identity, share })
+    downloadedFiles.create({ id, target: saved.path, root: saved.path, isFolder: true, share })
+  }
+
+  const placed = placements.get(id)
+  if (!isReused || !isCopyOf(earlier, origin, ports)) {
+    await ports.reshares.extendRules(placed?.origin ?? {}, origin)
+    const { path, name } = saved
+    placements.save({ copy: id, path, name, origin, kind: 'folder', chosenBy: placed?.chosenBy ?? 'user' })
   }
 
   const copy = downloadedFiles.localCopy(id) as LocalCopy
@@ -106,7 +115,7 @@ export async function claimCopy(
   const isAdopting = saved.isNew === true || saved.applied === version.root
   const follow = { id: saved.id, cid: '', marks: [], keepsDeleted: saved.keepDeleted === true, isAdopting }
   const change = {
-    copy: { follow, identity, hasFinished: false, removed: undefined },
+    copy: { follow, hasFinished: false, removed: undefined },
     rows
   }
 
@@ -175,7 +184,7 @@ async function recreatedRows(
   return recreated
 }
 
-type FollowedFolder = { identity: string | undefined; name: string | undefined }
+type FollowedFolder = { origin: Origin; name: string | undefined }
 
 /**
  * Finds the latest local copy of this folder whose files are at `path`, also after a move within one disk.
@@ -185,18 +194,17 @@ export async function findCopyAt(
   folder: FollowedFolder,
   ports: SavedPartPorts
 ): Promise<LocalCopy | undefined> {
-  const parts = await findSavedParts(followedAt(path, folder), ports)
+  const parts = await findSavedParts(followedAt(path, folder, ports), ports)
   return parts.findLast(({ relation }) => relation !== 'inside')?.copy
 }
 
-function followedAt(path: string, { identity, name }: FollowedFolder): SavedTarget {
-  const origin = originFrom({ identity })
+function followedAt(path: string, { origin, name }: FollowedFolder, ports: SavedPartPorts): SavedTarget {
   return {
     // A download from a search result or an offline member's catalog knows the share only by its name.
     origin: { ...origin, shareName: origin.path === '' ? name : undefined },
     path,
     isFolder: true,
-    isSame: copy => isFormerFollow(copy, identity) && basename(copy.root) === name,
+    isSame: copy => isFormerFollow(copy, origin, ports) && basename(copy.root) === name,
     moves: 'copied'
   }
 }
@@ -227,10 +235,15 @@ export async function findRenamedPath(
  * Whether the local copy belonged to a follow with the same author and path. The share may differ, e.g. if
  * the author has shared the folder again.
  */
-function isFormerFollow(copy: LocalCopy, identity: string | undefined): boolean {
-  if (copy.follow === undefined || copy.identity === undefined || identity === undefined) return false
-  const [ours, theirs] = [originFrom({ identity }), originFrom(copy)]
-  return compareLocations(ours, { ...theirs, shareId: ours.shareId }) === 'same'
+function isFormerFollow(copy: LocalCopy, origin: Origin, { placements }: SavedPartPorts): boolean {
+  if (copy.follow === undefined || origin.shareId === undefined) return false
+  return compareLocations(origin, { ...placements.originOf(copy), shareId: origin.shareId }) === 'same'
+}
+
+/** Whether a local copy's placement has an owner's folder. */
+export function isCopyOf({ id }: LocalCopy, origin: Origin, { placements }: SavedPartPorts): boolean {
+  const owned = ownedFolderOf(placements.get(id))
+  return owned !== undefined && compareLocations(originOf(owned), origin) === 'same'
 }
 
 /**

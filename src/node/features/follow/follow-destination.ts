@@ -5,12 +5,12 @@ import { basename, resolve } from 'node:path'
 import { destinationOf } from '../../files/download/destination.ts'
 import { sourceOfTarget } from '../../files/download/download-placements.ts'
 import type { DownloadsOptions } from '../../files/download/download-ports.ts'
-import { type DownloadTarget, folderIdentityOf } from '../../files/download/download-record.ts'
+import { type DownloadTarget, ownedFolderOfTarget } from '../../files/download/download-record.ts'
 import { firstUsable, mayFollowInto } from '../../files/placement/chooser.ts'
 import { DirectoryFacts } from '../../files/placement/directory-facts.ts'
-import type { Origin } from '../../files/placement/origin.ts'
+import { type Origin, originFrom } from '../../files/placement/origin.ts'
 import { realPathsOverlap } from '../../paths.ts'
-import { findCopyAt } from './claim-copy.ts'
+import { findCopyAt, isCopyOf } from './claim-copy.ts'
 
 export interface FollowDestinationPorts
   extends Pick<
@@ -45,9 +45,10 @@ export async function chooseFollowDestination(
     if (!mayFollowInto(directory, origin, chosen !== undefined)) return false
     if (!directory.exists || directory.occupants.length > 0) return true
 
-    const identity = folderIdentityOf(target)
-    const moved = await findCopyAt(path, { identity, name: target.name }, ports)
-    return path === named && (moved === undefined || moved.identity === identity || moved.cid === target.cid)
+    const moved = await findCopyAt(path, followedFolderOf(target), ports)
+    return (
+      path === named && (moved === undefined || isCopyOf(moved, origin, ports) || moved.cid === target.cid)
+    )
   }
 
   const free = await firstUsable(named, isUsable)
@@ -66,6 +67,10 @@ export async function chooseFollowDestination(
   ])
     if (!isNested(path) && (await facts.exists(path)) && (await isUsable(path))) return path
   return free
+}
+
+function followedFolderOf(target: DownloadTarget): { origin: Origin; name: string | undefined } {
+  return { origin: originFrom({ owned: ownedFolderOfTarget(target) }), name: target.name }
 }
 
 function mayBeSameFolder(a: Origin, b: Origin): boolean {
@@ -90,6 +95,6 @@ async function isCopyItself(
   return (
     basename(output) === basename(inside) ||
     placements.at(output).some(({ name, kind }) => kind !== 'file' && name === target.name) ||
-    (await findCopyAt(output, { identity: folderIdentityOf(target), name: target.name }, ports)) !== undefined
+    (await findCopyAt(output, followedFolderOf(target), ports)) !== undefined
   )
 }

@@ -7,15 +7,12 @@ import type { Reason } from '../../../base/reasons.ts'
 import type { Entry } from '../../../wire/entry.ts'
 import type { DownloadSource, GetRequest, OnExists, RenamedFile, UpdateReport } from '../../api/api.ts'
 import type { Scope } from '../downloaded-files/downloaded-file-index.ts'
+import type { ListedPath, OwnedFolder } from '../placement/origin.ts'
 import type { UnavailableMarks, UpdateOptions } from '../saving/ports.ts'
 import type { ForwardedVersion } from '../versions/version-rules.ts'
 
 /** A file or folder identified by its path at a peer, whatever its current content is. */
-export interface RemotePath {
-  peer: PeerKey
-  path: string
-  /** The path qualified by its share's id, once the peer has reported that id. */
-  pinned?: string | undefined
+export interface RemotePath extends ListedPath {
   isFolder?: boolean | undefined
   /** Set if an account requested the path, so only public content may be resolved. */
   publicOnly?: true | undefined
@@ -139,10 +136,12 @@ export interface RecordFields extends FileTask {
    */
   copy: string
   /**
-   * A key that identifies a folder across versions: its author, share and path. Set if the share link names
-   * them.
+   * The requested folder, if its owner is known. Like `place`, it is an address: the origin of the saved files is
+   * in their placement.
    */
-  identity?: string | undefined
+  owned?: OwnedFolder | undefined
+  /** The path under which content that was requested by cid was shown. */
+  shownAt?: ListedPath | undefined
   places?: DownloadTarget['places']
   place?: RemotePath | undefined
   /** The content at the remote path has changed since the download was requested. */
@@ -247,7 +246,8 @@ export function newRecord(
     id,
     copy: request.copy ?? id,
     position: 0,
-    identity: folderIdentityOf(target),
+    owned: ownedFolderOfTarget(target),
+    shownAt: shownPathOf(request),
     places: target.places,
     place: remotePathOf(request),
     cid: target.cid,
@@ -322,11 +322,17 @@ export function senderOf(policy: SourcePolicy | undefined): PeerKey | undefined 
   return policy !== undefined && 'only' in policy ? policy.only : undefined
 }
 
-export function folderIdentityOf({
+export function ownedFolderOfTarget({
   from,
   folder
-}: Pick<DownloadTarget, 'from' | 'folder'>): string | undefined {
-  return from && folder && JSON.stringify([from, folder.share, folder.path])
+}: Pick<DownloadTarget, 'from' | 'folder'>): OwnedFolder | undefined {
+  return from && folder ? { signer: from, share: folder.share, path: folder.path } : undefined
+}
+
+/** A file that is requested by its cid has the origin under which it was shown. */
+export function shownPathOf({ target, listedAt = target.listedAt }: DownloadRequest): ListedPath | undefined {
+  const { from, folder, place } = target
+  return from && listedAt && (folder ?? place) === undefined ? { peer: from, path: listedAt } : undefined
 }
 
 export function updateOptionsOf({

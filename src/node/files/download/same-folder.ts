@@ -12,7 +12,7 @@ import { filesOf, findSavedParts, type SavedTarget } from '../saving/saved-parts
 import { type TakeOverPorts, takeOverFiles } from '../saving/take-over.ts'
 import { TRASH_FOLDER } from '../saving/trash-rules.ts'
 import { sourceOfTarget } from './download-placements.ts'
-import { type DownloadTarget, folderIdentityOf } from './download-record.ts'
+import { type DownloadTarget, ownedFolderOfTarget } from './download-record.ts'
 
 /** Returns the absolute path of the copy. @throws NodeError `bad-input` */
 export async function sameFolderPath(
@@ -23,7 +23,7 @@ export async function sameFolderPath(
     throw badInputError('output', '--same-folder needs -o with the path of your copy of the folder')
   if ((await files.stat(output))?.isFolder !== true)
     throw badInputError('output', `${output} is not an existing folder; give -o the path of your copy`)
-  if (folderIdentityOf(target) === undefined)
+  if (ownedFolderOfTarget(target) === undefined)
     throw badInputError('target', "--same-folder needs the owner's folder, as a link or as PEER/PATH")
 
   return resolve(output)
@@ -71,7 +71,7 @@ export async function declareSameFolder(
     )
 
   const id = `same-${Buffer.from(random.bytes(6)).toString('hex')}`
-  const copy = { id, target: path, root: path, isFolder: true, identity: folderIdentityOf(target) }
+  const copy = { id, target: path, root: path, isFolder: true }
   const name = ports.files.safeName(target.name ?? basename(path))
   downloadedFiles.create(copy)
   placements.save({ copy: id, path, name, ...source, kind: 'folder', chosenBy: 'user' })

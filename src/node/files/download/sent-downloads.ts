@@ -92,7 +92,7 @@ export async function forSentFolder(
  */
 export function replacedAttempts(records: readonly DownloadRecord[]): DownloadRecord[] {
   const sent = records
-    .filter(({ sourcePolicy, identity }) => senderOf(sourcePolicy) !== undefined && identity === undefined)
+    .filter(({ sourcePolicy, owned }) => senderOf(sourcePolicy) !== undefined && owned === undefined)
     .sort((a, b) => (a.codeAt ?? a.createdAt) - (b.codeAt ?? b.createdAt))
 
   return [...Map.groupBy(sent, ({ sourcePolicy, name }) => `${senderOf(sourcePolicy)} ${name}`).values()]

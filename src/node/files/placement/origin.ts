@@ -18,16 +18,30 @@ export interface Origin {
 /** `unknown` never authorises replacing a file. */
 export type OriginRelation = 'same' | 'inside' | 'contains' | 'different' | 'unknown'
 
-/** The fields in which download records and local copies store an origin. */
-export interface StoredOrigin {
-  cid?: string | undefined
-  /** The JSON array of peer, share id and path. */
-  identity?: string | undefined
-  place?: { peer: PeerKey; path: string; pinned?: string | undefined } | undefined
+/** A folder as its owner identifies it. `path` is relative to the share, and empty for its root. */
+export interface OwnedFolder {
+  /** The folder's owner. */
+  signer: PeerKey
+  share: string
+  path: string
 }
 
-export function originFrom({ cid, identity, place }: StoredOrigin): Origin {
-  const [peer, shareId, path]: string[] = JSON.parse(identity ?? '[]')
+/** A path in a peer's listing. `pinned` is that path qualified by its share's id. */
+export interface ListedPath {
+  peer: PeerKey
+  path: string
+  pinned?: string | undefined
+}
+
+/** What a request asks for. */
+export interface Address {
+  cid?: string | undefined
+  owned?: OwnedFolder | undefined
+  place?: ListedPath | undefined
+}
+
+export function originFrom({ cid, owned, place }: Address): Origin {
+  const { signer: peer, share: shareId, path } = owned ?? {}
   // A folder may have been listed by a peer that holds a copy of it, under that peer's names.
   const [top, ...inside] = (place?.peer === (peer ?? place?.peer) && place?.path.split('/')) || []
   const pinnedId = /^[^/]*~([\da-f]{8})(?:\.[^/]*)?(?:\/|$)/.exec(place?.pinned ?? top ?? '')?.[1]
@@ -39,6 +53,16 @@ export function originFrom({ cid, identity, place }: StoredOrigin): Origin {
     path: path ?? (place && inside.join('/')),
     cid: cid || undefined
   }
+}
+
+export function originOf({ signer, share, path }: OwnedFolder): Origin {
+  return { peer: signer, shareId: share, path }
+}
+
+export function ownedFolderAt({ peer: signer, shareId: share, path }: Origin): OwnedFolder | undefined {
+  return signer === undefined || share === undefined || path === undefined
+    ? undefined
+    : { signer, share, path }
 }
 
 /**

@@ -69,6 +69,10 @@ export class ReshareRules {
     return [...this.#rules.values()]
   }
 
+  get(subject: RuleSubject): ReshareRule | undefined {
+    return this.#rules.get(ruleKey(subject))
+  }
+
   /** Adds or replaces a rule. It applies at once, and is durable after `save`. */
   set({ path, origin, to }: ReshareRule): void {
     const rule = { path, origin, to }

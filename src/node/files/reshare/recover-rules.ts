@@ -53,7 +53,7 @@ export async function recoverRules(shares: readonly SavedShare[], ports: Ports):
     const to = (share ?? ownShares.find(own => containsRealPath(own.path, path)))?.to ?? 'nobody'
     if (rules.at(path).some(rule => admits(to, rule.to))) continue
 
-    const isPart = isPlaceholder(copy) && (copy.identity ?? copy.requested) === undefined
+    const isPart = isPlaceholder(copy) && download.origin?.peer === undefined
     const parts = isPart ? downloads.flatMap(outer => policy.partOf(outer, path) ?? []) : []
     missing.push([parts[0] ?? download, to])
   }

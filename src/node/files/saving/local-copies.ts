@@ -30,8 +30,7 @@ export function openCopy(
 
   const isLost = record.copy !== record.id && !downloadedFiles.localCopy(record.copy)
   const share = isLost ? { id: UNKNOWN_SHARE, real: root } : undefined
-  const { id, target, identity, cid, place } = record
-  const copy = { id, target, root, isFolder, identity, share, requested: { cid, place } }
+  const copy = { id: record.id, target: record.target, root, isFolder, share }
   downloadedFiles.drop(copy.id)
   downloadedFiles.create(copy)
   return copy
@@ -53,7 +52,7 @@ export async function planSingleFile(
   return updater
 }
 
-/** Drops from the index each of `copies` that no download, follow, share or placement refers to. */
+/** Drops from the index each of `copies` that is no longer needed, and deletes its placement if that is too. */
 export function dropUnusedCopies(
   copies: readonly LocalCopy[],
   records: Iterable<DownloadToSave>,
@@ -64,7 +63,7 @@ export function dropUnusedCopies(
     reshares
   }: Pick<SavingPorts, 'downloadedFiles' | 'placements' | 'destinations' | 'reshares'>
 ): void {
-  const used = new Set([...records].map(({ copy, id }) => copy ?? id))
+  const used = new Set([...records].map(({ copy }) => copy))
   for (const copy of copies) {
     const { id, target, follow } = copy
     if (used.has(id) || (follow !== undefined && destinations.follows.has(target))) continue
@@ -72,7 +71,12 @@ export function dropUnusedCopies(
     const placement = placements.get(id)
     const isPublicFolder = copy.isFolder && copy.hasFinished && copy.origin === 'public'
     const isSentFolder = copy.isFolder && placement?.sender !== undefined
-    const mayBeUpdated = placement && (isPublicFolder || isSentFolder || placement.origin.path !== undefined)
-    if (!mayBeUpdated && !reshares.usesCopy(copy)) downloadedFiles.drop(id)
+    const isObsolete = placement === undefined || placement.isExpired
+    const mayBeUpdated =
+      !isObsolete && (isPublicFolder || isSentFolder || placement.origin.path !== undefined)
+    if (mayBeUpdated || reshares.usesCopy(copy)) continue
+
+    downloadedFiles.drop(id)
+    if (isObsolete) placements.delete(id)
   }
 }

@@ -10,7 +10,7 @@ import type { NodeError } from '../../api/errors.ts'
 import type { LocalContentRegistry } from '../../network/local-content/local-content-registry.ts'
 import type { DownloadedFileIndex, LocalCopy } from '../downloaded-files/downloaded-file-index.ts'
 import type { Destinations } from '../placement/destinations.ts'
-import type { StoredOrigin } from '../placement/origin.ts'
+import type { Origin } from '../placement/origin.ts'
 import type { Placements } from '../placement/placements.ts'
 
 export interface SavingPorts {
@@ -28,6 +28,8 @@ export interface SavingPorts {
     beforeRenames(copy: LocalCopy, renames: ReadonlyArray<{ from: string; to: string }>): Promise<void>
     /** Applies the rules of a directory to its new path or origin too. */
     copyRules(move: { copy: LocalCopy; from: string; to: string }): Promise<void>
+    /** Makes the rules that limit one origin limit another too. */
+    extendRules(former: Origin, next: Origin): Promise<void>
   }
   clock: Clock
   onError(error: unknown): void
@@ -50,7 +52,7 @@ export interface UpdateOptions {
 }
 
 /** The fields of a download's record that decide how its files are saved. `DownloadRecord` documents them. */
-export interface DownloadToSave extends Readonly<StoredOrigin> {
+export interface DownloadToSave {
   id: string
   cid: string
   copy: string

@@ -8,11 +8,12 @@ import { isPrivateCopy, type LocalCopy } from '../downloaded-files/downloaded-fi
 import {
   compareLocations,
   type Origin,
-  originFrom,
+  originOf,
   originsAbove,
+  ownedFolderAt,
   remotePathBetween
 } from '../placement/origin.ts'
-import type { Placement } from '../placement/placements.ts'
+import { ownedFolderOf, type Placement } from '../placement/placements.ts'
 import { findSavedParts, type SavedPartPorts } from '../saving/saved-parts.ts'
 import type { FolderRecord, FolderRecordStore } from './ports.ts'
 import {
@@ -79,11 +80,7 @@ export class SavedVersions {
     if (this.#records.size === 0) return
 
     this.#withStore(store => {
-      const { placements, downloadedFiles } = this.#ports
-      const origins = [
-        ...placements.all().map(({ origin }) => origin),
-        ...downloadedFiles.copies().map(originFrom)
-      ]
+      const origins = this.#ports.placements.all().map(({ origin }) => origin)
       const used = new Set(
         origins.flatMap(({ peer: signer = '', shareId: share = '', path = '' }) =>
           [path, ''].map(each => folderKeyOf({ signer, share, path: each }))
@@ -317,23 +314,8 @@ export class SavedVersions {
   }
 }
 
-export function originOf({ signer, share, path }: OwnedFolder): Origin {
-  return { peer: signer, shareId: share, path }
-}
-
 export function shareOf({ signer, share }: OwnedFolder): OwnedFolder {
   return { signer, share, path: '' }
-}
-
-export function ownedFolderAt({ peer: signer, shareId: share, path }: Origin): OwnedFolder | undefined {
-  return signer === undefined || share === undefined || path === undefined
-    ? undefined
-    : { signer, share, path }
-}
-
-/** Returns the folder that a placement has, unless it is a file, a peer's download or a bare cid. */
-export function ownedFolderOf({ origin, kind, isDownload, isByCid }: Placement): OwnedFolder | undefined {
-  return kind === 'file' || isDownload || isByCid ? undefined : ownedFolderAt(origin)
 }
 
 function isSuperseded({ cid, supersededCid }: LocalCopy): boolean {

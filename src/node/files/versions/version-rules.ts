@@ -2,17 +2,16 @@
  * The rules that decide which versions of a folder this node accepts. Pure. Rules: src/wire/SPEC.md,
  * "Following a folder".
  */
+
 import type { PeerKey } from '../../../base/ports.ts'
 import { tryOrUndefined } from '../../../base/try-or-undefined.ts'
 import { checkEncodablePath } from '../../../wire/entry.ts'
 import { WireError } from '../../../wire/errors.ts'
 import type { FolderId, FolderVersion } from '../../../wire/follow-message.ts'
+import type { OwnedFolder } from '../placement/origin.ts'
 import { continuesHistory, historyPointOf } from './history.ts'
 
-export interface OwnedFolder extends FolderId {
-  /** The folder's owner. */
-  signer: PeerKey
-}
+export type { OwnedFolder }
 
 export interface SignedVersion extends FolderVersion, OwnedFolder {
   envelope: Uint8Array
