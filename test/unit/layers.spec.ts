@@ -106,7 +106,7 @@ const PURE = [
 ]
 /** Packages that pure code may import, because they only compute and do no I/O. */
 const PURE_PACKAGES =
-  /^(node:crypto|chardet|multiformats(\/.*)?|@ipld\/dag-pb|@multiformats\/murmur3|@noble\/curves\/ed25519\.js|uint8arraylist|protons-runtime|uint8arrays(\/.*)?)$/
+  /^(node:crypto|@exodus\/bytes\/.*|chardetng-wasm\/.*|multiformats(\/.*)?|@ipld\/dag-pb|@multiformats\/murmur3|@noble\/curves\/ed25519\.js|uint8arraylist|protons-runtime|uint8arrays(\/.*)?)$/
 const IMPURE_GLOBALS =
   /\b(Date\.now|new Date\(\)|Math\.random|setTimeout|setInterval|setImmediate|queueMicrotask|performance\.now|process\.|console\.|fetch\()/
 
