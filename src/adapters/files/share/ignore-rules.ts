@@ -105,9 +105,7 @@ export class IgnoreRules {
     if (inherited !== undefined) this.#ownerRules.add(inherited)
 
     const rules = files.flatMap(({ path, lines }) =>
-      lines
-        .flatMap(({ texts }) => texts)
-        .map(text => ({ pattern: relativeToShare(folder, text).normalize('NFC'), mark: path }))
+      lines.map(({ text }) => ({ pattern: relativeToShare(folder, text).normalize('NFC'), mark: path }))
     )
     for (const rule of rules) this.#ownerRules.add(rule)
     this.#exceptions = [

@@ -46,16 +46,15 @@ export class UnmatchedRules {
     this.#scopes.set(folder, scope)
 
     for (const { path, lines } of files)
-      for (const { number, texts, guess, typed } of lines) {
-        const where = `${path}, line ${number}`
-        const rule = (texts[0] ?? '').replace(/(?<![\\ ]) +$/, '').normalize('NFC')
-        if (guess != null) this.#misread.set(where, `is not valid UTF-8 and is read as ${guess}`)
-        if (guess != null || rule.trim() === '') continue
+      for (const [i, { text, typed }] of lines.entries()) {
+        const where = `${path}, line ${i + 1}`
+        const rule = text.replace(/(?<![\\ ]) +$/, '').normalize('NFC')
+        if (rule.trim() === '') continue
 
         if (/^[#!]|\[/.test(rule)) this.#watchVerbatimName(scope, where, rule)
         if (/^[#!]/.test(rule) || this.#isIgnoredAnyway(folder, rules, rule)) continue
 
-        const quoted = (typed ?? rule).slice(0, MAX_QUOTED_CHARS)
+        const quoted = (typed === text ? rule : typed).slice(0, MAX_QUOTED_CHARS)
         this.#unmatched.set(where, `matches nothing: ${quoted}${hintFor(rule)}`)
         if (WILDCARD.test(rule))
           scope.wildcards.set(where, createMatcher().add({ pattern: rule, mark: where }))

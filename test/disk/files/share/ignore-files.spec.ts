@@ -6,7 +6,6 @@
 import assert from 'node:assert/strict'
 import { rename, rm, symlink } from 'node:fs/promises'
 import { Scanner } from '../../../../src/adapters/files/index.ts'
-import { readIgnoreFiles, rulesDigest } from '../../../../src/adapters/files/share/ignore-rules.ts'
 import { requires } from '../../../support/platform.ts'
 import { ShareFixture } from '../../share-fixture.ts'
 import { type TemporaryFolder, temporaryFolder } from '../temporary.ts'
@@ -36,16 +35,10 @@ describe('.p2pignore files', () => {
     'in UTF-8': Buffer.from(rules),
     'in UTF-8 with a byte-order mark': Buffer.from(`\ufeff${rules}`),
     'by PowerShell': utf16(`\ufeff${rules}`),
-    'in UTF-16 without a byte-order mark': utf16(rules),
     'in big-endian UTF-16': utf16(`\ufeff${rules}`).swap16(),
-    'by an old editor on Windows': latin1(rules),
-    'by `echo` in a command window': Buffer.from(rules.replace('ü', '\x81'), 'latin1'),
     'on an old Mac': Buffer.from(rules.replaceAll('\r\n', '\r')),
     'on a Mac, with a decomposed umlaut': Buffer.from(rules.normalize('NFD')),
-    'in UTF-8, and then changed by an old editor': Buffer.concat([
-      Buffer.from('secret.txt\nStraße.txt\n'),
-      latin1('Müller.txt')
-    ])
+    'by joining two files with byte-order marks': Buffer.from('\ufeffsecret.txt\n\ufeffMüller.txt')
   }
   for (const [how, bytes] of Object.entries(saved)) {
     it(`exclude matching files when saved ${how}`, async () => {
@@ -64,27 +57,11 @@ describe('.p2pignore files', () => {
     assert.deepEqual(await shared(folder), [])
   })
 
-  it('match names written in a legacy Chinese or Japanese encoding', async () => {
-    for (const [name, bytes] of [
-      ['秘密.txt', [0xc3, 0xd8, 0xc3, 0xdc]],
-      ['ソフト.txt', [0x83, 0x5c, 0x83, 0x74, 0x83, 0x67]]
-    ] as const) {
-      await using folder = await temporaryFolder()
-      await folder.write(name)
-      await folder.write('abc.txt')
-      await folder.write('.p2pignore', Buffer.from([...bytes, ...Buffer.from('.txt')]))
-      assert.deepEqual(await shared(folder), ['abc.txt'])
-    }
-  })
-
-  it('exclude too much rather than too little if a character cannot be decoded', async () => {
-    await using folder = await temporaryFolder()
-    for (const name of ['Ä1', 'Ö2', 'x', 'Äh', 'Oh']) await folder.write(name)
-    await folder.write('.p2pignore', latin1('[ÄÖ][12]\n*h\n!Äh\n'))
-    assert.deepEqual(await shared(folder), ['x', 'Äh'])
-  })
-
   const unreadable: Record<string, Uint8Array> = {
+    'is in Windows-1252': latin1(rules),
+    'is in Shift JIS': Buffer.from('835c83748367', 'hex'),
+    'is in UTF-16 without a byte-order mark': utf16('secret.txt\r\n'),
+    'was UTF-8 before an old editor appended to it': Buffer.concat([Buffer.from('ß\n'), latin1('ü\n')]),
     'mixes two encodings, as after `echo` from two shells': Buffer.concat([
       utf16('\ufeffa\r\n'),
       Buffer.from('bc\r\n')
@@ -105,6 +82,14 @@ describe('.p2pignore files', () => {
       )
     })
   }
+
+  it('say how to save a file that is in another encoding', async () => {
+    await using folder = await temporaryFolder()
+    await folder.write('.p2pignore', latin1(rules))
+    assert.deepEqual(await errors(folder), [
+      ': nothing in this folder is shared while .p2pignore cannot be read: it is not valid UTF-8; open it in a text editor and save it with the encoding UTF-8'
+    ])
+  })
 
   it('apply to their own folder, and override the rules of parent folders', async () => {
     await using folder = await temporaryFolder()
@@ -211,12 +196,6 @@ describe('The diagnostic report on .p2pignore rules', () => {
       assert.deepEqual(await remarks(folder), [])
     })
 
-  it('changes the digest of a `./` rule, so that an upgraded share waits for its scan', async () => {
-    await using folder = await folderWith('./Diary')
-    const released = [{ path: '.p2pignore', lines: [{ texts: ['./Diary'], number: 1 }] }]
-    assert.notEqual(rulesDigest(await readIgnoreFiles(folder.path, '')), rulesDigest(released))
-  })
-
   const mistyped = [
     './Dairy',
     '../Diary',
@@ -283,15 +262,6 @@ describe('The diagnostic report on .p2pignore rules', () => {
     await net.folder.write('s/.p2pignore', 'secret.txt')
     await net.until(() => net.shares.list()[0]?.remarks.length === 0)
     assert.deepEqual(net.paths, [])
-  })
-
-  it('shows how a rule that is not valid UTF-8 is interpreted', async () => {
-    await using folder = await temporaryFolder()
-    await folder.write('Müller.txt')
-    await folder.write('.p2pignore', latin1('Müller.txt\r\n'))
-    assert.deepEqual(await remarks(folder), [
-      '.p2pignore, line 1, is not valid UTF-8 and is read as M?ller.txt'
-    ])
   })
 })
 
