@@ -2,6 +2,7 @@
  * Makes untrusted text safe to print. A name may contain any character, including control sequences that a
  * terminal would execute.
  */
+import { createRequire } from 'node:module'
 
 /**
  * Control characters, format characters (bidirectional overrides, zero-width and tags), line separators, and
@@ -37,9 +38,10 @@ export function jsonLine(value: unknown): string {
 /** Matches a clause that starts with a command of this program, however it is invoked. */
 const COMMAND = /^(?:run |ejecuta )?(?:npx |node |& )?(?:\S*|['"].*)p2pnode\S* [a-z-]/
 
-const WIDE =
-  /^(?![\uff61-\uffdc])[\p{Script=Han}\p{Script=Hiragana}\p{Script=Katakana}\p{Script=Hangul}\p{Script=Bopomofo}\p{Script=Yi}\u3000-\u303f\uff01-\uff60\uffe0-\uffe6\p{Emoji_Presentation}]|\p{Emoji}\ufe0f/u
-const ZERO_WIDTH = /[\p{M}\u200c\u200d]/u
+/** Latin letters and common punctuation, which take one column each. */
+const NARROW = /^[\x20-\x7e\xa0-\xac\xae-\u024f\u2010-\u2027]*$/
+/** Loaded lazily, because it takes about 30 ms. */
+let stringWidth: typeof import('string-width') | undefined
 /** Created lazily, because creating it takes longer than the actual work of a short command. */
 let segmenter: Intl.Segmenter | undefined
 
@@ -48,15 +50,11 @@ function graphemes(text: string): Iterable<Intl.SegmentData> {
   return segmenter.segment(text)
 }
 
-/**
- * Returns the display width of `text` in columns. Approximates Unicode TR 11: East Asian scripts and emoji
- * take two.
- */
+/** Returns the display width of `text` in columns. */
 export function displayWidth(text: string): number {
-  if (/^[\x20-\x7e]*$/.test(text)) return text.length
-  let columns = 0
-  for (const { segment } of graphemes(text)) columns += columnsOf(segment)
-  return columns
+  if (NARROW.test(text)) return text.length
+  stringWidth ??= createRequire(import.meta.url)('string-width') as typeof import('string-width')
+  return stringWidth.default(text)
 }
 
 /** Truncates `text` to fit `columns`, ending with an ellipsis if anything was removed. */
@@ -65,7 +63,7 @@ export function shorten(text: string, columns: number): string {
   let used = 0
   let kept = ''
   for (const { segment } of graphemes(text)) {
-    used += columnsOf(segment)
+    used += displayWidth(segment)
     if (used > columns - 1) break
     kept += segment
   }
@@ -122,9 +120,4 @@ export function wrapProse(text: string, columns: number): string[] {
     else lines.push(piece)
   }
   return lines.map(line => line.trimEnd())
-}
-
-function columnsOf(grapheme: string): number {
-  if (WIDE.test(grapheme)) return 2
-  return ZERO_WIDTH.test(grapheme[0] as string) ? 0 : 1
 }
