@@ -11,6 +11,8 @@ export const MAX_VALUE_DIGITS = 1_000
  * rounded.
  */
 export const QUOTIENT_DIGITS = 20
+/** The most fractional digits that an exact division by a safe integer adds. */
+const MAX_TERMINATING_DIGITS = 52
 
 /**
  * `unscaled / 10 ** scale`, normalised so that equal numbers are deeply equal: the fraction has no trailing
@@ -94,18 +96,17 @@ export interface Quotient {
   exact: boolean
 }
 
-/** @param by - a positive integer */
+/** @param by - a positive safe integer */
 export function divideDecimal({ unscaled, scale }: Decimal, by: number): Quotient {
   const divisor = BigInt(by)
-  const fractionDigits = terminatingDigits(divisor / gcd(unscaled < 0n ? -unscaled : unscaled, divisor))
-  if (fractionDigits !== undefined) {
-    return {
-      value: normalize((unscaled * 10n ** BigInt(fractionDigits)) / divisor, scale + fractionDigits),
-      exact: true
-    }
-  }
-  const shifted = unscaled * 10n ** BigInt(QUOTIENT_DIGITS)
-  return { value: normalize(divideHalfEven(shifted, divisor), scale + QUOTIENT_DIGITS), exact: false }
+  const widened = unscaled * 10n ** BigInt(MAX_TERMINATING_DIGITS)
+  if (widened % divisor === 0n)
+    return { value: normalize(widened / divisor, scale + MAX_TERMINATING_DIGITS), exact: true }
+
+  // A quotient that does not terminate is never halfway between two roundings.
+  const doubled = 2n * unscaled * 10n ** BigInt(QUOTIENT_DIGITS)
+  const rounded = (doubled + (unscaled < 0n ? -divisor : divisor)) / (2n * divisor)
+  return { value: normalize(rounded, scale + QUOTIENT_DIGITS), exact: false }
 }
 
 /**
@@ -130,28 +131,4 @@ function normalize(unscaled: bigint, scale: number): Decimal {
     digits--
   }
   return { unscaled: rest, scale: digits }
-}
-
-/** Returns the number of fractional digits of 1 / `divisor`, or undefined if it does not terminate. */
-function terminatingDigits(divisor: bigint): number | undefined {
-  let rest = divisor
-  let [twos, fives] = [0, 0]
-  for (; rest % 2n === 0n; rest /= 2n) twos++
-  for (; rest % 5n === 0n; rest /= 5n) fives++
-  return rest === 1n ? Math.max(twos, fives) : undefined
-}
-
-function divideHalfEven(dividend: bigint, divisor: bigint): bigint {
-  const quotient = dividend / divisor
-  const rest = dividend - quotient * divisor
-  const twice = rest < 0n ? -2n * rest : 2n * rest
-  const isUp = twice > divisor || (twice === divisor && quotient % 2n !== 0n)
-  if (!isUp) return quotient
-  return dividend < 0n ? quotient - 1n : quotient + 1n
-}
-
-function gcd(a: bigint, b: bigint): bigint {
-  let [x, y] = [a, b]
-  while (y !== 0n) [x, y] = [y, x % y]
-  return x
 }
