@@ -17,7 +17,6 @@ const SAMPLES: Tags[] = [
   { artist: 'Simon / Garfunkel', album: '1999', title: 'Voilà' }
 ]
 const FORMATS = {
-  'v1.mp3': ['-id3v2_version', '0', '-write_id3v1', '1'],
   'v23.mp3': ['-id3v2_version', '3'],
   'v24.mp3': ['-id3v2_version', '4'],
   'a.flac': [],
@@ -68,6 +67,9 @@ describe('music tags', () => {
         expected[name] = probe(join(music, name))
         assert.deepEqual(expected[name], tags, name)
       }
+    // ID3v1 prescribes Latin-1, but ffmpeg writes UTF-8.
+    expected['v1.mp3'] = { artist: 'AC/DC', album: 'Powerage', title: 'Sin City' }
+    encode(join(music, 'v1.mp3'), expected['v1.mp3'], ['-id3v2_version', '0', '-write_id3v1', '1'])
     // In ID3v2.3 a slash separates artists, and the parser trims each.
     expected['2 v23.mp3'] = { ...SAMPLES[2], artist: 'Simon/Garfunkel' }
     const agrees = (): Promise<unknown> =>

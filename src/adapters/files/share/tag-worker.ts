@@ -1,7 +1,6 @@
 /**
  * Worker thread: parses the tags of music files, reading a bounded part of each.
  */
-import { isUtf8 } from 'node:buffer'
 import { closeSync, fstatSync } from 'node:fs'
 import { type IAudioMetadata, parseBlob } from 'music-metadata'
 import type { MusicFile } from '../../../node/files/share/tags/ports.ts'
@@ -110,7 +109,8 @@ function asUint32(value = 0): number {
 
 /** Normalises a tag to one line, and truncates it to the wire limit with an ellipsis. */
 function oneLine(tag: string): string {
-  const text = asUtf8(tag.slice(0, 8 * MAX_TAG_BYTES))
+  const text = tag
+    .slice(0, 8 * MAX_TAG_BYTES)
     .toWellFormed()
     .normalize()
     .replace(/[\p{Cc}\s]+/gu, ' ')
@@ -118,16 +118,4 @@ function oneLine(tag: string): string {
   if (Buffer.byteLength(text) <= MAX_TAG_BYTES) return text
   const { read } = new TextEncoder().encodeInto(text, new Uint8Array(MAX_TAG_BYTES - Buffer.byteLength('…')))
   return `${text.slice(0, read)}…`
-}
-
-/**
- * Repairs mis-decoded text: many programs write UTF-8 where ID3 prescribes Latin-1, and ID3v1 may truncate
- * the last character midway.
- */
-function asUtf8(text: string): string {
-  // Restores the second UTF-8 byte of a final à, which the tag parser trims because it is a space in Latin-1.
-  const whole = text.replace(/[a-z]\xc3$/, '$&\xa0')
-  const bytes = Buffer.from(whole.replace(/(?:[\xc2-\xf4]|[\xe0-\xf4][\x80-\xbf])$/, ''), 'latin1')
-  const isMislabelled = !/[\u0100-\uffff]/.test(text) && bytes.some(byte => byte > 0x7f) && isUtf8(bytes)
-  return isMislabelled ? bytes.toString() : text
 }
