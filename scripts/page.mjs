@@ -4,6 +4,7 @@
 import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { build } from 'esbuild'
 import { licences } from './licences.mjs'
+import { wasmModules } from './wasm-modules.mjs'
 
 rmSync('dist/page', { recursive: true, force: true })
 /** @type {import('esbuild').BuildOptions} */
@@ -18,6 +19,7 @@ const common = {
   jsx: 'automatic',
   jsxImportSource: 'preact',
   legalComments: 'none',
+  plugins: [wasmModules],
   metafile: true,
   logLevel: 'warning'
 }

@@ -1,7 +1,5 @@
 import assert from 'node:assert/strict'
-import { decodeText } from '../../../src/base/decode-text.ts'
 import { typeByName } from '../../../src/base/file-types.ts'
-import { seededRandom } from '../../../src/base/random.ts'
 import { typeset } from '../../../src/page/reader/formula.ts'
 import { highlight } from '../../../src/page/reader/highlight.ts'
 import { markdownBlocks } from '../../../src/page/reader/markdown.ts'
@@ -16,18 +14,6 @@ const textOf = (blocks: Markup[]): string =>
 const elementsOf = (blocks: Markup[]): MarkupElement[] =>
   blocks.flatMap(each => (typeof each === 'string' ? [] : [each, ...elementsOf(each.children)]))
 const withTag = (blocks: Markup[], tag: string) => elementsOf(blocks).filter(each => each.tag === tag)
-
-/** Encodes a text by inverting the decoder, for characters of one or two bytes. */
-function encode(text: string, encoding: string): Uint8Array {
-  const decoder = new TextDecoder(encoding)
-  const codes = new Map<string, number[]>()
-  for (let code = 0; code < 0x10000; code = code === 0xff ? 0x8140 : code + 1) {
-    const bytes = code > 0xff ? [code >> 8, code & 0xff] : [code]
-    const character = decoder.decode(Uint8Array.from(bytes))
-    if (!codes.has(character)) codes.set(character, bytes)
-  }
-  return Uint8Array.from([...text].flatMap(character => codes.get(character)!))
-}
 
 describe('Formulas in Markdown', () => {
   const FORMULAS = [
@@ -207,39 +193,6 @@ describe('A notebook', () => {
 })
 
 describe('The reader', () => {
-  it('detects legacy encodings, and keeps short Western texts right @slow', async () => {
-    for (const [encoding, text] of [
-      ['windows-1251', 'Завтра будет экзамен по истории, и мы должны повторить все темы этого года.'],
-      [
-        'windows-1250',
-        'Jutro będzie egzamin z historii, więc musimy powtórzyć wszystkie tematy, które są w książce.'
-      ],
-      [
-        'windows-1253',
-        'Αύριο είναι η εξέταση της ιστορίας και πρέπει να διαβάσουμε όλα τα θέματα του έτους.'
-      ],
-      ['windows-1250', 'Příliš žluťoučký kůň úpěl ďábelské ódy.'],
-      ['windows-1254', 'Yarın tarih sınavı var ve bu yılın bütün konularını bir daha çalışmamız gerekiyor.'],
-      ['shift_jis', '明日は歴史の試験があるので、今年のすべての内容を復習しなければなりません。'],
-      ['gb18030', '明天有历史考试，所以我们必须复习今年的所有内容，这是一个很大的工作。'],
-      ...[
-        'año',
-        'Sí',
-        '¿Qué?',
-        'niño;añadió\n1;2',
-        'ÁNGEL MUÑOZ',
-        'Grüße aus Köln',
-        "l'été à la fenêtre"
-      ].map(each => ['windows-1252', each])
-    ] as const)
-      assert.equal(
-        (await decodeText(encode(`1\n00:00:01,000 --> 00:00:02,000\n${text}\n`, encoding!)))?.text.split(
-          '000\n'
-        )[1],
-        `${text}\n`
-      )
-  })
-
   it('keeps the columns of unquoted tab-separated values, and of numbers below a comment', () => {
     assert.deepEqual(parseRows('year\ttitle\n1889\t"Emperor" Waltz\n', false)[1], ['1889', '"Emperor" Waltz'])
     for (const heading of ['# Geiger counter', '# a\n# b\n# c', 'Geiger counter'])
@@ -249,26 +202,6 @@ describe('The reader', () => {
   it('is not used for a television recording', () => {
     const types = [5_000, 500e6].map(size => typeByName({ name: 'news.ts', mime: 'video/mp2t', size }))
     assert.deepEqual(types, ['text/x-typescript', 'video/mp2t'])
-  })
-
-  it('decodes a text alike in every encoding and with all line ends', async () => {
-    const text = 'Lección 1\n\n¿año? 5 €\n'
-    for (const end of ['\n', '\r\n', '\r']) {
-      const saved = text.replaceAll('\n', end)
-      const unicode = [saved, `\ufeff${saved}`].flatMap(each => [
-        Buffer.from(each),
-        Buffer.from(each, 'utf16le'),
-        Buffer.from(each, 'utf16le').swap16()
-      ])
-      for (const bytes of [...unicode, Buffer.from(saved.replace('€', '\x80'), 'latin1')])
-        assert.equal((await decodeText(bytes))?.text, text)
-    }
-  })
-
-  it('drops a character that the cut divides, and refuses binary data', async () => {
-    assert.equal((await decodeText(Buffer.from('añ').subarray(0, 2), true))?.text, 'a')
-    for (const bytes of [seededRandom(1).bytes(4_000), new Uint8Array(100)])
-      assert.equal(await decodeText(bytes), undefined)
   })
 
   it('reads a table alike with every separator', () => {

@@ -23,13 +23,14 @@ const FILES = [
 ] as const
 
 /** Matches the file name of a code-split chunk in `parts/`. */
-const PART = /^[a-z-]{1,32}-[A-Z\d]{8}\.js$/
+const PART = /^[a-z_-]{1,32}-[A-Z\d]{8}\.js$/
 
 export const WEB_UI_PATHS: readonly string[] = FILES.map(([path]) => path)
 
 const POLICY = [
   "default-src 'none'",
-  "script-src 'self'",
+  // The detector of text encodings is WebAssembly.
+  "script-src 'self' 'wasm-unsafe-eval'",
   "style-src 'self'",
   "img-src 'self' blob:",
   "media-src 'self' blob:",

@@ -2,7 +2,9 @@
  * Reads the markup files of a zip archive. A file that cannot be read counts as empty, so that it does not hide
  * the others.
  */
+
 import { posix } from 'node:path'
+import { legacyHookDecode } from '@exodus/bytes/encoding-browser.js'
 import { inflateSync } from 'fflate'
 import { tryOrUndefined } from '../../../../base/try-or-undefined.ts'
 import { MAX_UNZIPPED_BYTES, UnreadError } from '../extraction.ts'
@@ -66,8 +68,7 @@ export class Archive {
     if (data.length < size || (method !== STORED && method !== DEFLATED)) throw new UnreadError('damaged')
 
     const bytes = method === STORED ? data : inflateSync(data, { out: new Uint8Array(originalSize) })
-    const encoding = { 255: 'utf-16le', 254: 'utf-16be' }[bytes[0] ?? 0] ?? 'utf-8'
-    const markup = new TextDecoder(encoding).decode(bytes).trimEnd()
+    const markup = legacyHookDecode(bytes).trimEnd()
 
     // The library silently cuts a file that is longer than its declared size.
     if (markup !== '' && !markup.endsWith('>')) this.failure ??= new UnreadError('damaged')
