@@ -63,7 +63,14 @@ await filling.close()
 const reopening = performance.now()
 const index = open()
 const reopenMs = performance.now() - reopening
-const library = new Library({ isStranger: () => false, self, index, isBlocked: () => false, onError })
+const library = new Library({
+  now: Date.now,
+  isStranger: () => false,
+  self,
+  index,
+  isBlocked: () => false,
+  onError
+})
 const store = new PublicLibrary({ self, library, index, blockedCids: () => [], onChanged: () => {} })
 library.add({
   id: section.id,

@@ -378,7 +378,7 @@ entryStoreContract('MemoryEntryStore', () => new MemoryEntryStore())
 entryStoreContract('CombinedEntries', () => {
   const [own, others] = [new MemoryEntryStore(), new MemoryEntryStore()]
   const storeOf = (provider: string): EntryStore => (provider === 'ana' ? own : others)
-  const all = new CombinedEntries({ self: 'ana', own, others })
+  const all = new CombinedEntries({ isBlocked: () => false, self: 'ana', own, others })
   return {
     putPage: (provider, ...page) => storeOf(provider).putPage(provider, ...page),
     dropPage: (provider, hash) => storeOf(provider).dropPage(provider, hash),

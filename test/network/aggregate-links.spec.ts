@@ -36,6 +36,7 @@ class Pair implements AsyncDisposable {
     this.links = nodes.map(
       ({ host, links }) =>
         new Libp2pAggregateLinks({
+          log: () => {},
           host,
           protocols: openProtocols(host),
           neighbours: links,

@@ -56,7 +56,12 @@ it('a relay limits the circuits of one peer, even if they are requested concurre
   await using resources = new AsyncDisposableStack()
   let now = 0
   const clock = { now: () => now }
-  const server = new RelayServer({ quota: new RelayQuota(2 ** 30, 0), clock, mayRelay: () => true })
+  const server = new RelayServer({
+    onDebug: () => {},
+    quota: new RelayQuota(2 ** 30, 0),
+    clock,
+    mayRelay: () => true
+  })
   const relay = await startHost(resources, {
     ...CLIENT,
     service: server.service,
@@ -93,7 +98,7 @@ it('a relay applies separate limits to two peers that dial the same peer concurr
   const quota = new RelayQuota(2 ** 30, 0)
   // Peers from this address have used up their daily quota.
   quota.spend(['127.0.0.1'], 2 ** 26, 0)
-  const server = new RelayServer({ quota, clock, mayRelay: () => true })
+  const server = new RelayServer({ onDebug: () => {}, quota, clock, mayRelay: () => true })
   const parts = { ...CLIENT, service: server.service, gater: () => server.gater() }
   const relay = await startHost(resources, parts, '/ip6/::1/tcp/0')
   await server.setState('on')
@@ -114,6 +119,7 @@ it('a relay applies separate limits to two peers that dial the same peer concurr
 it('a relay cannot read the data that it forwards, and a relayed peer does not count as local', async () => {
   await using resources = new AsyncDisposableStack()
   const server = new RelayServer({
+    onDebug: () => {},
     quota: new RelayQuota(2 ** 30, 0),
     clock: { now: () => 0 },
     mayRelay: () => true

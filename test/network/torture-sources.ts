@@ -13,6 +13,7 @@ import { ContentError } from '../../src/content/index.ts'
 import { Uploads } from '../../src/node/network/upload/uploads.ts'
 import { systemClock } from '../../src/node/timing/system-clock.ts'
 import type { BlockSource } from '../../src/swarm/index.ts'
+import { IDLE_FILE_SERVER_PORTS, IDLE_UPLOAD_PORTS } from '../support/idle-ports.ts'
 import { openProtocols } from '../support/open-protocols.ts'
 import type { SourceKind } from './torture-plan.ts'
 import { type Content, content, type Seed, served, startHost, startSeed } from './transfer-hosts.ts'
@@ -137,8 +138,13 @@ async function fromDisk(how: 'changed' | 'truncated', file: Content, folder: str
 
 async function serving(source: BlockSource): Promise<Seed> {
   const host = await startHost()
-  const uploads = new Uploads({ clock: systemClock, bytesPerSecond: BYTES_PER_SECOND })
-  const server = new FileServer({ protocols: openProtocols(host), sources: [source], uploads })
+  const uploads = new Uploads({ ...IDLE_UPLOAD_PORTS, clock: systemClock, bytesPerSecond: BYTES_PER_SECOND })
+  const server = new FileServer({
+    ...IDLE_FILE_SERVER_PORTS,
+    protocols: openProtocols(host),
+    sources: [source],
+    uploads
+  })
   await server.start(new AbortController().signal)
   const peer = host.peerId.toString()
   return { host, server, uploads, peer, [Symbol.asyncDispose]: async () => await host.stop() }

@@ -1,10 +1,12 @@
 /**
  * A source that resets each file stream before the client has sent a request.
  */
+
 import assert from 'node:assert/strict'
 import type { Libp2p } from '@libp2p/interface'
 import { FileClient } from '../../src/adapters/libp2p/transfer/file-client.ts'
 import { eventually } from '../../src/testnet/index.ts'
+import { IDLE_FILE_CLIENT_PORTS } from '../support/idle-ports.ts'
 import { content, startGetter, startHostile } from './transfer-hosts.ts'
 
 describe('a source that resets every stream', () => {
@@ -21,7 +23,7 @@ describe('a source that resets every stream', () => {
       await eventually(() => stream.status === 'reset')
       return stream
     }
-    const client = new FileClient({ host: { dialProtocol } })
+    const client = new FileClient({ ...IDLE_FILE_CLIENT_PORTS, host: { dialProtocol } })
     const session = await client.open(source.peer, stop)
     await assert.rejects(session.have(content(1).manifest.root, 0, stop), { message: /closed|reset/ })
     assert.ok(streams <= 2, `${streams} streams`)

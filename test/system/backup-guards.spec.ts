@@ -28,6 +28,7 @@ import { encodeOrder, encodeRevocation } from '../../src/wire/replica-order.ts'
 import { HomeNodes, ifRouters, skipWithoutRouters } from '../network/home-nodes.ts'
 import { HOLDER, type LocalNode, LocalNodes, WITHIN } from '../network/local-nodes.ts'
 import { content, served } from '../network/transfer-hosts.ts'
+import { IDLE_FILE_SERVER_PORTS, IDLE_UPLOAD_PORTS } from '../support/idle-ports.ts'
 import { openProtocols } from '../support/open-protocols.ts'
 import { perTest } from '../support/per-test.ts'
 
@@ -57,9 +58,10 @@ async function scriptedPeer(
     services: { identify: identify() }
   })
   await new FileServer({
+    ...IDLE_FILE_SERVER_PORTS,
     protocols: openProtocols(host),
     sources: [{ find: async () => file }],
-    uploads: new Uploads({ clock: systemClock })
+    uploads: new Uploads({ ...IDLE_UPLOAD_PORTS, clock: systemClock })
   }).start(signal)
   const links = new ReplicaStreams({
     host,

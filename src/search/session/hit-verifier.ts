@@ -65,7 +65,7 @@ export interface HitVerifierOptions {
   /**
    * Called with the stage of each hit that is dropped because it came from a peer that failed a decoy test.
    */
-  onFakeHit?: (stage: SearchStage) => void
+  onFakeHit: (stage: SearchStage) => void
 }
 
 export class HitVerifier {
@@ -263,7 +263,7 @@ export class HitVerifier {
 
   #dropFakeHit({ stage }: StageHit): void {
     this.#fakeHitCount++
-    this.#options.onFakeHit?.(stage)
+    this.#options.onFakeHit(stage)
   }
 
   /** Marks these cids as shown, and returns their withheld hits. */

@@ -74,7 +74,7 @@ describe('SqliteEntryStore', () => {
     own.putPage('ana', '01', entries(250, 'apple'))
     others.putPage('bob', '01', [entry('apple')])
     damageRows()
-    const all = new CombinedEntries({ self: 'ana', own, others })
+    const all = new CombinedEntries({ isBlocked: () => false, self: 'ana', own, others })
     assert.deepEqual(matchingEntries(all, parseQuery('apple', NOW), { limit: 9 }), {
       matches: [{ provider: 'bob', entry: entry('apple') }],
       isFailed: true

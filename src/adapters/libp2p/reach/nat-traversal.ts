@@ -44,8 +44,8 @@ export interface NatTraversalOptions {
   /** The number of bytes per day that this node relays for other peers. */
   relayBytes: number
   /** Whether this node is in a group. All peers are then members, and only the total relay quota applies. */
-  isGroup?: boolean
-  dialViaDht?: PeerDialerOptions['dialViaDht']
+  isGroup: boolean
+  dialViaDht: PeerDialerOptions['dialViaDht']
   mayRelay(peer: PeerKey): boolean
   isNeighbour(peer: PeerKey): boolean
   /** Reports an expected failure, such as a direct path that the routers do not allow. */

@@ -45,7 +45,7 @@ export interface RelayServerOptions {
   clock: Pick<Clock, 'now'>
   /** Whether the peer may use this relay: it is admitted, not blocked, and runs p2pnode. */
   mayRelay(peer: PeerKey): boolean
-  onDebug?(error: unknown, what: string): void
+  onDebug(error: unknown, what: string): void
 }
 
 export class RelayServer {
@@ -160,7 +160,7 @@ export class RelayServer {
       const circuit: OpenCircuit = { ends, network, usedAt: Number.MAX_SAFE_INTEGER }
       this.#circuits.add(circuit)
       const stream = await stopHop(options, ...rest).catch(
-        error => void this.#options.onDebug?.(error, `circuit to ${ends[1]}`)
+        error => void this.#options.onDebug(error, `circuit to ${ends[1]}`)
       )
       if (stream === undefined) this.#circuits.delete(circuit)
       else this.#countTraffic(stream, circuit)

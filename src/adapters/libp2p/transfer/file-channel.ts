@@ -117,7 +117,7 @@ export interface ChannelEvents {
   /** Called when there is capacity for more requests, or the channel has ended. */
   onChange(): void
   /** Called when the server sends a malformed message. */
-  onMalformed?(): void
+  onMalformed(): void
 }
 
 export class FileChannel {
@@ -410,7 +410,7 @@ export class FileChannel {
         await this.#onResponse(decodeFileMessage(bytes) as FileResponse)
       }
     } catch (error) {
-      if (isMalformed(error)) this.#events.onMalformed?.()
+      if (isMalformed(error)) this.#events.onMalformed()
       this.end(toSourceError(error))
     }
   }

@@ -52,18 +52,18 @@ const CLOSED = new SourceError({ code: 'closed', reason: 'the session was closed
 export interface FileClientOptions {
   host: Pick<Libp2p, 'dialProtocol'>
   /** If false, this node dials only addresses that its user specified. */
-  dial?: boolean
+  dial: boolean
   /**
    * Whether a link to the peer is re-established after an outage, so that being unable to dial it is
    * temporary.
    */
   isLinkedTo?: ((peer: PeerKey) => boolean) | undefined
   /** A stranger is not asked for other sources. */
-  isStranger?: (peer: PeerKey) => boolean
+  isStranger: (peer: PeerKey) => boolean
   /** A stream with open requests is aborted after this time without data, in ms. */
   responseTimeoutMs?: number
   /** Called when a peer sends a malformed message. */
-  onStrike?: (peer: PeerKey, reason: 'malformed') => void
+  onStrike: (peer: PeerKey, reason: 'malformed') => void
 }
 
 /**
@@ -181,7 +181,7 @@ class ChannelPool {
       return await watchPieces(await this.#dial(HAVE_PROTOCOL, limit.signal), root, options)
     } catch (error) {
       options.signal.throwIfAborted()
-      if (isMalformed(error)) this.#options.onStrike?.(this.peer, 'malformed')
+      if (isMalformed(error)) this.#options.onStrike(this.peer, 'malformed')
       const fault = toSourceError(error)
       if (fault.fault.code === 'protocol') throw fault
       return { kind: 'ended', cause: fault }
@@ -276,7 +276,7 @@ class ChannelPool {
       const events = {
         onActivity: (bytes: number) => this.#onActivity(bytes),
         onChange: () => this.#onChange(),
-        onMalformed: () => this.#options.onStrike?.(this.peer, 'malformed')
+        onMalformed: () => this.#options.onStrike(this.peer, 'malformed')
       }
       this.#channels.push(new FileChannel(frames, events, this.#options.responseTimeoutMs))
     } catch (cause) {
@@ -292,7 +292,7 @@ class ChannelPool {
   }
 
   get isStranger(): boolean {
-    return this.#options.isStranger?.(this.peer) === true
+    return this.#options.isStranger(this.peer)
   }
 
   #openFailureCode(error: Error): NoRouteError['code'] | 'dial-timeout' | 'not-dialled' | 'closed' {
@@ -301,8 +301,7 @@ class ChannelPool {
 
     // With dialling disabled, no addresses are looked up either.
     const { dial, isLinkedTo } = this.#options
-    const isDenied =
-      error.name === 'DialDeniedError' || (dial === false && error.name === 'NoValidAddressesError')
+    const isDenied = error.name === 'DialDeniedError' || (!dial && error.name === 'NoValidAddressesError')
 
     return isDenied && isLinkedTo?.(this.peer) !== true ? 'not-dialled' : 'closed'
   }

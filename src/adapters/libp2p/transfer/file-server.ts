@@ -37,10 +37,10 @@ export interface FileServerOptions {
    * Returns the peers that have or are downloading a cid, limited to those that may be disclosed to
    * `requester`.
    */
-  knownSources?: (root: string, requester: PeerKey) => Promise<KnownSource[]>
-  isBlocked?: (cid: string) => boolean
+  knownSources: (root: string, requester: PeerKey) => Promise<KnownSource[]>
+  isBlocked: (cid: string) => boolean
   /** The running downloads whose pieces other downloaders can watch over the have protocol. */
-  downloads?: PieceLogSource
+  downloads: PieceLogSource
 }
 
 export class FileServer {
@@ -72,7 +72,7 @@ export class FileServer {
     await this.#options.protocols.handle(HAVE_PROTOCOL_SPEC, (frames, { peer, signal }) =>
       reportPieces(frames, signal, {
         pieceLogOf: root =>
-          this.#options.isBlocked?.(root) ? undefined : this.#options.downloads?.pieceLogFor(root, peer),
+          this.#options.isBlocked(root) ? undefined : this.#options.downloads.pieceLogFor(root, peer),
         has: async root => (await this.#find(root, peer)) !== undefined
       })
     )
@@ -101,7 +101,7 @@ export class FileServer {
       find: root => this.#find(root, peer),
       innerNodes: file => this.#nodes.innerNodesOf(file),
       directoryNode: (folder, slots) => this.#nodes.directoryNodeAt(folder, slots),
-      knownSources: async root => (await knownSources?.(root, peer))?.slice(0, MAX_SOURCES) ?? [],
+      knownSources: async root => (await knownSources(root, peer)).slice(0, MAX_SOURCES),
       onBlockRejected: block => this.#rejected.add(peer, block, this.#ended.signal),
       drops: this.drops,
       onFailure: error => protocols.reportFailure(FILE, peer, error)
@@ -120,7 +120,7 @@ export class FileServer {
    * download.
    */
   async #find(root: string, requester: PeerKey): Promise<ServedFile | undefined> {
-    if (this.#options.isBlocked?.(root)) return undefined
+    if (this.#options.isBlocked(root)) return undefined
 
     for (const source of this.#options.sources) {
       const file = await source.find(root, requester)

@@ -42,7 +42,7 @@ export interface AggregateLinksInit {
   host: Libp2p
   neighbours: Libp2pSearchLinks
   timers?: Timers
-  log?: DebugLog
+  log: DebugLog
 }
 
 export class Libp2pAggregateLinks extends HostService<AggregateLinksInit> implements AggregateLinksPort {
@@ -129,7 +129,7 @@ export class Libp2pAggregateLinks extends HostService<AggregateLinksInit> implem
 
   #onLinkBroken(peer: PeerKey, reason: 'broken' | 'malformed', error: unknown): void {
     this.counts.add(reason)
-    this.options.log?.(`aggregate stream with ${peer}`, error)
+    this.options.log(`aggregate stream with ${peer}`, error)
     if (reason === 'malformed') this.options.neighbours.strike(peer, reason)
     this.#runHandler(peer, () => {
       for (const handler of this.#onBroken) handler(peer)
@@ -143,7 +143,7 @@ export class Libp2pAggregateLinks extends HostService<AggregateLinksInit> implem
       // A handler error is this node's fault, so it must neither end the stream nor count as the peer's
       // protocol violation.
       this.counts.add('handler-failed')
-      this.options.log?.(`questions with ${peer}`, error)
+      this.options.log(`questions with ${peer}`, error)
     }
   }
 

@@ -37,7 +37,7 @@ export interface RetainedVersionsPorts extends DiskPorts {
   downloadedFiles: DownloadedFileIndex
   folders: FolderStore
   localContent: Pick<LocalContentRegistry, 'register'>
-  onError?: ((error: unknown) => void) | undefined
+  onError: (error: unknown) => void
 }
 
 export class RetainedVersions {
@@ -135,7 +135,7 @@ export class RetainedVersions {
         signal.throwIfAborted()
         if (isFolderRow(row) || !signed.has(row.written?.cid ?? '')) return
         const path = join(copy.root, savedPathOf(row))
-        const found = await inspectPath(path, row, this.#ports, signal).catch(error => void onError?.(error))
+        const found = await inspectPath(path, row, this.#ports, signal).catch(error => void onError(error))
         const file =
           isIntact(found, row.written) && writtenFileMetadata(path, found.content, found.stats.stamp)
         if (file) files.push({ cid: file.written.cid, file })

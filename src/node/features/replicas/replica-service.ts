@@ -77,7 +77,7 @@ export interface ReplicaServicePorts extends ErrorReporter {
   /** @param id - a PeerId or a cid */
   isBlocked(id: string): boolean
   /** Whether a peer was removed from the group. */
-  isRemoved?(peer: PeerKey): boolean
+  isRemoved(peer: PeerKey): boolean
   pathIdOf(path: string): string
   onUpdated(cid: string): void
   clock: Clock
@@ -351,7 +351,7 @@ function contextOf(ports: ReplicaServicePorts, signal: AbortSignal): ReplicaCont
     clock,
     uptime: () => clock.timers.uptime(),
     signal,
-    isExcluded: peer => ports.isBlocked(peer) || ports.isRemoved?.(peer) === true,
+    isExcluded: peer => ports.isBlocked(peer) || ports.isRemoved(peer),
     files: new ReplicatedFiles(ports),
     client: new ReplicaClient({ links, clock, signal, onDebug }),
     signers: {

@@ -56,7 +56,7 @@ export interface SenderSearchPorts {
   /** Returns the bootstrap addresses to which this node has no connection. */
   unreachedBootstrapAddresses(): string[]
   /** Returns the problem that prevents this node from reaching a sender, such as a router or a proxy. */
-  connectionProblem?(): Problem | undefined
+  connectionProblem(): Problem | undefined
   clock: Clock
   random: Random
   onError(error: unknown): void
@@ -105,7 +105,7 @@ export class SenderSearch {
           if (response !== 'unknown' && response !== 'unreachable') refusal = response
           else if (tried.has(peer)) refusal = 'wrong'
         }
-        const reason = this.#ports.connectionProblem?.()?.reason
+        const reason = this.#ports.connectionProblem()?.reason
         if (reason === 'random-ports' || reason === 'peer-outdated') break
         const delayMs = backoffMs(attempt, MIN_BACKOFF_MS, MAX_BACKOFF_MS)
         // The sender may start late, and a new neighbour may know it.
@@ -117,7 +117,7 @@ export class SenderSearch {
     }
     if (refusal === 'no-invitation') throw fileCodeError()
 
-    const obstacle = refusal === undefined ? this.#ports.connectionProblem?.() : undefined
+    const obstacle = refusal === undefined ? this.#ports.connectionProblem() : undefined
     const { reason, message } =
       obstacle ?? describeFailure(refusal, connectedPeerCount(), this.#ports.unreachedBootstrapAddresses())
     throw new NodeError({ code: 'no-source', ...withReason(reason), message })

@@ -25,7 +25,7 @@ export const BUILT_IN_VALUE_NAMES = ['nodes', 'files', 'bytes'] as const
 export interface NamedValuesOptions {
   store: StoredList<NamedValue>
   /** Called after values were added or removed. */
-  onChanged?: () => void
+  onChanged: () => void
 }
 
 interface StoredValue {
@@ -113,7 +113,7 @@ export class NamedValues {
       await this.#options.store.save(held.map(toNamedValue))
       this.#values = held
       this.#summaries.clear()
-      this.#options.onChanged?.()
+      this.#options.onChanged()
     }
     const changed = this.#lastChange.then(change)
     this.#lastChange = changed.catch(() => undefined)

@@ -36,7 +36,7 @@ export interface DirectoryPorts {
   mimeOf(name: string): string
   nicknameOf?(peer: PeerKey): string | undefined
   clock: Clock
-  onError?(error: unknown): void
+  onError(error: unknown): void
 }
 
 export class DirectoryFacts implements ChooserFacts {
@@ -248,7 +248,7 @@ export class DirectoryFacts implements ChooserFacts {
       for await (const { path, cid } of remotePaths.filesAt(place, limit.signal))
         if (files.push({ path, cid, mime: mimeOf(path) }) > MAX_DIRECTORY_ENTRIES) return undefined
     } catch (error) {
-      onError?.(error)
+      onError(error)
       if (!hasErrorCode(error, 'not-found')) this.#unreachable.add(place.peer)
       return undefined
     }

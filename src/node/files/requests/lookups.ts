@@ -25,9 +25,9 @@ export interface LookupsPorts extends RowEventsPorts {
   peerFolders: Pick<PeerFolders, 'entries'>
   offlineMembers(): NonNullable<SearchDoneEvent['offlineMembers']>
   /** Called with the cids of a result page when the page is complete. */
-  onCidsFound?(cids: ReadonlySet<string>): void
+  onCidsFound(cids: ReadonlySet<string>): void
   /** Called while a user waits for a search, so that hashing pauses briefly. */
-  onUserWaits?(): void
+  onUserWaits(): void
 }
 
 export class Lookups {
@@ -74,14 +74,14 @@ export class Lookups {
     page.isNearby = isNearby
 
     page.list.recordSearch()
-    onUserWaits?.()
+    onUserWaits()
     try {
       for await (const found of this.#withResults(events, page)) {
         const event = isSimilar ? this.#similarPages.present(found, request, options) : found
-        onUserWaits?.()
+        onUserWaits()
         if (event.type === 'done') {
           page.list.recordSearch(event)
-          onCidsFound?.(new Set(page.hits.map(({ cid }) => cid)))
+          onCidsFound(new Set(page.hits.map(({ cid }) => cid)))
           yield { ...event, ...this.#offlineMembersFor(request) }
         } else {
           this.#rememberProviders(event)

@@ -84,7 +84,7 @@ export interface LocalCopyUpdaterPorts
     | 'onError'
   > {
   earlier: PreviouslyDownloadedFiles
-  reshares?: Pick<SavingPorts['reshares'], 'beforeRenames'>
+  reshares: Pick<SavingPorts['reshares'], 'beforeRenames'>
 }
 
 /**
@@ -225,7 +225,7 @@ export class LocalCopyUpdater {
       from: savedPathOf(donor.row),
       to: savedPathOf(step.row)
     }))
-    if (renames.length > 0) await this.#ports.reshares?.beforeRenames(this.copy, renames)
+    if (renames.length > 0) await this.#ports.reshares.beforeRenames(this.copy, renames)
     for (const [step, donor] of moves) await this.#move(donor, step)
   }
 

@@ -49,23 +49,23 @@ export interface AnnouncementReceiverInit {
   known: RemoteCatalogs
   opener: HeadVerifier
   clock: Clock
-  topic?: Pick<AnnounceTopic, 'mesh'>
-  log?: DebugLog | undefined
-  isBlocked?: ((provider: PeerKey) => boolean) | undefined
+  topic: Pick<AnnounceTopic, 'mesh'>
+  log: DebugLog
+  isBlocked: (provider: PeerKey) => boolean
   /**
    * Called for every verified head, before the catalog receives it.
    * @param source - a peer that has the head's pages: its provider, or a peer that stores them in a member
    * catalog
    * @returns false if the cache of remote catalogs must ignore the head
    */
-  onVerified?: ((signed: SignedHead, from: PeerKey, source: PeerKey | undefined) => boolean) | undefined
+  onVerified: (signed: SignedHead, from: PeerKey, source: PeerKey | undefined) => boolean
   /**
    * Reports the catalog's verdict on a head that it did not refuse. `forwarded`: whether the head is
    * forwarded on the pubsub topic.
    */
   onVerdict(verdict: Exclude<HeadVerdict, { kind: 'refused' }>, forwarded: boolean): void
   /** Reports the entries that an announcement adds for an uncached provider. No signature covers them. */
-  onHints?: ((provider: PeerKey, entries: readonly Entry[]) => void) | undefined
+  onHints: (provider: PeerKey, entries: readonly Entry[]) => void
 }
 
 export class AnnouncementReceiver {
@@ -105,16 +105,16 @@ export class AnnouncementReceiver {
       const opened = await opener.verify(envelope)
       if (opened.kind === 'bad') {
         this.counts.add(`head-${opened.reason}`)
-        log?.(`announce: push from ${from}, dropped: ${opened.reason}`)
+        log(`announce: push from ${from}, dropped: ${opened.reason}`)
         return
       }
 
-      if (this.#init.isBlocked?.(opened.signed.head.provider)) continue
+      if (this.#init.isBlocked(opened.signed.head.provider)) continue
       const isCurrent = this.#isCurrent(opened.signed, from, areKept && !noPages)
       if (!isCurrent || areKept) continue
 
       const verdict = known.onHead(opened.signed, hops, from, clock.now(), noPages, ageS)
-      log?.(`announce: ${headText(opened.signed.head)} pushed by ${from}, ${verdictText(verdict)}`)
+      log(`announce: ${headText(opened.signed.head)} pushed by ${from}, ${verdictText(verdict)}`)
       if (verdict.kind !== 'refused') onVerdict(verdict, false)
     }
   }
@@ -126,7 +126,7 @@ export class AnnouncementReceiver {
   async onAnnouncement(bytes: Uint8Array, from: PeerKey): Promise<TopicVerdict> {
     const { opener, clock, log } = this.#init
     const drop = (reason: string, verdict: TopicVerdict): TopicVerdict => {
-      log?.(`announce: gossip from ${from}, not forwarded: ${reason}`)
+      log(`announce: gossip from ${from}, not forwarded: ${reason}`)
       return this.#countVerdict(`announcement-${reason}`, verdict)
     }
 
@@ -139,10 +139,10 @@ export class AnnouncementReceiver {
 
     const opened = await opener.verify(announcement.head)
     if (opened.kind === 'bad') return drop(opened.reason, 'reject')
-    if (this.#init.isBlocked?.(opened.signed.head.provider)) return drop('blocked', 'ignore')
+    if (this.#init.isBlocked(opened.signed.head.provider)) return drop('blocked', 'ignore')
 
     const [verdict, outcome] = this.#apply(opened.signed, announcement, from, bytes.length)
-    log?.(`announce: ${headText(opened.signed.head)} gossiped by ${from}, ${outcome}`)
+    log(`announce: ${headText(opened.signed.head)} gossiped by ${from}, ${outcome}`)
     return verdict
   }
 
@@ -168,13 +168,13 @@ export class AnnouncementReceiver {
     }
 
     const forward = this.#budget.take(from, sizeBytes, clock.now())
-    const next = topic?.mesh().filter(peer => peer !== from) ?? []
+    const next = topic.mesh().filter(peer => peer !== from)
     if (verdict.kind !== 'refused') {
       const isForwarded = forward === 'forward'
       if (isForwarded) known.onAnnouncementForwarded(verdict.provider, next)
       onVerdict(verdict, isForwarded)
       if (!verdict.complete && announcement.added.length > 0)
-        this.#init.onHints?.(verdict.provider, announcement.added)
+        this.#init.onHints(verdict.provider, announcement.added)
     }
 
     if (forward !== 'forward')
@@ -187,7 +187,7 @@ export class AnnouncementReceiver {
 
   #isCurrent(signed: SignedHead, from: PeerKey, hasKeptPages: boolean): boolean {
     const source = hasKeptPages || from === signed.head.provider ? from : undefined
-    return this.#init.onVerified?.(signed, from, source) !== false
+    return this.#init.onVerified(signed, from, source)
   }
 
   #countVerdict(reason: string, verdict: TopicVerdict): TopicVerdict {

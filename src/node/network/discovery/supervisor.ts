@@ -67,7 +67,7 @@ export interface SupervisorOptions {
   /** If false, only bootstrap addresses, `members` and peers passed to `connect` are dialled. */
   dial: boolean
   /** Whether LAN discovery is running. */
-  discovers?: boolean
+  discovers: boolean
   /** The number of neighbours that this node aims for. Default: TARGET_NEIGHBOURS. */
   maxChosen?: number | undefined
   /** Records the peers that the owner has specified by address, or has disconnected. */
@@ -75,7 +75,7 @@ export interface SupervisorOptions {
     joined: Pick<JoinedNetworks, 'named' | 'isNamed' | 'name' | 'unname' | 'setBootstrap'>
   }
   /** Called when a peer starts or stops treating this node as a stranger. */
-  onRefusalsChanged?(): void
+  onRefusalsChanged(): void
   contacts: Contacts
   links: SupervisedLinks
   clock: Clock
@@ -188,8 +188,7 @@ export class ConnectionSupervisor {
     // A node that gets no neighbour can still search through the word index.
     if (this.#wasRefused || this.#maxChosen === 0) return 0
 
-    const { discovers } = this.#options
-    const lanWindowMs = discovers === true ? LAN_JOIN_MS : 0
+    const lanWindowMs = this.#options.discovers ? LAN_JOIN_MS : 0
     const windowMs = this.#bootstrap.length > 0 ? BOOTSTRAP_JOIN_MS : lanWindowMs
     const isConnecting =
       this.#linking.size > 0 ||
@@ -618,7 +617,7 @@ export class ConnectionSupervisor {
 
     if (reason === undefined) this.refusals.delete(peer)
     else this.refusals.set(peer, reason)
-    this.#options.onRefusalsChanged?.()
+    this.#options.onRefusalsChanged()
   }
 
   /** Tracks work that changes the facts, and plans again when it ends. */

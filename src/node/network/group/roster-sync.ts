@@ -41,7 +41,7 @@ export interface RosterSyncPorts {
    * Called with folder pointers that this device signed but lost in a restore. Its next record is signed
    * after the promise resolves.
    */
-  onFolderPointersRecovered?(folders: FolderPointer[]): Promise<void>
+  onFolderPointersRecovered(folders: FolderPointer[]): Promise<void>
   /** Called when a device's record or online state has changed. */
   onChange(): void
   onError(error: unknown): void
@@ -151,7 +151,7 @@ export class RosterSync {
     const { ticket, ...record } = decodeDeviceRecord(opened.payload)
     const isNewer = record.seq > (roster.recordOf(peer)?.seq ?? 0)
     if (isNewer && peer === self)
-      await this.#ports.onFolderPointersRecovered?.(record.folders ?? []).catch(onError)
+      await this.#ports.onFolderPointersRecovered(record.folders ?? []).catch(onError)
     if (isNewer && (await this.#accepts(peer, ticket)) && roster.put(peer, { ...record, envelope })) {
       this.#hasChanges = true
       if (peer !== self && record.addresses.length > 0) onAddresses(peer, record.addresses, from)

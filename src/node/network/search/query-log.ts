@@ -23,7 +23,7 @@ const DROP_TEXTS: Record<NonNullable<QueryHandling<PeerKey>['dropped']>, string>
 
 export interface QueryLogPorts {
   nicknameOf(peer: PeerKey): string | undefined
-  debug?: ((line: string) => void) | undefined
+  debug: (line: string) => void
 }
 
 export class QueryLog {
@@ -36,20 +36,20 @@ export class QueryLog {
   onFloodedQuery(handling: QueryHandling<PeerKey>): void {
     const { id, from, ttl } = handling
     const sender = from === undefined ? 'this node' : this.#nameOf(from)
-    this.#ports.debug?.(
+    this.#ports.debug(
       `query ${id.slice(0, ID_CHARACTERS)} from ${sender}, ttl ${ttl}, ${outcomeOf(handling)}`
     )
   }
 
   onDirectQueryReceived(from: PeerKey, response: LibraryMessage): void {
     const outcome = response.type === 'found' ? hitsText(response.entries.length) : response.type
-    this.#ports.debug?.(`direct query from ${this.#nameOf(from)}, ${outcome}`)
+    this.#ports.debug(`direct query from ${this.#nameOf(from)}, ${outcome}`)
   }
 
   onDirectQueryEnded(to: PeerKey, response: FindResponse, signal: AbortSignal): void {
     const failure = signal.aborted ? 'cancelled' : response.kind
     const outcome = response.kind === 'found' ? hitsText(response.entries.length) : failure
-    this.#ports.debug?.(`direct query to ${this.#nameOf(to)}, ${outcome}`)
+    this.#ports.debug(`direct query to ${this.#nameOf(to)}, ${outcome}`)
   }
 
   #nameOf(peer: PeerKey): string {

@@ -34,8 +34,8 @@ export interface SearchResponderPorts extends Pick<SuggestionPorts, 'near'> {
    * Returns the hit for a query that looks up one of this node's active transfer codes, which no catalog
    * lists.
    */
-  sent?: ((text: string) => WireHit | undefined) | undefined
-  folderPage?: ((from: PeerKey, request: FolderRequest) => FolderPage) | undefined
+  sent: (text: string) => WireHit | undefined
+  folderPage: (from: PeerKey, request: FolderRequest) => FolderPage
   budget: ResponseCpuBudget
   counts: Counters
   clock: Clock
@@ -61,7 +61,7 @@ export class SearchResponder {
     onTruncated: () => void
   ): WireHit[] | undefined {
     const { store, sent, budget, counts, clock } = this.#ports
-    const hit = sent?.(text)
+    const hit = sent(text)
     if (hit !== undefined) return [hit]
     if (!budget.hasBudget(from, clock.now())) return undefined
     const hits = budget.charge(
@@ -78,7 +78,7 @@ export class SearchResponder {
     from: PeerKey
   ): ReturnType<LocalResponder['respondToFlood']> {
     const { self, own, sent, budget, counts, clock } = this.#ports
-    const hit = query.only === undefined ? sent?.(query.text) : undefined
+    const hit = query.only === undefined ? sent(query.text) : undefined
     if (hit !== undefined) return { hits: [hit] }
     const kind = query.only === self ? 'request' : 'query'
     const isBusy = !budget.hasBudget(from, clock.now(), kind)
@@ -102,11 +102,11 @@ export class SearchResponder {
     requests.charge(1, now)
     const page = budget.charge(
       from,
-      () => (request.type === 'find' ? this.#find(from, request) : folderPage?.(from, request)),
+      () => (request.type === 'find' ? this.#find(from, request) : folderPage(from, request)),
       () => clock.now(),
       'request'
     )
-    if (page === 'unreadable' || page === undefined) return { type: 'unsupported' }
+    if (page === 'unreadable') return { type: 'unsupported' }
     if (page === 'failed') return { type: 'busy', retryMs: BUSY_RETRY_MS }
     if ('items' in page) {
       for (const item of page.items) bytes.charge(itemBytes(item), now)
@@ -123,7 +123,7 @@ export class SearchResponder {
     const page = own.find(request)
     const query = request.suggest && store.parse(request.text)
     if (typeof page === 'string' || page.entries.length > 0 || query === undefined) return page
-    const entries = near?.(request.suggest === 'public' ? 'public' : { peer: from }, query, false) ?? []
+    const entries = near(request.suggest === 'public' ? 'public' : { peer: from }, query, false)
     return entries.length === 0 ? page : { ...page, near: { entries } }
   }
 }

@@ -22,8 +22,8 @@ const END = 'end'
 
 interface UnlistedPorts {
   clock: Clock
-  isBlocked?: ((cid: string) => boolean) | undefined
-  onError?: ((error: unknown) => void) | undefined
+  isBlocked: (cid: string) => boolean
+  onError: (error: unknown) => void
 }
 
 export class UnlistedMatches implements Pick<StoreSearch, 'find'> {
@@ -62,7 +62,7 @@ export class UnlistedMatches implements Pick<StoreSearch, 'find'> {
       this.#state = await this.#collectUpTo(taken + this.#perStep)
     } catch (error) {
       this.#state = 'failed'
-      this.#ports.onError?.(error)
+      this.#ports.onError(error)
     }
   }
 
@@ -74,7 +74,7 @@ export class UnlistedMatches implements Pick<StoreSearch, 'find'> {
     const [, from = 0, inStore] = /^(\d+) (.*)$/.exec(cursor ?? '') ?? []
     const step = this.#found.slice(Number(from), Number(from) + this.#perStep)
     const taken = Number(from) + step.length
-    const shown = step.filter(({ cid }) => !this.#ports.isBlocked?.(cid))
+    const shown = step.filter(({ cid }) => !this.#ports.isBlocked(cid))
     const found = this.#store.find(query, ownOnly, inStore === END ? null : inStore, accepts, shown)
     const hasFailed = this.#state === 'failed'
     const hasMore = taken < this.#found.length || this.#state === 'idle' || this.#state === 'collecting'

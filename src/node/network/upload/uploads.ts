@@ -56,13 +56,13 @@ export interface UploadOptions {
   bytesPerSecond?: number | undefined
   peerBytesPerSecond?: number | undefined
   /** Whether the peer has announced that it provides the file itself. */
-  isProvider?: ((peer: PeerKey, root: string) => boolean) | undefined
-  folderOf?: ((peer: PeerKey, root: string) => Pick<Upload, 'folder' | 'restricted'>) | undefined
-  history?: Pick<UploadLog, 'onSent' | 'folders'> | undefined
+  isProvider: (peer: PeerKey, root: string) => boolean
+  folderOf: (peer: PeerKey, root: string) => Pick<Upload, 'folder' | 'restricted'>
+  history: Pick<UploadLog, 'onSent'> & { folders: Pick<UploadLog['folders'], 'onFolderRequested'> }
   /** Logs a transition. `root` may be private. */
   log?: ((peer: PeerKey, outcome: string, root?: string) => void) | undefined
   /** Called when sending starts after an idle period. */
-  onBegan?: ((upload: Pick<Upload, 'peerId' | 'cid' | 'name'>) => void) | undefined
+  onBegan: (upload: Pick<Upload, 'peerId' | 'cid' | 'name'>) => void
 }
 
 interface UploadRecord {
@@ -230,7 +230,7 @@ export class Uploads {
   }
 
   onFolderRequested(peer: PeerKey, folder: UploadedContent): void {
-    this.#options.history?.folders.onFolderRequested(peer, folder)
+    this.#options.history.folders.onFolderRequested(peer, folder)
   }
 
   /** Forgets the files that were sent. A running upload reappears with its next bytes. */
@@ -243,7 +243,7 @@ export class Uploads {
     const now = this.#clock.steadyNow()
     this.#slots.touch(peer, now)
     this.#backlog.onSent(peer, file.root, bytes, now)
-    this.#options.history?.onSent(peer, file, bytes)
+    this.#options.history.onSent(peer, file, bytes)
 
     const key = `${peer} ${file.root}`
     const known = this.#records.get(key)
@@ -265,7 +265,7 @@ export class Uploads {
     record.meter.add(bytes, now)
     setMostRecent(this.#records, key, record, MAX_UPLOADS)
     if (now - this.#sentAt > IDLE_GAP_MS)
-      this.#options.onBegan?.({ peerId: peer, cid: file.root, name: file.name })
+      this.#options.onBegan({ peerId: peer, cid: file.root, name: file.name })
     this.#sentAt = now
   }
 
@@ -286,7 +286,7 @@ export class Uploads {
       if (state === 'sending' && now - movedAt > UPLOAD_IDLE_MS) this.#records.delete(key)
       else {
         const rate = Math.round(meter.rate(now))
-        record.place ??= this.#options.folderOf?.(peerId, cid)
+        record.place ??= this.#options.folderOf(peerId, cid)
         sent.push({ peerId, cid, name, bytes, rate, state, position: null, sentAt, ...record.place })
       }
     }
@@ -303,7 +303,7 @@ export class Uploads {
           rate: 0,
           state: 'waiting',
           position: i + 1,
-          ...this.#options.folderOf?.(peerId, file.root)
+          ...this.#options.folderOf(peerId, file.root)
         }
       ]
     })
@@ -312,7 +312,7 @@ export class Uploads {
   }
 
   #stateOf(record: UploadRecord): Upload['state'] {
-    record.hasArrived ||= this.#options.isProvider?.(record.peerId, record.cid) === true
+    record.hasArrived ||= this.#options.isProvider(record.peerId, record.cid)
     if (record.hasArrived) return 'arrived'
     return record.size !== undefined && record.bytes >= record.size ? 'sent' : 'sending'
   }

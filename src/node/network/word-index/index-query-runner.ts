@@ -45,7 +45,7 @@ export interface IndexQueryRunnerOptions {
   now(): number
   signal: AbortSignal
   /** Whether the peer is currently blocked. */
-  isBlocked?: ((peer: PeerKey) => boolean) | undefined
+  isBlocked: (peer: PeerKey) => boolean
   onSent?: ((bytes: number) => void) | undefined
   /** Receives the hits of a response, and returns how many of them match and can be trusted. */
   onHits?: ((from: PeerKey, hits: IndexHit[], bytes: number) => number) | undefined
@@ -118,7 +118,7 @@ export class IndexQueryRunner {
   #usableServers({ closer }: Extract<IndexMessage, { type: 'found' }>, from: PeerKey): PeerKey[] {
     const { self, links, table, isBlocked } = this.#options
     return closer.flatMap(contact => {
-      if (contact.peer === self || isBlocked?.(contact.peer) === true) return []
+      if (contact.peer === self || isBlocked(contact.peer)) return []
       links.recordServerAddresses(contact, from)
       if (!links.canReach(contact.peer)) return []
       if (table.hasFailedRecently(contact.peer) && !links.isConnected(contact.peer)) return []

@@ -49,11 +49,11 @@ export interface IndexResponderOptions {
   /** The CPU budget shared by this node's responses in all protocols. */
   responseBudget: ResponseCpuBudget
   /** Called when a peer exceeds its rate limit by too much for it to be accidental. */
-  onRateAbuse?: ((peer: PeerKey) => void) | undefined
+  onRateAbuse: (peer: PeerKey) => void
   /** Whether the network is large enough for providers to publish their words. */
   isIndexInUse(): boolean
   /** Whether to withhold the records of others, so that the node cannot carry them to another network. */
-  ignoresOthers?: boolean | undefined
+  ignoresOthers: boolean
   /** Returns this node's own matching entries, which a server includes in its responses. */
   ownEntries(query: ParsedQuery, limit: number): FoundEntries
 }

@@ -77,7 +77,7 @@ export class IndexSearch implements SearchIndex {
     return new IndexQueryRunner({
       ...run,
       now: handlers.now,
-      isBlocked: peer => run.isBlocked?.(peer) === true || handlers.isLiar(peer),
+      isBlocked: peer => run.isBlocked(peer) || handlers.isLiar(peer),
       query: lookup,
       text,
       onSent: handlers.onSent,

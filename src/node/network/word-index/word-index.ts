@@ -27,7 +27,7 @@ import type { Entry } from '../../../wire/entry.ts'
 import { encodedPartSizes } from '../../../wire/index-message.ts'
 import { OnDemandInterval } from '../../timing/on-demand-interval.ts'
 import { timeLimit } from '../../timing/time-limit.ts'
-import { ResponseCpuBudget } from '../peers/response-cpu-budget.ts'
+import type { ResponseCpuBudget } from '../peers/response-cpu-budget.ts'
 import { IndexPublishing } from './index-publishing.ts'
 import type { IndexQueryRunnerOptions } from './index-query-runner.ts'
 import { IndexResponder } from './index-responder.ts'
@@ -72,17 +72,17 @@ export interface WordIndexOptions {
   /** Returns whether every known provider's catalog is cached, and the number of known providers. */
   catalogStatus(): { complete: boolean; providers: number }
   /** Whether the peer is currently blocked. */
-  isBlocked?(peer: PeerKey): boolean
+  isBlocked(peer: PeerKey): boolean
   /** Called when a peer exceeds its rate limit by too much for it to be accidental. */
-  onRateAbuse?(peer: PeerKey): void
+  onRateAbuse(peer: PeerKey): void
   /**
    * The number of known peers below which no index is used. Lower it to enable the index in a small network.
    */
   smallNetwork?: number | undefined
   /** Whether the node answers lookups without the records of others. */
-  ignoresOthers?: boolean | undefined
-  /** The CPU budget shared by all of this node's responses. If omitted, the index uses its own. */
-  responseBudget?: ResponseCpuBudget | undefined
+  ignoresOthers: boolean
+  /** The CPU budget shared by all of this node's responses. */
+  responseBudget: ResponseCpuBudget
   clock: Clock
   random: Random
 }
@@ -133,8 +133,8 @@ export class WordIndex {
       table: this.#table,
       links,
       clock,
-      responseBudget: options.responseBudget ?? new ResponseCpuBudget(clock.now()),
-      onRateAbuse: peer => options.onRateAbuse?.(peer),
+      responseBudget: options.responseBudget,
+      onRateAbuse: options.onRateAbuse,
       isIndexInUse: () => this.isNeeded && !options.ignoresOthers,
       ignoresOthers: options.ignoresOthers,
       ownEntries: (query, limit) => options.store.search(query, { limit, provider: self })
@@ -347,7 +347,7 @@ export class WordIndex {
     const { links, isBlocked } = this.#options
     return this.#table
       .nearest(key, 2 * KNOWN_SERVERS)
-      .filter(peer => links.canReach(peer) && isBlocked?.(peer) !== true)
+      .filter(peer => links.canReach(peer) && !isBlocked(peer))
       .slice(0, KNOWN_SERVERS)
   }
 

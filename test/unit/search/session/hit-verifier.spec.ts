@@ -24,7 +24,7 @@ const DECOY_METHODS = { catalogue: undefined, neighbours: 'probe', index: 'index
 
 /** Creates the trust state of a search that started at time 0. */
 function search(reputation = new Reputation(0)) {
-  const trust = new HitVerifier({ reputation })
+  const trust = new HitVerifier({ onFakeHit: () => {}, reputation })
   return {
     trust,
     reputation,

@@ -25,7 +25,7 @@ const ROUTING_TIMEOUT_MS = 20_000
 
 export class ProviderFinder implements ProviderLookup {
   readonly #clock: Clock
-  readonly restricted: RestrictedListings | undefined
+  readonly restricted: RestrictedListings
   readonly #self: PeerKey
   readonly #store: Pick<EntryStore, 'byCid'>
   readonly #searches: Pick<Searches, 'search'>
@@ -44,7 +44,7 @@ export class ProviderFinder implements ProviderLookup {
     searches: Pick<Searches, 'search'>
     /** Undefined if there is no DHT. */
     routing?: Pick<ContentRouting, 'find' | 'isReady'> | undefined
-    restricted?: RestrictedListings
+    restricted: RestrictedListings
   }) {
     this.#clock = options.clock
     this.restricted = options.restricted
@@ -67,7 +67,7 @@ export class ProviderFinder implements ProviderLookup {
   }
 
   async knownProviders(cid: string): Promise<PeerKey[]> {
-    const listed = this.restricted?.cids.get(cid)?.peers ?? []
+    const listed = this.restricted.cids.get(cid)?.peers ?? []
     return [...new Set([...listed, ...(this.#hints.get(cid) ?? []), ...this.announcedProviders(cid)])].filter(
       peer => peer !== this.#self
     )
@@ -79,7 +79,7 @@ export class ProviderFinder implements ProviderLookup {
   }
 
   async *find(cid: string, signal: AbortSignal, name = ''): AsyncGenerator<PeerKey> {
-    if (this.restricted?.cids.get(cid) !== undefined) return
+    if (this.restricted.cids.get(cid) !== undefined) return
 
     const isRetry = this.#searchedCids.has(cid)
     setMostRecent(this.#searchedCids, cid, true, MAX_HINTED_CIDS)

@@ -46,7 +46,7 @@ export interface HashQueuePorts {
   hasher: FileHasher
   clock: Clock
   /** Called with unexpected errors. The queue keeps running. */
-  onError?(error: unknown): void
+  onError(error: unknown): void
 }
 
 export class HashQueue {
@@ -193,7 +193,7 @@ export class HashQueue {
   }
 
   #inBackground(work: Promise<void>): void {
-    work.catch(error => this.#ports.onError?.(error))
+    work.catch(error => this.#ports.onError(error))
   }
 
   async #tryHash(job: HashJob): Promise<HashOutcome | 'changed'> {

@@ -15,6 +15,7 @@ import {
 } from '../../../../../src/wire/file-message.ts'
 import * as pb from '../../../../../src/wire/generated/file.js'
 import { cidToBytes } from '../../../../../src/wire/ids.ts'
+import { IDLE_FILE_CLIENT_PORTS, IDLE_UPLOAD_PORTS } from '../../../../support/idle-ports.ts'
 import { peerId } from '../../../search/flood/virtual-network.ts'
 import { cidOf } from '../../../wire/samples.ts'
 import { closePairs, pair } from '../stream-pair.ts'
@@ -46,7 +47,7 @@ async function requestNodes(folder: ServedFile, slots?: number[]): Promise<unkno
   const cache = new InnerNodeCache()
   const stop = new AbortController()
   const served = new FileServerSession(frames, peerId(1), {
-    uploads: new Uploads({ clock: systemClock }),
+    uploads: new Uploads({ ...IDLE_UPLOAD_PORTS, clock: systemClock }),
     find: async () => folder,
     innerNodes: file => cache.innerNodesOf(file),
     directoryNode: (file, path) => cache.directoryNodeAt(file, path),
@@ -56,6 +57,7 @@ async function requestNodes(folder: ServedFile, slots?: number[]): Promise<unkno
     onFailure: error => assert.ifError(error)
   }).run(stop.signal)
   const client = new FileClient({
+    ...IDLE_FILE_CLIENT_PORTS,
     host: { dialProtocol: async () => stream } as Pick<Libp2p, 'dialProtocol'>
   })
   try {

@@ -9,6 +9,7 @@ import { Uploads } from '../../../../../src/node/network/upload/uploads.ts'
 import { completeClock } from '../../../../../src/node/timing/system-clock.ts'
 import type { ServedFile } from '../../../../../src/swarm/index.ts'
 import { encodeFileMessage } from '../../../../../src/wire/file-message.ts'
+import { IDLE_UPLOAD_PORTS } from '../../../../support/idle-ports.ts'
 import { peerId } from '../../../search/flood/virtual-network.ts'
 import { cidOf } from '../../../wire/samples.ts'
 import { closePairs, pair } from '../stream-pair.ts'
@@ -34,7 +35,7 @@ async function session() {
   mock.method(performance, 'now', () => clock.now)
   const drops = new Counters<string>()
   const running = new FileServerSession(frames, peerId(1), {
-    uploads: new Uploads({ clock: completeClock({ now: () => clock.now }) }),
+    uploads: new Uploads({ ...IDLE_UPLOAD_PORTS, clock: completeClock({ now: () => clock.now }) }),
     find: async () => file,
     innerNodes: async () => [],
     directoryNode: async () => undefined,

@@ -74,6 +74,7 @@ export class ReplicaCluster implements AsyncDisposable {
       })
     }
     const replicas = new ReplicaService({
+      isRemoved: () => false,
       self: peer,
       links: this.#links(peer),
       signers: { order: signer, revocation: signer },

@@ -32,6 +32,7 @@ describe('SenderSearch', () => {
     const tested: string[] = []
     let now = 0
     const search = new SenderSearch({
+      connectionProblem: () => undefined,
       nickname: 'ben',
       onNickname: () => {},
       self: 'bob',

@@ -16,6 +16,10 @@ function receiver() {
   const verdicts: string[] = []
   const hints: string[] = []
   const heads = new AnnouncementReceiver({
+    topic: { mesh: () => [] },
+    log: () => {},
+    isBlocked: () => false,
+    onVerified: () => true,
     known,
     opener: new HeadVerifier(fakeSigner(SELF)),
     clock,

@@ -36,6 +36,8 @@ class FakeNetwork {
 
   constructor(options: { bootstrap?: string[]; dial?: boolean; clock?: Clock; maxChosen?: number } = {}) {
     this.supervisor = new ConnectionSupervisor({
+      discovers: false,
+      onRefusalsChanged: () => {},
       self: 'me',
       maxChosen: options.maxChosen,
       access: {

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import type { SearchRequest } from '../../../../../src/node/api/api.ts'
 import { NodeError } from '../../../../../src/node/api/errors.ts'
 import {
@@ -333,9 +334,10 @@ describe('Searches', () => {
     const net = chainOf(2, { index: failing, onError: error => errors.push(error) })
     net.node(1).share(filesOf(7))
     const bad = net.begin({ text: 'bad', timeoutMs: 1_000 })
-    const good = net.search({ text: 'file 7' })
+    await nextTurn()
     isBroken = true
-    assert.equal((await good).hits.length, 1)
+    await net.advance(500)
+    assert.equal((await net.search({ text: 'file 7' })).hits.length, 1)
     assert.match(String(errors[0]), /the disk is gone/)
     isBroken = false
     assert.equal((await net.runUntil(bad)).hits.length, 0)
@@ -357,6 +359,7 @@ describe('Searches', () => {
     const running = Array.from({ length: MAX_RUNNING_SEARCHES }, () =>
       search()[Symbol.asyncIterator]().next()
     )
+    await nextTurn()
     assert.throws(search, /64 searches are already running/)
     control.abort()
     await Promise.allSettled(running)

@@ -25,7 +25,11 @@ describe('UnlistedMatches (matching files that the catalog does not list)', () =
       await disk.promise
       yield Array.from({ length: MATCHES_PER_STEP + 5 }, (_, i) => entry(`song ${i}`))
     }
-    const local = new UnlistedMatches(search, groups(), { clock: systemClock })
+    const local = new UnlistedMatches(search, groups(), {
+      clock: systemClock,
+      isBlocked: () => false,
+      onError: assert.ifError
+    })
     await local.start()
     const steps: number[] = []
     let cursor: string | undefined

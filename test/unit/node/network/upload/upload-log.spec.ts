@@ -6,6 +6,7 @@ import { MAX_HISTORY_ROWS, UploadLog } from '../../../../../src/node/network/upl
 import { Uploads } from '../../../../../src/node/network/upload/uploads.ts'
 import { systemClock as clock } from '../../../../../src/node/timing/system-clock.ts'
 import { VirtualTime } from '../../../../../src/testnet/time/virtual-time.ts'
+import { IDLE_UPLOAD_PORTS } from '../../../../support/idle-ports.ts'
 
 describe('UploadLog', () => {
   const createLog = (save = async () => {}) =>
@@ -47,7 +48,11 @@ describe('UploadLog', () => {
   it("lists a browser's download, which obeys the upload limit", async () => {
     using _ = VirtualTime.start()
     const log = createLog()
-    const meter = browserUploadMeter(new Uploads({ clock, bytesPerSecond: 200_000 }), log, clock)
+    const meter = browserUploadMeter(
+      new Uploads({ ...IDLE_UPLOAD_PORTS, clock, bytesPerSecond: 200_000 }),
+      log,
+      clock
+    )
     const file = { root: 'secret', name: 'a.zip', size: 2_100_000 }
     const { signal } = new AbortController()
 

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { Uploads } from '../../../../../src/node/network/upload/uploads.ts'
 import { completeClock } from '../../../../../src/node/timing/system-clock.ts'
+import { IDLE_UPLOAD_PORTS } from '../../../../support/idle-ports.ts'
 
 const MIB = 1024 * 1024
 const file = { root: 'bafy', name: 'a.txt', size: 100 }
@@ -14,7 +15,7 @@ describe('Uploads', () => {
   })
 
   it('limits the total rate across all peers', () => {
-    const uploads = new Uploads({ clock, bytesPerSecond: MIB })
+    const uploads = new Uploads({ ...IDLE_UPLOAD_PORTS, clock, bytesPerSecond: MIB })
     const part = uploads.chunkBytes as number
     let sent = 0
     while (now < 10_000) {
@@ -25,21 +26,24 @@ describe('Uploads', () => {
   })
 
   it('limits each peer separately', () => {
-    const uploads = new Uploads({ clock, peerBytesPerSecond: MIB })
+    const uploads = new Uploads({ ...IDLE_UPLOAD_PORTS, clock, peerBytesPerSecond: MIB })
     assert.equal(uploads.sendWaitMs('ann', MIB / 2), 0)
     assert.equal(uploads.sendWaitMs('ann', MIB / 2), 500)
     assert.equal(uploads.sendWaitMs('bob', MIB / 2), 0)
   })
 
   it('splits blocks into chunks only under a rate limit, and chooses smaller chunks for a lower limit', () => {
-    assert.equal(new Uploads({ clock }).chunkBytes, undefined)
-    assert.equal(new Uploads({ clock, bytesPerSecond: 64 * 1024 }).chunkBytes, 8 * 1024)
-    assert.equal(new Uploads({ clock, peerBytesPerSecond: 100 * MIB }).chunkBytes, 64 * 1024)
+    assert.equal(new Uploads({ ...IDLE_UPLOAD_PORTS, clock }).chunkBytes, undefined)
+    assert.equal(new Uploads({ ...IDLE_UPLOAD_PORTS, clock, bytesPerSecond: 64 * 1024 }).chunkBytes, 8 * 1024)
+    assert.equal(
+      new Uploads({ ...IDLE_UPLOAD_PORTS, clock, peerBytesPerSecond: 100 * MIB }).chunkBytes,
+      64 * 1024
+    )
   })
 
   it('calls onBegan for the first upload after an idle period, not for each block', () => {
     const began: string[] = []
-    const uploads = new Uploads({ clock, onBegan: ({ peerId }) => began.push(peerId) })
+    const uploads = new Uploads({ ...IDLE_UPLOAD_PORTS, clock, onBegan: ({ peerId }) => began.push(peerId) })
     for (const [at, peer] of [
       [0, 'ann'],
       [1_000, 'bob'],
@@ -53,7 +57,7 @@ describe('Uploads', () => {
   })
 
   it('lists active and queued uploads, and removes them after a minute without activity', () => {
-    const uploads = new Uploads({ clock, slots: 1 })
+    const uploads = new Uploads({ ...IDLE_UPLOAD_PORTS, clock, slots: 1 })
     uploads.requestSlot('ann', file)
     uploads.onSent('ann', file, 5)
     uploads.requestSlot('bob', file)
@@ -77,7 +81,11 @@ describe('Uploads', () => {
 
   it('still lists an upload an hour later if every byte was sent or the recipient began to share the file', () => {
     const offered = new Set<string>()
-    const uploads = new Uploads({ clock, isProvider: (peer, root) => offered.has(`${peer} ${root}`) })
+    const uploads = new Uploads({
+      ...IDLE_UPLOAD_PORTS,
+      clock,
+      isProvider: (peer, root) => offered.has(`${peer} ${root}`)
+    })
     const states = () => uploads.list().map(({ peerId, state, sentAt }) => `${peerId} ${state} ${sentAt}`)
     const film = { ...file, size: 10 }
     for (const peer of ['ann', 'bob', 'cleo']) uploads.onSent(peer, film, 6)
@@ -92,7 +100,7 @@ describe('Uploads', () => {
   })
 
   it('does not reassign the slot of a slow peer while a block is in flight', () => {
-    const uploads = new Uploads({ clock, slots: 1 })
+    const uploads = new Uploads({ ...IDLE_UPLOAD_PORTS, clock, slots: 1 })
     uploads.requestSlot('ann', file)
     uploads.trackSending('ann', 'begins')
     for (; now < 30_000; now += 1_000) uploads.touch('ann')

@@ -53,6 +53,9 @@ export class IndexCluster {
     const store = new MemoryEntryStore()
     const responseBudget = new ResponseCpuBudget(this.now)
     const node = new WordIndex({
+      isBlocked: () => false,
+      onRateAbuse: () => {},
+      ignoresOthers: false,
       self: peerId(number),
       nickname: `n${number}`,
       links,

@@ -4,6 +4,7 @@ import { ProviderFinder } from '../../../../../src/node/files/download/sources/p
 import type { ContentRouting } from '../../../../../src/node/network/word-index/ports.ts'
 import { ProviderRecords } from '../../../../../src/node/network/word-index/provider-records.ts'
 import { systemClock } from '../../../../../src/node/timing/system-clock.ts'
+import { NO_RESTRICTED_LISTINGS } from '../../../../support/idle-ports.ts'
 import { ManualClock } from '../../../../support/manual-clock.ts'
 
 const cidOf = (name: string, codec: 'raw' | 'dag-pb' = 'raw'): string =>
@@ -129,6 +130,7 @@ describe('ProviderFinder', () => {
   /** Returns a finder whose searches find nothing, so that all results come from `find`. */
   const finder = (find: ContentRouting['find']) =>
     new ProviderFinder({
+      restricted: NO_RESTRICTED_LISTINGS,
       clock: systemClock,
       self: 'self',
       store: { byCid: () => [] },
@@ -152,6 +154,7 @@ describe('ProviderFinder', () => {
   it('also searches the word index for the cid, using words of the file name', async () => {
     const searched: unknown[] = []
     const it = new ProviderFinder({
+      restricted: NO_RESTRICTED_LISTINGS,
       clock: systemClock,
       self: 'self',
       store: { byCid: () => [] },

@@ -3,12 +3,14 @@ import type { Hit, SearchEvent } from '../../../../../../src/node/api/api.ts'
 import { ProviderFinder } from '../../../../../../src/node/files/download/sources/provider-finder.ts'
 import { systemClock } from '../../../../../../src/node/timing/system-clock.ts'
 import { aHit, CID } from '../../../../../support/api-samples.ts'
+import { NO_RESTRICTED_LISTINGS } from '../../../../../support/idle-ports.ts'
 import { MemoryEntryStore } from '../../../../../support/memory-entry-store.ts'
 
 describe('ProviderFinder', () => {
   /** Returns a finder whose searches yield `events`. */
   const finderOf = (events: SearchEvent[]): ProviderFinder =>
     new ProviderFinder({
+      restricted: NO_RESTRICTED_LISTINGS,
       clock: systemClock,
       self: 'me',
       store: new MemoryEntryStore(),

@@ -33,6 +33,7 @@ describe('HashQueue', () => {
       }))
       const scanner = { metadata: async (path: string) => files.find(({ absolute }) => absolute === path) }
       const queue = new HashQueue({
+        onError: () => {},
         scanner,
         hasher,
         clock: completeClock({ now: () => now, timers: { ...systemClock.timers, uptime: () => now } })
