@@ -26,6 +26,7 @@ describe('private content', () => {
         localContent: local.served,
         destinations: local.destinations,
         downloadedFiles: local.downloadedFiles,
+        placements: local.placements,
         reshares: local.reshares
       })
     )
