@@ -37,6 +37,7 @@ async function start(store: SavedSearchStore = new MemoryWantStore(), given: Par
   const fetched: string[] = []
   const clock = { time: 1_000_000_000_000 }
   const wants = new SavedSearches({
+    onRestrictedMatch: () => {},
     store,
     search: async (query, limit) => catalogue.search(query, { limit }).matches,
     self: 'me',

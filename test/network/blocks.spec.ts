@@ -80,6 +80,7 @@ describe("a node's access control", () => {
     await using client = await HostileHost.start()
     const failures: string[] = []
     const protocols = new Protocols({
+      onStrike: () => {},
       host: server.host,
       admits: () => false,
       onFailure: ({ protocol }) => failures.push(protocol)

@@ -37,7 +37,7 @@ async function startHost(resources: AsyncDisposableStack): Promise<Host> {
     listen: ['/ip4/127.0.0.1/tcp/0'],
     strictListen: true,
     dht: false,
-    policy: new DialPolicy({ dial: true }),
+    policy: new DialPolicy({ dial: true, access: undefined }),
     userAgent: 'test'
   })
   await host.start()

@@ -74,7 +74,7 @@ describe('connect', () => {
   })
 
   it('succeeds although the policy denies a concurrent automatic dial of the same peer', async () => {
-    const policy = new DialPolicy({ dial: false })
+    const policy = new DialPolicy({ dial: false, access: undefined })
     const data = await openDataFolder(join(folder, 'host'))
     const host = await createHost({
       privateKey: await generateKeyPair('Ed25519'),

@@ -42,7 +42,7 @@ async function startHost(
   listen: string[] = [TCP],
   options: { dht?: boolean; policy?: DialPolicy; onWrite?: (key: string) => void } = {}
 ): Promise<Host> {
-  const { dht = true, policy = new DialPolicy({ dial: true }), onWrite } = options
+  const { dht = true, policy = new DialPolicy({ dial: true, access: undefined }), onWrite } = options
   const path = await mkdtemp(join(tmpdir(), 'p2pnode-host-'))
   resources.defer(() => rm(path, { recursive: true }))
   const folder = await openDataFolder(path)
@@ -235,7 +235,7 @@ describe('the libp2p host', () => {
       const ignore = (): void => undefined
       const contacts = new HostContacts({
         host,
-        policy: new DialPolicy({ dial: false }),
+        policy: new DialPolicy({ dial: false, access: undefined }),
         protocol: '/test',
         events: {
           onConnected: ignore,
@@ -263,7 +263,7 @@ describe('the libp2p host', () => {
     const ignore = (): void => undefined
     const contacts = new HostContacts({
       host: ann,
-      policy: new DialPolicy({ dial: true }),
+      policy: new DialPolicy({ dial: true, access: undefined }),
       protocol: '/test',
       events: {
         onConnected: ignore,
@@ -309,7 +309,7 @@ describe('the libp2p host', () => {
     it(what, async () => {
       await using resources = new AsyncDisposableStack()
       // The DHT would dial the public address.
-      const policy = new DialPolicy({ dial: false })
+      const policy = new DialPolicy({ dial: false, access: undefined })
       const ann = await startHost(resources, [TCP], { policy })
       const bob = await startHost(resources, [TCP], { policy })
       for (const address of bob.getMultiaddrs()) policy.allowUserSpecified(address)
@@ -341,7 +341,7 @@ describe('the libp2p host', () => {
     await cid.dial(bob.getMultiaddrs())
     const peer = ann.peerId.toString()
     const exchange = new IndexExchange({
-      policy: new DialPolicy({ dial: true }),
+      policy: new DialPolicy({ dial: true, access: undefined }),
       host: cid,
       protocols: openProtocols(cid),
       dial: true,
@@ -370,7 +370,7 @@ describe('the libp2p host', () => {
     const [ann, bob] = [await startHost(resources), await startHost(resources)]
     const peer = ann.peerId.toString()
     const exchange = new IndexExchange({
-      policy: new DialPolicy({ dial: true }),
+      policy: new DialPolicy({ dial: true, access: undefined }),
       host: bob,
       protocols: openProtocols(bob),
       dial: true,

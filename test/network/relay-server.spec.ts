@@ -17,7 +17,7 @@ import { MAX_CIRCUITS_FROM_PEER } from '../../src/reach/relay-circuits.ts'
 import { RelayQuota } from '../../src/reach/relay-quota.ts'
 import { eventually } from '../../src/testnet/eventually.ts'
 
-const policy = new DialPolicy({ dial: true })
+const policy = new DialPolicy({ dial: true, access: undefined })
 const CLIENT: RelayModules = {
   transport: circuitRelayTransport({ reservationCompletionTimeout: 30_000 }),
   service: () => ({}),

@@ -23,7 +23,7 @@ async function hostWith(privateKey: PrivateKey) {
     connectionEncrypters: [plaintext()],
     streamMuxers: [yamux()]
   })
-  const protocols = new Protocols({ host, admits: () => true })
+  const protocols = new Protocols({ host, admits: () => true, onStrike: () => {}, onFailure: () => {} })
   return { host, protocols, [Symbol.asyncDispose]: async () => await host.stop() }
 }
 

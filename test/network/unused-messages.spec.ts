@@ -101,7 +101,12 @@ describe('the DHT server', () => {
       services: {
         ping: ping(),
         cache: cache.service,
-        dht: addressFilteringDht({ ...DHT, clientMode: false }, new DialPolicy({ dial: true }), cache, 2)
+        dht: addressFilteringDht(
+          { ...DHT, clientMode: false },
+          new DialPolicy({ dial: true, access: undefined }),
+          cache,
+          2
+        )
       }
     })
     await Array.fromAsync(server.services.dht.provide(await cidOf('own')))

@@ -117,7 +117,7 @@ async function overWebRtc(isRemoved: boolean): Promise<object> {
   const host = await stockHost(key, (await ticketOf(key, 'guest')).wrap(noise()))
   // Never responding to the removal notice keeps the connection open for as long as the member allows.
   await host.handle('/p2pnode/group/1.0.0', () => {}, { runOnLimitedConnection: true })
-  const protocols = new Protocols({ host, admits: () => true })
+  const protocols = new Protocols({ host, admits: () => true, onStrike: () => {}, onFailure: () => {} })
   let removal: Promise<unknown> | undefined
   const request = protocols.request.bind(protocols)
   protocols.request = async (...args) => {

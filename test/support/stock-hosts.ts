@@ -45,7 +45,7 @@ export async function startNodeHost(
     listen: [LOOPBACK],
     strictListen: true,
     dht: true,
-    policy: new DialPolicy({ dial: true }),
+    policy: new DialPolicy({ dial: true, access: undefined }),
     userAgent: 'test'
   })
   await host.start()

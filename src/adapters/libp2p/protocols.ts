@@ -37,8 +37,8 @@ export type Responder<Message> = (request: Message, inbound: InboundContext) => 
 export interface ProtocolsOptions {
   host: Pick<Libp2p, 'handle' | 'unhandle'>
   admits(connection: Connection): boolean
-  onStrike?(peer: PeerKey, reason: 'malformed'): void
-  onFailure?(failure: { protocol: string; peer: PeerKey; err: unknown }): void
+  onStrike(peer: PeerKey, reason: 'malformed'): void
+  onFailure(failure: { protocol: string; peer: PeerKey; err: unknown }): void
 }
 
 export class Protocols {
@@ -116,7 +116,7 @@ export class Protocols {
 
   /** Logs a failed exchange. A malformed message counts as a strike against the peer. */
   reportFailure({ id }: Protocol, peer: PeerKey, err: unknown): void {
-    this.#options.onFailure?.({ protocol: id, peer, err })
-    if (isMalformed(err)) this.#options.onStrike?.(peer, 'malformed')
+    this.#options.onFailure({ protocol: id, peer, err })
+    if (isMalformed(err)) this.#options.onStrike(peer, 'malformed')
   }
 }

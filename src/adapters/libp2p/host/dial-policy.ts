@@ -34,7 +34,7 @@ export class DialPolicy {
   readonly #relayed = new Set<{ peer: PeerKey }>()
 
   /** @param options.dial - if false, every libp2p module may dial only explicitly allowed addresses */
-  constructor(options: { dial: boolean; access?: AccessPolicy; machine?: Machine }) {
+  constructor(options: { dial: boolean; access: AccessPolicy | undefined; machine?: Machine }) {
     this.machine = options.machine ?? new Machine()
     this.#dial = options.dial
     this.#access = options.access

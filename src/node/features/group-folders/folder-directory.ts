@@ -134,8 +134,8 @@ export class GroupFolderDirectories {
   }
 
   /**
-   * Infers the subfolders of a directory that has no group folder marker from their names. p2pnode 0.3.0
-   * wrote no marker, and a copied directory may lack hidden files.
+   * Infers the subfolders of a directory that has no group folder marker from their names. A copied
+   * directory may lack hidden files.
    */
   async #inferSubfoldersFromNames({
     path,

@@ -48,7 +48,7 @@ export interface SavedSearchPorts {
   onActivated?(): void
   onAdded?(want: SavedSearchRecord): Promise<void> | void
   /** Called for a match from a restricted share, before it is fetched. */
-  onRestrictedMatch?(match: WantMatch): void
+  onRestrictedMatch(match: WantMatch): void
   onError?(error: unknown): void
 }
 
@@ -244,7 +244,7 @@ export class SavedSearches {
   }
 
   #fetch({ saved, query }: Item, match: WantMatch): void {
-    if (match.restricted) this.#ports.onRestrictedMatch?.(match)
+    if (match.restricted) this.#ports.onRestrictedMatch(match)
     if (!saved.get || saved.fetched.includes(match.cid) || isInWantedFolder(match, query)) return
     this.#fetches.add(match.cid)
   }

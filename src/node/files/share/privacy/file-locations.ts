@@ -222,7 +222,7 @@ export class FileLocations {
       const modified = String(file.mtimeNs)
       store.putLocation({ path, id, number: numberOf(file), modified, at })
       if (location.id !== '') return
-      // An earlier release has recorded the file by its inode number.
+      // An imported record identifies the file by its inode number.
       store.retireInode(storedInode(file.inode), modified)
       store.putFile({
         inode: id,

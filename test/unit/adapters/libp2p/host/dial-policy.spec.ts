@@ -88,21 +88,21 @@ describe('routed private addresses', () => {
 describe('DialPolicy', () => {
   for (const dial of [true, false]) {
     it(`dials the addresses of a /dnsaddr that the user specified${dial ? '' : ', also with --no-dial'}`, async () => {
-      const policy = new DialPolicy({ dial })
+      const policy = new DialPolicy({ dial, access: undefined })
       policy.allowUserSpecified(NAME)
       assert.deepEqual(await dialled(policy), [PRIVATE_ADDRESS])
     })
   }
 
   it('refuses private addresses from a /dnsaddr that the user did not specify', async () => {
-    assert.deepEqual(await dialled(new DialPolicy({ dial: true })), [])
+    assert.deepEqual(await dialled(new DialPolicy({ dial: true, access: undefined })), [])
   })
 
   it('dials a peer through a relay only while a caller holds the permit that allowRelay() returned for that peer', async () => {
     const peer = '12D3KooWSahP5pFRCEfaziPEba7urXGeif6T1y8jmodzdFUvzBHj'
     const relay = '12D3KooWKicMADXNUyrP3quWwEXTNqNyxUkri9NAKUmLfGTxuMee'
     const address = multiaddr(`/ip4/127.0.0.1/tcp/4801/p2p/${relay}/p2p-circuit/p2p/${peer}`)
-    const policy = new DialPolicy({ dial: true })
+    const policy = new DialPolicy({ dial: true, access: undefined })
     using _other = policy.allowRelay(relay)
     {
       using _permit = policy.allowRelay(peer)

@@ -21,7 +21,7 @@ function contacts(connected: Record<string, string> = {}, own: string[] = []): I
     },
     getMultiaddrs: () => own.map(address => multiaddr(address))
   }
-  return new IndexContacts(host as unknown as Libp2p, new DialPolicy({ dial: true }))
+  return new IndexContacts(host as unknown as Libp2p, new DialPolicy({ dial: true, access: undefined }))
 }
 
 describe('IndexContacts', () => {
