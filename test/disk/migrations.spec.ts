@@ -53,6 +53,7 @@ function contentOf(data: string): Record<string, unknown> {
     const queries = {
       'placed.db': [
         'select json from copies',
+        'select json from placements',
         'select source, path, cid, stamp, placing, origin, state from files'
       ],
       'private.db': ['select * from files', 'select * from paths', `select json ->> 'doubt' from state`],

@@ -6,7 +6,10 @@
 import assert from 'node:assert/strict'
 import { cp, readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { SqliteDownloadedFileIndex } from '../../src/adapters/sqlite/index.ts'
 import { createNode } from '../../src/index.ts'
+import type { Placement } from '../../src/node/files/placement/placements.ts'
+import type { ReshareRule } from '../../src/node/files/placement/reshare-rules.ts'
 import { eventually, type TestApi } from '../../src/testnet/index.ts'
 import { remoteApi } from '../../src/testnet/process-node.ts'
 import { BLOCK_BYTES } from '../../src/wire/limits.ts'
@@ -130,6 +133,22 @@ for (const [release, fixture, names] of RELEASES)
         await eventually(
           async () => (await textOf('ben-downloads-class/course/week1.txt')) === 'revised',
           WITHIN
+        )
+      })
+
+      it('applies the reshare rules of both origins, if a copy and its placement disagree', async () => {
+        const placed = new SqliteDownloadedFileIndex(pathOf('ben/placed.db'))
+        const maps = placed.placements().find(({ name }) => name === 'maps') as Placement
+        const moved = { ...maps, origin: { ...maps.origin, shareId: '0123abcd' } }
+        placed.savePlacement(moved)
+        placed.close()
+        for (const name of await readdir(pathOf('ben/downloads'))) await rm(pathOf(`ben/downloads/${name}`))
+
+        await (await startAndVerify('ben')).end('SIGTERM')
+        const rules: ReshareRule[] = JSON.parse(await textOf('ben/reshare-rules.json'))
+        assert.deepEqual(
+          rules.map(({ origin, to }) => [origin?.shareId, origin?.path, to]),
+          [maps, moved].map(({ origin }) => [origin.shareId, 'south.txt', 'nobody'])
         )
       })
 

@@ -260,7 +260,7 @@ describe('the source code', () => {
   it('knows the stored layouts of earlier releases only in src/migrations', () => {
     const isOutside = (path: string): boolean => !path.startsWith('migrations/')
     const oldLayouts =
-      /private-(files|paths)\.json|restricted\.json|(hashes|tags|catalogue)\.db|\.json2|\binternetCode\b|needs-newer-version/
+      /private-(files|paths)\.json|restricted\.json|(hashes|tags|catalogue)\.db|\.json2|\binternetCode\b|needs-newer-version|(copy|record)\.(identity|requested)\b/
     // A share must leave out the data folders of all releases, so it knows their file names.
     assert.deepEqual(using(oldLayouts).filter(isOutside), ['base/left-behind.ts'])
 
