@@ -1,0 +1,165 @@
+import assert from 'node:assert/strict'
+import { readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { eventually } from '../../src/testnet/index.ts'
+import { perTest } from '../support/per-test.ts'
+import { textsIn } from './model/saving-law.ts'
+import { ANA, BEN, CLEO, DAN, FAST, SharedCourse, SLOW } from './shared-course.ts'
+
+describe("The origin of a copy of Ana's course", () => {
+  const test = perTest()
+  let course: SharedCourse
+
+  /** @returns the path of Cleo's copy */
+  async function startWithHolder(nodes = 3): Promise<string> {
+    course = test.use(await SharedCourse.start({ nodes }))
+    return await course.save(CLEO, course.at(ANA))
+  }
+
+  /** Ben downloads Cleo's copy, which lacks a file, while Ana is offline. @returns the path of his copy */
+  async function saveIncompleteCopy(): Promise<string> {
+    const hers = await startWithHolder()
+    await course.stop(ANA)
+    rmSync(join(hers, 'worksheet.txt'))
+    await course.rescan(CLEO)
+    return await course.save(BEN, course.at(CLEO))
+  }
+
+  describe('that came from a holder', () => {
+    it("is Ana's for a subfolder", async () => {
+      await startWithHolder()
+
+      await course.assertIsHers(BEN, await course.save(BEN, course.at(CLEO, 'Week')), 'Week')
+    })
+
+    for (const way of ['name', 'path @long'])
+      it(`is Ana's if the holder was slow to answer a request by ${way}`, async () => {
+        await startWithHolder()
+        await course.stop(ANA)
+        course.net.setLink(BEN, CLEO, SLOW)
+        await course.net.sleep(40_000)
+        const copy = await course.save(BEN, way === 'name' ? 'Course' : course.at(CLEO))
+
+        course.net.setLink(BEN, CLEO, FAST)
+        await course.restart(ANA)
+        await course.assertIsHers(BEN, copy)
+      })
+
+    it("is Ana's after her first update, if the holder had deleted a file", async () => {
+      const copy = await saveIncompleteCopy()
+      await course.restart(ANA)
+
+      await course.assertIsHers(BEN, copy)
+    })
+
+    it('has no false conflicts after an update by her path', async () => {
+      const copy = await saveIncompleteCopy()
+      await course.restart(ANA)
+      await course.update(BEN, course.at(ANA))
+
+      rmSync(join(course.root, 'syllabus.txt'))
+      await course.publish('Week/exam.txt')
+      const { path, updated } = await course.update(BEN, course.at(ANA))
+      assert.deepEqual([path, textsIn(copy), updated?.conflicts], [copy, textsIn(course.root), []])
+    })
+
+    it('is never reported as up to date while she is offline', async () => {
+      const copy = await saveIncompleteCopy()
+
+      for (const target of [copy, 'Course', course.at(CLEO)])
+        await assert.rejects(course.update(BEN, target), { code: 'unreachable' }, target)
+    })
+
+    it('lets a new follow of her course reuse the copy', async () => {
+      const copy = await saveIncompleteCopy()
+      await course.restart(ANA)
+      await course.publish('Week/exam.txt')
+
+      const { path } = await course.node(BEN).follow({ target: course.at(ANA) })
+      await course.settle()
+      assert.deepEqual([path, readdirSync(dirname(copy))], [copy, ['Course']])
+      assert.deepEqual(textsIn(copy), textsIn(course.root))
+    })
+  })
+
+  describe('that Ben has unshared', () => {
+    async function unshareThenAdd(): Promise<void> {
+      course = test.use(await SharedCourse.start({ nodes: 4 }))
+      await course.node(BEN).unshare(await course.save(BEN, course.at(ANA)))
+      await course.publish('solutions.txt')
+    }
+
+    const targets: Record<string, () => Promise<string | undefined>> = {
+      row: () => course.rowOf(BEN, 'solutions.txt'),
+      'name @long': async () => 'solutions.txt',
+      'a name with several providers': async () => {
+        await course.save(CLEO, course.at(ANA))
+        return 'solutions.txt'
+      }
+    }
+    for (const [way, targetOf] of Object.entries(targets))
+      it(`keeps a new file private that he fetches by ${way}`, async () => {
+        await unshareThenAdd()
+
+        await course.save(BEN, (await targetOf())!, { output: course.newOutput() })
+        assert.deepEqual(await course.offeredBy(BEN, DAN), [])
+        await course.restart(BEN)
+        assert.deepEqual(await course.offeredBy(BEN, DAN), [])
+      })
+
+    it('serves no block of a new file while he is fetching it by row', async () => {
+      await unshareThenAdd()
+      writeFileSync(join(course.root, 'film.bin'), course.net.randomBytes(4_000_000))
+      await course.rescan(ANA)
+      const { link } = await course.node(ANA).link(join(course.root, 'film.bin'))
+
+      course.net.setLink(ANA, BEN, { rate: 150_000 })
+      using _held = course.net.intercept({ from: ANA, to: DAN, type: 'block' }, () => 'drop')
+      const download = course.get(BEN, (await course.rowOf(BEN, 'film.bin'))!, { output: course.newOutput() })
+      await course.net.sleep(12_000)
+      await assert.rejects(course.node(DAN).get({ target: link }, { signal: AbortSignal.timeout(7_000) }))
+
+      const [his, dans] = [await course.node(BEN).downloads(), await course.node(DAN).downloads()]
+      assert.ok(his.some(({ state, bytesDone }) => state !== 'done' && bytesDone > 0))
+      assert.equal(dans[0]?.bytesDone, 0)
+      await download
+    })
+  })
+
+  describe('whose holders have each edited another file', () => {
+    async function startWithAnswers(danAnswers: string): Promise<void> {
+      course = test.use(await SharedCourse.start({ nodes: 4 }))
+      await course.stop(BEN)
+      const copies = [await course.save(CLEO, course.at(ANA)), await course.save(DAN, course.at(ANA))]
+      await course.stop(ANA)
+
+      course.write('worksheet.txt', copies[0])
+      course.write(danAnswers, copies[1])
+      for (const i of [CLEO, DAN]) await course.rescan(i)
+      await course.restart(BEN)
+    }
+
+    const isOnHome = async () => JSON.stringify(await course.node(BEN).news()).includes('Course')
+
+    it('serves Home and her path while she is offline', async () => {
+      await startWithAnswers('Week/notes.txt')
+      await eventually(isOnHome)
+
+      const copy = await course.save(BEN, course.at(ANA), { output: course.newOutput(), timeoutMs: 30_000 })
+      assert.deepEqual(textsIn(copy), textsIn(course.root))
+    })
+
+    it('serves a follow while she is offline', async () => {
+      await startWithAnswers('Week/notes.txt')
+
+      const { path } = await course.node(BEN).follow({ target: course.at(ANA) })
+      await eventually(() => assert.deepEqual(textsIn(path), textsIn(course.root)))
+    })
+
+    it('is left out of Home if they have edited the same file @long', async () => {
+      await startWithAnswers('worksheet.txt')
+
+      for (let i = 0; i < 2; i++) assert.equal(await course.settle().then(isOnHome), false)
+    })
+  })
+})
