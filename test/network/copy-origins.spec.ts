@@ -25,6 +25,12 @@ describe("The origin of a copy of Ana's course", () => {
     return await course.save(BEN, course.at(CLEO))
   }
 
+  /** Adds a file that takes twelve seconds to reach Ben. */
+  function addSlowFilm(): void {
+    writeFileSync(join(course.root, 'film.bin'), course.net.randomBytes(6_000_000))
+    course.net.setLink(ANA, BEN, { rate: 500_000 })
+  }
+
   describe('that came from a holder', () => {
     it("is Ana's for a subfolder", async () => {
       await startWithHolder()
@@ -80,6 +86,21 @@ describe("The origin of a copy of Ana's course", () => {
       assert.deepEqual([path, readdirSync(dirname(copy))], [copy, ['Course']])
       assert.deepEqual(textsIn(copy), textsIn(course.root))
     })
+  })
+
+  it('lets an update remove the numbered files of a download that it has joined', async () => {
+    course = test.use(await SharedCourse.start({ nodes: 2 }))
+    const copy = await course.save(BEN, course.at(ANA))
+    addSlowFilm()
+    await course.publish('Week/exam.txt')
+
+    const download = course.get(BEN, course.at(ANA))
+    await eventually(() => textsIn(copy).has('Week/exam (2).txt'), { within: 120_000 })
+    assert.ok(!textsIn(copy).has('film.bin'))
+    await Promise.all([course.update(BEN, course.at(ANA)), download])
+
+    assert.deepEqual([...textsIn(copy).keys()], [...textsIn(course.root).keys()])
+    await course.assertIsHers(BEN, copy)
   })
 
   describe('that Ben has unshared', () => {

@@ -458,13 +458,13 @@ export class LocalCopyUpdater {
   }
 
   /**
-   * Records that a file was saved under another name than planned. An update writes the name to the index
-   * immediately, or the file would count as the user's after an interruption.
+   * Records that a file was saved under another name than planned. The index gets the name immediately, or an
+   * update would count the file as the user's after an interruption.
    */
   #onSavedBeside(row: DownloadedFileRow, path: string): void {
     row.savedAs = this.#relative(path)
     try {
-      if (this.#record.update) this.#ports.downloadedFiles.write(this.copy.id, { rows: [row] })
+      this.#ports.downloadedFiles.write(this.copy.id, { rows: [row] })
     } catch (error) {
       this.#ports.onError(error)
     }
