@@ -25,6 +25,14 @@ describe("The origin of a copy of Ana's course", () => {
     return await course.save(BEN, course.at(CLEO))
   }
 
+  /** Waits for Ben's only download. @returns its path */
+  async function finishedCopy(): Promise<string> {
+    const finished = async () => (await course.node(BEN).downloads()).find(({ state }) => state === 'done')
+    return await eventually(async () => (await finished())?.path ?? assert.fail('not done'), {
+      within: 600_000
+    })
+  }
+
   /** Adds a file that takes twelve seconds to reach Ben. */
   function addSlowFilm(): void {
     writeFileSync(join(course.root, 'film.bin'), course.net.randomBytes(6_000_000))
@@ -50,6 +58,61 @@ describe("The origin of a copy of Ana's course", () => {
         await course.restart(ANA)
         await course.assertIsHers(BEN, copy)
       })
+
+    it("is Ana's if the download waited for a holder, and leaves the name unambiguous", async () => {
+      await startWithHolder(4)
+      for (const i of [ANA, CLEO]) await course.node(i).kill()
+      await course.get(BEN, 'Course', { timeoutMs: 5_000 }).then(
+        () => assert.fail('nobody has the files'),
+        error => assert.match(error.code, /no-source|unreachable/)
+      )
+      await course.restart(CLEO)
+      const path = await finishedCopy()
+
+      await course.restart(ANA)
+      await course.publish('syllabus.txt')
+      await course.update(CLEO, course.at(ANA))
+      assert.deepEqual(textsIn(await course.save(DAN, 'Course')), textsIn(course.root))
+      await course.assertIsHers(BEN, path)
+    })
+
+    it("is Ana's for a subfolder whose row is requested after the holder has left", async () => {
+      course = test.use(await SharedCourse.start())
+      await course.save(CLEO, course.at(ANA, 'Week'))
+      await course.node(ANA).kill()
+      const row = await course.rowOf(BEN, 'Week')
+      await course.node(CLEO).kill()
+      await assert.rejects(course.get(BEN, row!, { timeoutMs: 5_000 }), { code: 'no-source' })
+      await course.restart(CLEO)
+      const copy = await finishedCopy()
+
+      await course.restart(ANA)
+      await course.assertIsHers(BEN, copy, 'Week')
+    })
+
+    for (const inside of ['', 'Week'])
+      it(`is Ana's for a second copy of the holder's own ${inside || 'course @long'}`, async () => {
+        await startWithHolder()
+        const copy = await course.save(CLEO, course.at(CLEO, inside), { output: course.newOutput() })
+
+        await course.assertIsHers(CLEO, copy, inside)
+      })
+
+    it('is found by name although a holder has deleted a file', async () => {
+      rmSync(join(await startWithHolder(), 'worksheet.txt'))
+      await course.rescan(CLEO)
+
+      assert.deepEqual(textsIn(await course.save(BEN, 'Course')), textsIn(course.root))
+    })
+
+    it('is found by name although the holders of two versions are slow to answer @long', async () => {
+      await startWithHolder()
+      await course.publish('Week/exam.txt')
+      for (const peer of [ANA, CLEO]) course.net.setLink(BEN, peer, SLOW)
+      await course.net.sleep(40_000)
+
+      assert.deepEqual(textsIn(await course.save(BEN, 'Course')), textsIn(course.root))
+    })
 
     it("is Ana's after her first update, if the holder had deleted a file", async () => {
       const copy = await saveIncompleteCopy()
