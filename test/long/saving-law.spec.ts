@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { checkNamingLaw } from '../network/model/naming-law.ts'
 import { checkOfflineLaw } from '../network/model/offline-law.ts'
+import { checkOriginLaw } from '../network/model/origin-law.ts'
 import { checkSavingLaw } from '../network/model/saving-law.ts'
 import { checkScopeLaw } from '../network/model/scope-law.ts'
 
@@ -25,6 +26,24 @@ const LAWS = [
       'restore',
       'update by link as of',
       'follow by path as of'
+    ]
+  ],
+  [
+    'one origin',
+    checkOriginLaw,
+    [
+      'subfolder by holder',
+      'partial by row',
+      'course by name',
+      'file by row',
+      'slow',
+      'wait',
+      'updating holder',
+      'overlap',
+      'follow',
+      'edit',
+      'unshare',
+      'update as of'
     ]
   ],
   ['scopes', checkScopeLaw, ['only', 'names', 'all', 'kill', 'cancel', 'move', 'update by name']],

@@ -12,6 +12,7 @@ import { perTest } from '../support/per-test.ts'
 import { type LocalNode, LocalNodes } from './local-nodes.ts'
 import { checkNamingLaw } from './model/naming-law.ts'
 import { checkOfflineLaw } from './model/offline-law.ts'
+import { checkOriginLaw } from './model/origin-law.ts'
 import { checkSavingLaw } from './model/saving-law.ts'
 import { checkScopeLaw } from './model/scope-law.ts'
 
@@ -28,6 +29,10 @@ describe('The law of scopes', () => {
 
 describe('The law of the offline owner', () => {
   for (const seed of [4, 9, 13]) it(`holds for the random history ${seed}`, () => checkOfflineLaw(seed))
+})
+
+describe('The law of one origin', () => {
+  for (const seed of [3, 7]) it(`holds for the random history ${seed}`, () => checkOriginLaw(seed))
 })
 
 describe('The law of naming', () => {
