@@ -179,6 +179,10 @@ describe("The origin of a copy of Ana's course", () => {
       'a name with several providers': async () => {
         await course.save(CLEO, course.at(ANA))
         return 'solutions.txt'
+      },
+      "a holder's path": async () => {
+        await course.save(CLEO, course.at(ANA))
+        return course.at(CLEO, 'solutions.txt')
       }
     }
     for (const [way, targetOf] of Object.entries(targets))

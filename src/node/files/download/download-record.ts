@@ -38,6 +38,8 @@ export interface DownloadTarget {
   listedAt?: string | undefined
   /** The paths at which peers list the content. */
   places?: Array<{ peer: PeerKey; path: string }> | undefined
+  /** Like `places`, but complete even if the request names one peer's path. */
+  catalogPlaces?: DownloadTarget['places']
   /** The number of files that the listed folder lacks because its owner cannot offer them now. */
   waitingFiles?: number | undefined
   /** Set if the owner's signed version has come from another peer. */
