@@ -166,6 +166,20 @@ describe("The origin of a copy of Ana's course", () => {
     await course.assertIsHers(BEN, copy)
   })
 
+  it('lets a new follow remove the files of an ended one, after a partial download @long', async () => {
+    course = test.use(await SharedCourse.start({ nodes: 2 }))
+    const follow = () => course.node(BEN).follow({ target: course.at(ANA) })
+    const { id, path } = await follow()
+    await course.settle()
+    await course.node(BEN).unfollow(id)
+    await course.save(BEN, course.at(ANA), { only: ['exam.txt'] })
+
+    rmSync(join(course.root, 'syllabus.txt'))
+    await course.rescan(ANA)
+    await follow()
+    await eventually(() => assert.deepEqual(textsIn(path), textsIn(course.root)))
+  })
+
   describe('that Ben has unshared', () => {
     async function unshareThenAdd(): Promise<void> {
       course = test.use(await SharedCourse.start({ nodes: 4 }))

@@ -54,6 +54,11 @@ export async function claimCopy(
   const isEnded = (copy: LocalCopy): boolean => isFormerFollow(copy, origin, ports)
   const earlier = saved.isNew ? (atPath.findLast(isSame) ?? atPath.findLast(isEnded)) : undefined
 
+  // The copy of an ended follow would otherwise pass for this follow's, and keep its files to itself.
+  for (const each of saved.isNew ? atPath : [])
+    if (each !== earlier && each.follow !== undefined && isCopyOf(each, origin, ports))
+      downloadedFiles.write(each.id, { copy: { follow: undefined } })
+
   const exists = (await files.stat(saved.path))?.isFolder === true
   const target = followedAt(saved.path, { origin, name: saved.name }, ports)
   const parts = saved.isNew && exists ? await findSavedParts(target, ports) : []
