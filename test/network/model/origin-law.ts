@@ -168,7 +168,9 @@ class History {
 
     const namesAna = way === 'path' || way === 'link'
     const known = this.#copies.filter(each => each.student !== student || way === 'name')
-    const isProvable = this.#waiting.size === 0 && known.every(isWholeVersion)
+    // The name of a subfolder selects only a copy of it, whose holder may have no signature for it alone.
+    const isPartByName = way === 'name' && part !== ''
+    const isProvable = this.#waiting.size === 0 && known.every(isWholeVersion) && !isPartByName
     const mayStayOwnerless = !namesAna && (this.#mayStateNothing(student) || (way === 'name' && !isProvable))
     this.#hasUnprovenName ||= way === 'name' && !isProvable
 
@@ -179,9 +181,7 @@ class History {
       { target, output, only: isPartial ? [basename(EXAM)] : undefined }
     )
 
-    // A name never selects a subfolder of a share.
-    const isServed = namesAna || (isProvable && (way !== 'name' || part === ''))
-    assert.ok(done || !isServed || !this.#course.isOnline(ANA), 'the request has failed')
+    assert.ok(done || !facts.isOwned || !this.#course.isOnline(ANA), 'the request has failed')
   }
 
   async #targetOf(student: number, way: Way, part: Part, holder?: number): Promise<string | undefined> {
@@ -226,7 +226,9 @@ class History {
   }
 
   #onFinished(request: Request, { path, asOf }: Download): void {
-    const saved = { ...request.copy, path, isOwned: request.copy.isOwned || asOf !== undefined }
+    // Other sources may have completed the download, while the holder that it names is offline.
+    const wasAsked = request.namesAna || this.#copies.every(({ student }) => this.#course.isOnline(student))
+    const saved = { ...request.copy, path, isOwned: (request.copy.isOwned && wasAsked) || asOf !== undefined }
     const earlier = this.#copies.find(each => each.path === path)
     this.#waiting.delete(request)
     this.steps.push(`saved: ${this.#shown(path)}`)
@@ -463,7 +465,7 @@ class History {
   }
 
   #filesOf({ path, part }: Copy): Map<string, string> {
-    const files = existsSync(path) ? [...textsIn(path)] : []
+    const files = existsSync(path) ? [...textsIn(path)].filter(([file]) => !file.endsWith('.part')) : []
     return new Map(files.map(([file, text]) => [posix.join(part, file), text]))
   }
 
