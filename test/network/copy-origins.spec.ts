@@ -98,6 +98,24 @@ describe("The origin of a copy of Ana's course", () => {
         await course.assertIsHers(CLEO, copy, inside)
       })
 
+    it("is Ana's for a second copy of a subfolder that only its parent's signature covers @long", async () => {
+      await startWithHolder()
+      await course.stop(ANA)
+      await course.save(BEN, course.at(CLEO, 'Week'))
+      const copy = await course.save(BEN, `${course.ids[BEN]}/Week`, { output: course.newOutput() })
+
+      await course.restart(ANA)
+      await course.assertIsHers(BEN, copy, 'Week')
+    })
+
+    it("is only the subfolder, for the name of a holder's edited subfolder @long", async () => {
+      const hers = await startWithHolder()
+      course.write('Week/notes.txt', hers)
+      await course.rescan(CLEO)
+
+      await course.assertIsHers(BEN, await course.save(BEN, 'Week'), 'Week')
+    })
+
     it('is found by name although a holder has deleted a file', async () => {
       rmSync(join(await startWithHolder(), 'worksheet.txt'))
       await course.rescan(CLEO)
