@@ -63,7 +63,7 @@ export class SavedVersions {
   readonly nicknames = new Map<PeerKey, string>()
   readonly #ports: SavedVersionsPorts
   readonly #records = new Map<string, FolderRecord>()
-  readonly #listeners: Array<() => void> = []
+  readonly #listeners: Array<(folders: readonly OwnedFolder[]) => void> = []
 
   constructor(ports: SavedVersionsPorts) {
     this.#ports = ports
@@ -93,7 +93,7 @@ export class SavedVersions {
     })
   }
 
-  onChange(listener: () => void): void {
+  onChange(listener: (folders: readonly OwnedFolder[]) => void): void {
     this.#listeners.push(listener)
   }
 
@@ -132,6 +132,10 @@ export class SavedVersions {
 
   withRoot(folder: OwnedFolder, root: string): SignedVersion | undefined {
     return this.#record(folder)?.versions.find(each => each.root === root)
+  }
+
+  newestOf(folder: OwnedFolder): SignedVersion | undefined {
+    return this.#record(folder)?.versions.toSorted(newestFirst)[0]
   }
 
   /** Whether a local copy of a folder is known to have had a root. */
@@ -296,7 +300,7 @@ export class SavedVersions {
     for (const record of records) this.#put(record)
     this.#withStore(store => store.save(records, isDurable))
 
-    for (const listener of this.#listeners) listener()
+    for (const listener of this.#listeners) listener(records)
   }
 
   #put(record: FolderRecord): void {
