@@ -2,17 +2,22 @@
  * Resolves the conflicts that the update of a download has reported.
  */
 import { join } from 'node:path'
+import type { UpdateReport } from '../../api/api.ts'
 import { conflictError, NodeError, notFoundError } from '../../api/errors.ts'
 import type { ResolveConflictRequest } from '../../api/follow-shapes.ts'
 import { pathInside } from '../../paths.ts'
 import { type DownloadedFileRow, type LocalCopy, newRow } from '../downloaded-files/downloaded-file-index.ts'
 import { keepVersion } from '../saving/conflicts.ts'
+import { releaseFiles } from '../saving/take-over.ts'
 import type { DownloadsOptions } from './download-ports.ts'
 import type { DownloadRecord } from './download-record.ts'
 import type { DiscoveredRecordFields } from './job-ports.ts'
 import { followConflictError } from './owners.ts'
 
-type Ports = Pick<DownloadsOptions, 'files' | 'downloadedFiles' | 'destinations' | 'reshares' | 'clock'>
+type Ports = Pick<
+  DownloadsOptions,
+  'files' | 'downloadedFiles' | 'destinations' | 'reshares' | 'clock' | 'placements' | 'onError'
+>
 
 /**
  * Keeps one version of a file. Returns the path of the user's version, which identifies the conflict.
@@ -20,18 +25,20 @@ type Ports = Pick<DownloadsOptions, 'files' | 'downloadedFiles' | 'destinations'
  * @throws NodeError `not-found`, `busy` during an update, or as `keepVersion` does
  */
 export async function resolveDownloadConflict(
-  record: Readonly<DownloadRecord>,
+  id: string,
+  conflicts: UpdateReport['conflicts'],
   { path: named, keep }: ResolveConflictRequest,
   ports: Ports
 ): Promise<string> {
   const { files, downloadedFiles, destinations, reshares } = ports
-  const copy = downloadedFiles.localCopy(record.copy)
+  const copy = downloadedFiles.localCopy(id)
   const conflict =
     copy &&
-    record.updated?.conflicts.find(({ path, savedAs }) =>
+    conflicts.find(({ path, savedAs }) =>
       [named, join(copy.root, named)].some(each => each === path || each === savedAs)
     )
-  if (!copy || !conflict) throw notFoundError(`${named} has no conflict in ${record.name}`)
+  const name = ports.placements.get(id)?.name ?? id
+  if (!copy || !conflict) throw notFoundError(`${named} has no conflict in ${name}`)
 
   const { path, savedAs } = conflict
   const followed = await destinations.followedFolderAround(path)
@@ -40,16 +47,16 @@ export async function resolveDownloadConflict(
   // The user may have deleted or renamed the chosen version, and the other one would then be the last.
   const kept = keep === 'mine' ? path : savedAs
   if (kept !== null && savedAs !== null && (await files.lstat(kept)) === undefined)
-    throw conflictError(`${kept} no longer exists; update ${record.name} again`, 'path-missing')
+    throw conflictError(`${kept} no longer exists; update ${name} again`, 'path-missing')
 
   if (destinations.isWriting(copy.id))
-    throw new NodeError({ code: 'busy', message: `${record.name} is being updated` })
+    throw new NodeError({ code: 'busy', message: `${name} is being updated` })
 
   const row = rowOf(copy, conflict, ports)
-  if (row === undefined)
-    throw conflictError(`${path} has changed since its update; update ${record.name} again`)
+  if (row === undefined) throw conflictError(`${path} has changed since its update; update ${name} again`)
 
   await keepVersion(copy, row, keep, ports)
+  releaseFiles(copy, [row, { ...row, savedAs: null }], ports)
   reshares.onFilesChanged(copy)
   return path
 }
@@ -85,7 +92,7 @@ function rowOf(
   const rows = downloadedFiles.rowsAt(id, pathInside(root, savedAs ?? path))
   if (savedAs !== null) return rows.find(row => row.path === inside && row.savedAs !== null)
 
-  // A download drops the row of an edited file that its author has deleted.
+  // Up to p2pnode 0.10.0, a download dropped the row of an edited file that its author had deleted.
   const [row = newRow(inside, inside)] = rows
   return row.wanted === null ? row : undefined
 }
