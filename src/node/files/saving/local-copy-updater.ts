@@ -157,7 +157,8 @@ export class LocalCopyUpdater {
     )
     const wanted = steps.filter(({ row }) => row.wanted !== null)
     this.#deleted = steps.filter(({ row }) => row.wanted === null)
-    if (this.#record.update && this.copy.isFolder && this.copy.hasFinished)
+    const hasVersion = this.copy.hasFinished || (!this.copy.follow && steps.some(({ row }) => row.written))
+    if (this.#record.update && this.copy.isFolder && hasVersion)
       this.#news = steps.filter(({ row }) => isChangedByAuthor(row))
 
     if (isEmpty) for (const { row } of steps) row.savedAs = null
@@ -360,11 +361,7 @@ export class LocalCopyUpdater {
    * Writes the outcome of every step to the index, and resolves once it is durable. @throws NodeError `disk`
    */
   async saveToIndex(): Promise<void> {
-    // A failed run has no report, so its retry has to list the orphans (locally changed files that the author
-    // has deleted).
-    const keepsOrphans = this.copy.follow !== undefined || this.failures().length > 0
-    const isDropped = ({ action }: PlanStep): boolean =>
-      action === 'forget' || action === 'remove' || (action === 'orphan' && !keepsOrphans)
+    const isDropped = ({ action }: PlanStep): boolean => action === 'forget' || action === 'remove'
     const steps = [...this.#wanted.values(), ...this.#deleted.filter(step => !isDropped(step))]
     const [kept, deleted] = [
       this.#folders.filter(({ wanted }) => wanted),
@@ -400,7 +397,9 @@ export class LocalCopyUpdater {
       ...gone.map(step => ({ path: pathOf(step), isGone: true }))
     ]
 
-    return withReceivedChanges(this.copy.changes, files, this.#ports.clock.now())
+    // Only a follow receives one change in several updates.
+    const earlier = this.copy.follow || files.length === 0 ? this.copy.changes : undefined
+    return withReceivedChanges(earlier, files, this.#ports.clock.now())
   }
 
   /** Returns the absolute paths that no longer hold a file of the author's version. */
