@@ -9,14 +9,14 @@ import { folderOf, remoteFolderPath } from '../../../base/hit-folders.ts'
 import type { Clock, PeerKey } from '../../../base/ports.ts'
 import { withReason } from '../../../base/reasons.ts'
 import { tryOrUndefined } from '../../../base/try-or-undefined.ts'
-import { ContentError, parsePastedLink } from '../../../content/index.ts'
+import { ContentError, formatLink, parsePastedLink } from '../../../content/index.ts'
 import { parseTarget } from '../../../typed/parse-target.ts'
 import { withoutShareIdSuffix } from '../../../wire/list-message.ts'
 import type { AskOptions, Batch, BatchItem, Download, GetEvent, GetRequest, NodeApi } from '../../api/api.ts'
 import { badInputError, hasErrorCode, NodeError } from '../../api/errors.ts'
 import type { ListedRows } from '../../network/search/listed-rows.ts'
 import { timeLimit } from '../../timing/time-limit.ts'
-import type { ResolveOptions } from '../targets.ts'
+import { isCid, type ResolveOptions } from '../targets.ts'
 
 /**
  * The timeout for listing a folder and queuing its files as one download, in ms. After it, the files are
@@ -136,7 +136,8 @@ export class DownloadBatch {
   }
 
   /** Starts a download and returns after its first event, which means that it is queued and saved. */
-  async #start({ listedBy: _, ...request }: BatchItem, signal = this.#options.signal): Promise<Download> {
+  async #start(item: BatchItem, signal = this.#options.signal): Promise<Download> {
+    const request = requestOf(item)
     signal.throwIfAborted()
     // An update of an earlier download and a transfer by code both need a caller that waits for the outcome.
     if (request.update) throw badInputError('update', 'an update cannot be part of a batch')
@@ -145,6 +146,17 @@ export class DownloadBatch {
     for await (const { type: _, ...download } of this.#node.get(request, { ...this.#options, signal }))
       return download
     throw new Error('the download ended unexpectedly')
+  }
+}
+
+/** A bare cid has no origin, so one that belongs in a saved folder becomes a link to the peer that listed it. */
+function requestOf({ listedBy, ...request }: BatchItem): GetRequest {
+  const { target: cid, inPlace, listedAt } = request
+  if (!inPlace || listedBy === undefined || listedAt === undefined || !isCid(cid)) return request
+
+  return {
+    ...request,
+    target: formatLink({ cid, name: posix.basename(listedAt), addresses: [`/p2p/${listedBy}`] })
   }
 }
 
