@@ -38,6 +38,7 @@ const MAX_RETRY_MS = 60_000
 const MAX_PEERS = 8
 
 export interface FollowerPorts extends WatchPorts, Pick<LoopGuardPorts, 'loops'>, Omit<CopyPorts, 'onError'> {
+  self: PeerKey
   downloads: Pick<
     Downloads,
     | 'add'
@@ -172,6 +173,8 @@ export class Follower {
 
   forwardingNotes(source: PeerKey | undefined): Pick<Follow, 'forwardedBy' | 'isUnconfirmed'> {
     if (source === undefined || source === this.saved.author) return {}
+    if (source === this.#ports.self) return { isUnconfirmed: true }
+
     return {
       forwardedBy: { peerId: source, nickname: this.#ports.nicknameOf(source) ?? null },
       isUnconfirmed: true

@@ -7,7 +7,11 @@ import { ContentError } from '../../../content/index.ts'
 import type { ServedFile } from '../../../swarm/index.ts'
 import type { ListedContent } from '../../network/library/folder-pages.ts'
 import { servedFolder } from '../../network/local-content/verified-folder.ts'
-import type { DownloadedFileIndex, LocalCopy } from '../downloaded-files/downloaded-file-index.ts'
+import {
+  type DownloadedFileIndex,
+  isFolderRow,
+  type LocalCopy
+} from '../downloaded-files/downloaded-file-index.ts'
 import type { FolderEntry } from '../share/entries/fetched-folders.ts'
 import type { AnnouncedFolder } from '../share/entries/share-entries.ts'
 
@@ -24,10 +28,7 @@ export function storedFolders(copy: string, downloadedFiles: DownloadedFileIndex
   })
 }
 
-/**
- * Returns the ancestor folders of edited files, root first. A subfolder's size is the total size of its
- * blocks.
- */
+/** Returns the ancestor folders of edited files, root first, each with the total size of its author's files. */
 export function editedFolders(copy: string, downloadedFiles: DownloadedFileIndex): AnnouncedFolder[] {
   const sources = downloadedFiles
     .rowsWithState(copy, ['edited'])
@@ -35,10 +36,14 @@ export function editedFolders(copy: string, downloadedFiles: DownloadedFileIndex
   return [...new Set(sources)].flatMap(source => {
     const { wanted, path = '' } = downloadedFiles.row(copy, source) ?? {}
     if (!wanted) return []
+
+    const files = Iterator.from(downloadedFiles.rows(copy, source)).filter(row => !isFolderRow(row))
     return {
       cid: wanted.cid,
       path: path.normalize(),
-      size: source ? wanted.size : downloadedFiles.totals(copy).bytes
+      size: source
+        ? files.reduce((sum, row) => sum + (row.wanted?.size ?? 0), 0)
+        : downloadedFiles.totals(copy).bytes
     }
   })
 }
