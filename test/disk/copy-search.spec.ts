@@ -37,6 +37,7 @@ function follow(
     files,
     reshares,
     downloads: { internalCopyIds: () => new Set(), list: () => [], finishedDownload: assert.fail },
+    destinations: { isWriting: () => false },
     clock: new ManualClock(),
     stopped: new AbortController().signal,
     mimeOf: () => '',
@@ -60,6 +61,21 @@ describe("A search of the local mirrors of other nodes' folders", () => {
       rows: [{ ...rowOf('scan n0'), savedAs: 'old will' }, rowOf('new will')]
     })
     assert.deepEqual((await find('will')).sort(), [['new will'], ['old will']])
+  })
+
+  it('lists a file that a stopped download was placing only if the disk has its content', async () => {
+    await using net = await ShareFixture.start()
+    const find = follow(net)
+    const placing = (name: string): DownloadedFileRow => ({
+      ...newRow(name, name),
+      wanted: { cid: cidOf('x'), size: 1 },
+      placing: cidOf('x')
+    })
+    net.downloadedFiles.write('copy', { rows: ['placed will', 'replaced will'].map(placing) })
+    await net.folder.write('placed will', 'x')
+    await net.folder.write('replaced will', 'y')
+
+    assert.deepEqual((await find('will')).flat(), ['placed will'])
   })
 
   it('waits for only one timeout if the disk hangs, and then returns the indexed files without checking them on disk', async () => {

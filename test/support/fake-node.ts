@@ -40,6 +40,7 @@ import type {
   WatchRequest
 } from '../../src/node/api/api.ts'
 import { NodeError, notFoundError } from '../../src/node/api/errors.ts'
+import type { SavedFolder } from '../../src/node/api/saved-shapes.ts'
 import type { Entry } from '../../src/wire/entry.ts'
 import { aDownload, aFollow, aHit, anAnswer, anEntry, aPeer, CID, PEER } from './api-samples.ts'
 import { fakeAccess } from './fake-access.ts'
@@ -434,6 +435,19 @@ export class FakeNode implements NodeApi {
 
   async resume(id: string) {
     return this.#setState(id, 'downloading')
+  }
+
+  async saved(): Promise<SavedFolder[]> {
+    return []
+  }
+
+  async compareSaved(items: readonly unknown[]) {
+    return items.map(() => ({}))
+  }
+
+  async resolveSaved(): Promise<SavedFolder> {
+    const counts = { conflicts: [], edited: 0, missing: 0, size: 0, downloads: [] }
+    return { id: 'a', path: '/saved', name: 'saved', state: 'complete', scope: 'whole', ...counts }
   }
 
   async resolveConflict(id: string) {

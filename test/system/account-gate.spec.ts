@@ -25,7 +25,7 @@ const signal = new AbortController().signal
 const REFUSED =
   `add addFile addValues addWant aggregate browse cat connect dial get getBatch watchDownload list news openContent resume resumeHashing scan search
   confirmShares moveShare recoverShare selectFiles thumbnail send inviteRoom setAudience share access.trustLan access.unblock dht.closest dht.providers drops.share follows.add
-  follows.confirm follows.decline follows.resolve resolveConflict groupFolders.create groupFolders.join groupFolders.move groupTrash.restore
+  follows.confirm follows.decline follows.resolve resolveConflict resolveSaved compareSaved groupFolders.create groupFolders.join groupFolders.move groupTrash.restore
   offers.accept replicas.drop replicas.handOver replicas.put replicas.restore`.split(/\s+/)
 
 function methodsOf(api: object, prefix = ''): Array<[string, (...args: unknown[]) => unknown]> {
@@ -92,7 +92,7 @@ describe('a node that restarts or switches networks', () => {
     const guest = daemon.node.asGuest('kim')
     assert.deepEqual(
       Object.keys(guest).sort(),
-      'addFile addWant browse cancel clearDownloads doctor downloads entriesOf events get getBatch link list news openContent pause removeWant resume search selectFiles shares status thumbnail uploadHistory uploads wants watchDownload'.split(
+      'addFile addWant browse cancel clearDownloads compareSaved doctor downloads entriesOf events get getBatch link list news openContent pause removeWant resume saved search selectFiles shares status thumbnail uploadHistory uploads wants watchDownload'.split(
         ' '
       )
     )

@@ -4,7 +4,8 @@
 
 import { basename } from 'node:path'
 import { formatBytes } from '../../base/format-bytes.ts'
-import type { Download } from '../../node/api/api.ts'
+import { shellSafeName } from '../../base/shell-safe-name.ts'
+import type { Download, SavedFolder } from '../../node/api/api.ts'
 import { t } from '../language/language.ts'
 import type { OutputStream } from '../process-context.ts'
 import { noSourceReason, queuePosition, sourceCount, stateText } from './progress.ts'
@@ -71,6 +72,18 @@ export function downloadTable(downloads: readonly Download[], screen: OutputStre
  */
 export function savedName({ name, path }: Download): string {
   return basename(path).startsWith(`${name} (`) ? basename(path) : name
+}
+
+/** Describes a saved folder that needs attention. */
+export function savedStateText({ state, path, conflicts, missing }: SavedFolder): string | undefined {
+  const command = `p2pnode update "${escapeForTerminal(shellSafeName(path, 'PATH'))}"`
+
+  if (state === 'missing') return t`moved or deleted`
+  if (state === 'unreadable') return t`cannot be read`
+  if (state === 'conflict') return t`${conflicts.length} in conflict`
+  if (state === 'incomplete')
+    return missing > 0 ? t`${formatCount(missing, 'file')} missing` : t('incomplete')
+  return state === 'outdated' ? t`changed since you saved it; to update: ${command}` : undefined
 }
 
 function terminalColumns(

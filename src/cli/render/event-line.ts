@@ -56,6 +56,8 @@ function text(event: NodeEvent): string {
       return `network or members changed: ${networkName(event.group)}`
     case 'group-folders:changed':
       return 'group folders changed'
+    case 'saved:changed':
+      return `saved copy changed: ${event.path}`
     case 'arrivals:changed':
       return 'recent arrivals changed'
     case 'node:restarted':

@@ -32,6 +32,7 @@ import * as offers from './offer-shapes.ts'
 import { receiveBodySchema, receiveEventSchema } from './receive-shapes.ts'
 import * as replicas from './replica-shapes.ts'
 import * as requests from './requests.ts'
+import { itemStateSchema, listedItemsSchema, savedFolderSchema, savedQuerySchema } from './saved-shapes.ts'
 import {
   entrySchema,
   gapSchema,
@@ -508,6 +509,29 @@ export const OPERATIONS = {
     role: 'user',
     params: requests.ticketParamsSchema,
     output: requests.contentPathSchema
+  },
+
+  // Saved folders
+  'GET /saved': {
+    summary: 'list saved folders, each with the state of its files on the disk',
+    call: ['wait', 'saved', 'query'],
+    role: 'viewer',
+    query: savedQuerySchema,
+    ...listOf('saved', savedFolderSchema)
+  },
+  'POST /saved/compare': {
+    summary: 'compare files and folders that peers have listed with what is saved now',
+    call: ['wait, reveals', 'compareSaved', 'body.items', 'options'],
+    role: 'user',
+    body: listedItemsSchema,
+    maxBodyBytes: MAX_BATCH_BODY_BYTES,
+    ...listOf('items', itemStateSchema)
+  },
+  'POST /saved/resolve': {
+    summary: 'resolve a conflict in a saved folder and move the other version to the trash',
+    call: ['wait, reveals', 'resolveSaved', 'body'],
+    body: resolveConflictBodySchema,
+    output: savedFolderSchema
   },
 
   // Followed folders

@@ -40,6 +40,7 @@ import type {
 } from '../../api/api.ts'
 import { badInputError, forbiddenError, type NodeError, notFoundError } from '../../api/errors.ts'
 import type { DownloadsQuery, ReadRequest, ResumeOptions } from '../../api/requests.ts'
+import type { ItemState, ListedItem, SavedFolder, SavedQuery } from '../../api/saved-shapes.ts'
 import type { UploadHistory } from '../../api/upload-history-shapes.ts'
 import { parentFolderNamesOf } from '../../files/download/destination.ts'
 import type { DownloadRequest } from '../../files/download/download-record.ts'
@@ -254,6 +255,19 @@ export class GuestNode implements GuestApi {
       .downloads({ check })
       .filter(download => this.#policy.maySee(download))
       .map(download => this.#policy.withReadOnlyFlag(download))
+  }
+
+  /** Returns the public folders whose downloads this account may all see. */
+  async saved(query?: SavedQuery): Promise<SavedFolder[]> {
+    const visible = new Set(this.downloads().map(({ id }) => id))
+    const isVisible = ({ restricted, downloads, follow }: SavedFolder): boolean =>
+      !restricted && !follow && downloads.length > 0 && downloads.every(id => visible.has(id))
+
+    return (await this.#node.saved(query)).filter(isVisible)
+  }
+
+  async compareSaved(items: readonly ListedItem[], { signal }: AskOptions): Promise<ItemState[]> {
+    return await this.#node.compareSaved(items, { signal, publicOnly: true })
   }
 
   async pause(id: string): Promise<Download> {

@@ -1,6 +1,6 @@
 /**
- * The files that finished downloads wrote, whether or not they are shared. Their targets have the form
- * `download:ID/PATH`.
+ * The files of finished downloads and saved folders, whether or not they are shared. Their targets have the
+ * form `download:ID/PATH`.
  */
 
 import { basename, join } from 'node:path'
@@ -10,18 +10,25 @@ import type { ListedEntry } from '../../../wire/entry.ts'
 import { BLOCK_BYTES } from '../../../wire/limits.ts'
 import type { Content } from '../../api/api.ts'
 import { NodeError } from '../../api/errors.ts'
+import { isInside, pathInside } from '../../paths.ts'
 import { forEachLimit } from '../../timing/for-each-limit.ts'
 import type { Downloads } from '../download/downloads.ts'
 import {
   type DownloadedFileIndex,
   type DownloadedFileRow,
   isFolderRow,
+  newRow,
   savedPathOf
 } from '../downloaded-files/downloaded-file-index.ts'
+import type { Placement } from '../placement/placements.ts'
 import type { Reshares } from '../reshare/reshares.ts'
+import { entriesIn } from '../saving/local-changes.ts'
 import { inspectPath, isIntact } from '../saving/on-disk.ts'
 import { originOf } from '../saving/origins.ts'
-import type { PartFiles } from '../saving/ports.ts'
+import type { PartFiles, SavingPorts } from '../saving/ports.ts'
+import { foldersAbove } from '../share/published-paths.ts'
+import type { SavedFiles } from './saved-files.ts'
+import type { SavedStates } from './saved-states.ts'
 
 const CONCURRENT_STATS = 16
 
@@ -29,6 +36,7 @@ export interface DownloadedFilesPorts {
   downloads: Pick<Downloads, 'finishedDownload' | 'list' | 'internalCopyIds'>
   reshares: Pick<Reshares, 'listsAllFiles'>
   downloadedFiles: DownloadedFileIndex
+  destinations: Pick<SavingPorts['destinations'], 'isWriting'>
   files: Pick<PartFiles, 'lstat' | 'manifestOf' | 'readBlock'>
   clock: Clock
   stopped: AbortSignal
@@ -36,10 +44,17 @@ export interface DownloadedFilesPorts {
   onError(error: unknown): void
 }
 
+interface SavedFolderPorts extends Pick<SavingPorts, 'files' | 'placements'> {
+  savedFiles: Pick<SavedFiles, 'partsOf'>
+  states: Pick<SavedStates, 'groupsAround'>
+}
+
 interface DownloadedFile {
   row: DownloadedFileRow
   /** The absolute path. */
   path: string
+  /** The path in the listing. */
+  listed: string
 }
 
 /** A file or folder of a finished download, or of a group folder. */
@@ -59,9 +74,9 @@ export function parseLocalTarget(text: string): LocalTarget | undefined {
 }
 
 export class DownloadedFiles {
-  readonly #ports: DownloadedFilesPorts
+  readonly #ports: DownloadedFilesPorts & SavedFolderPorts
 
-  constructor(ports: DownloadedFilesPorts) {
+  constructor(ports: DownloadedFilesPorts & SavedFolderPorts) {
     this.#ports = ports
   }
 
@@ -71,10 +86,10 @@ export class DownloadedFiles {
    */
   async entries(id: string, uneditedOnly: boolean): Promise<ListedEntry[]> {
     const entries: ListedEntry[] = []
-    const files = this.#filesOf(id, uneditedOnly, copy => this.#ports.downloadedFiles.rows(copy))
+    const files = await this.#filesOf(id, uneditedOnly, undefined)
     await forEachLimit(files, CONCURRENT_STATS, async file => {
       const current = await this.#inspectFile(file, uneditedOnly)
-      const [path, name] = [savedPathOf(file.row), basename(file.path)]
+      const [path, name] = [file.listed, basename(file.path)]
       if (current !== undefined)
         entries.push({ ...current, name, path, mime: this.#ports.mimeOf(name, current.size) })
     })
@@ -84,8 +99,7 @@ export class DownloadedFiles {
   /** @throws NodeError `not-found` */
   async open({ id, path }: LocalTarget, uneditedOnly: boolean): Promise<Content> {
     const { files, mimeOf } = this.#ports
-    const found = this.#filesOf(id, uneditedOnly, copy => this.#ports.downloadedFiles.rowsAt(copy, path))
-    const file = found.find(({ row }) => savedPathOf(row) === path)
+    const file = (await this.#filesOf(id, uneditedOnly, path)).find(({ listed }) => listed === path)
     const changedError = new NodeError({
       code: 'not-found',
       message: `${path} was changed or removed after its download`
@@ -131,20 +145,69 @@ export class DownloadedFiles {
     return isUnedited || !uneditedOnly ? { cid, size, modified: Math.round(mtimeMs) } : undefined
   }
 
-  /** @param isGuest - omit later updates and pre-existing files, which may be private */
-  #filesOf(
-    id: string,
-    isGuest: boolean,
-    rowsOf: (copy: string) => Iterable<DownloadedFileRow>
-  ): DownloadedFile[] {
-    const { record, copy } = this.#ports.downloads.finishedDownload(id)
+  /**
+   * @param isGuest - omit later updates and pre-existing files, which may be private
+   * @param only - the listed path of the one file that is needed
+   */
+  async #filesOf(id: string, isGuest: boolean, only: string | undefined): Promise<DownloadedFile[]> {
+    const { downloads, downloadedFiles, placements } = this.#ports
+    const saved = isGuest ? undefined : placements.get(id)
+    if (saved && saved.kind !== 'file' && downloadedFiles.localCopy(id)?.cid)
+      return await this.#filesIn(saved, only)
+
+    const { record, copy } = downloads.finishedDownload(id)
+    const placement = isGuest || !copy?.isFolder ? undefined : placements.get(copy.id)
+    if (placement !== undefined) return await this.#filesIn(placement, only)
     if (copy === undefined || (isGuest && copy.cid !== record.cid)) return []
+
     const origin = originOf(record)
-    return [...rowsOf(copy.id)]
+    return [...(only === undefined ? downloadedFiles.rows(copy.id) : downloadedFiles.rowsAt(copy.id, only))]
       .filter(
         row =>
           row.written !== null && !row.isUsers && !isFolderRow(row) && (!isGuest || row.origin === origin)
       )
-      .map(row => ({ row, path: join(copy.root, savedPathOf(row)) }))
+      .map(row => ({ row, path: join(copy.root, savedPathOf(row)), listed: savedPathOf(row) }))
+  }
+
+  /**
+   * Returns the files in a saved folder's directory. If that existed before the download, it may be the user's
+   * home, so only the paths of the owner's files count.
+   */
+  async #filesIn(placement: Placement, only: string | undefined): Promise<DownloadedFile[]> {
+    const { states, savedFiles, downloadedFiles, files } = this.#ports
+    const { path: root } = placement
+    const [group] = states.groupsAround([placement])
+    const parts = group ? savedFiles.partsOf(group) : []
+
+    const rows = new Map<string, DownloadedFileRow>()
+    for (const { copy } of parts) {
+      const inside = only && pathInside(copy.root, join(root, only))
+      const own = inside
+        ? [
+            ...downloadedFiles.rowsAt(copy.id, inside),
+            ...downloadedFiles.rowsWithState(copy.id, ['conflict'])
+          ]
+        : downloadedFiles.rows(copy.id)
+
+      for (const row of own)
+        if (row.written !== null && !isFolderRow(row))
+          for (const path of [join(copy.root, row.path), join(copy.root, savedPathOf(row))])
+            if (isInside(root, path)) rows.set(pathInside(root, path), row)
+    }
+
+    const listed = new Set(rows.keys())
+    const isReachable = async (path: string): Promise<boolean> => {
+      const folders = await files.lstatAll(foldersAbove(path).map(each => join(root, each)))
+      return !path.split(/[/\\]/).includes('..') && folders.every(each => each?.kind === 'folder')
+    }
+    if (group?.root.madeFolder && (only === undefined || (!listed.has(only) && (await isReachable(only)))))
+      for await (const { path, isFolder } of entriesIn(root, only ?? '', this.#ports))
+        if (!isFolder) listed.add(path)
+
+    return Array.from(listed, each => ({
+      row: rows.get(each) ?? newRow(each, each),
+      path: join(root, each),
+      listed: each
+    }))
   }
 }

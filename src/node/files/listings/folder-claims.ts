@@ -68,7 +68,23 @@ export class FolderClaims {
     return folders.map(folder => signed.get(folder) ?? folder)
   }
 
-  #claimOf({ peerId, cid, isOwn }: ListedCopy): Promise<ForwardedVersion | undefined> {
+  /** Like `addTo`, for one public copy. */
+  async versionOf(
+    copy: Pick<ListedCopy, 'peerId' | 'cid'>,
+    signal: AbortSignal
+  ): Promise<ForwardedVersion | undefined> {
+    const { clock, mayShow, onError } = this.#ports
+    using limit = timeLimit(clock, WAIT_MS, signal)
+    const version = await abortable(this.#claimOf({ ...copy, isOwn: false }), limit.signal).catch(onError)
+
+    return version && mayShow(version) ? version : undefined
+  }
+
+  #claimOf({
+    peerId,
+    cid,
+    isOwn
+  }: Pick<ListedCopy, 'peerId' | 'cid' | 'isOwn'>): Promise<ForwardedVersion | undefined> {
     const { forwarded, clock, stopped, onError } = this.#ports
     const key = `${peerId} ${cid}`
     const cached = this.#claims.get(key)

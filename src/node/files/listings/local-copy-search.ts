@@ -23,12 +23,11 @@ import {
   isPrivateCopy,
   type LocalCopy,
   type RowRange,
-  savedPathOf,
-  unescapeSourcePath
+  savedPathOf
 } from '../downloaded-files/downloaded-file-index.ts'
 import { inspectPath, isIntact, manifestOf } from '../saving/on-disk.ts'
-import { FolderTree } from '../share/entries/folder-tree.ts'
 import type { DownloadedFilesPorts } from './downloaded-files.ts'
+import { folderCidOf } from './saved-files.ts'
 
 /** After waiting this long for a disk, a search uses the recorded state of the files. */
 export const DISK_TIMEOUT_MS = 2_000
@@ -37,7 +36,7 @@ const CONCURRENT_FILES = 16
  * The number of files that one request checks to find complete folders, so that a listing is not delayed. A
  * guess.
  */
-export const MAX_FOLDER_FILES = 5_000
+const MAX_FOLDER_FILES = 5_000
 
 /** A possible match. The entry's date is not known yet, and the size of a new file is an estimate. */
 interface Candidate {
@@ -212,17 +211,20 @@ export class LocalCopySearch {
    * times out.
    */
   async #statCandidates(
-    { root }: LocalCopy,
+    { id, root }: LocalCopy,
     candidates: readonly Candidate[]
   ): Promise<ListedEntry[] | undefined> {
     if (candidates.length === 0) return []
-    const { clock, stopped, onError } = this.#ports
+    const { destinations, clock, stopped, onError } = this.#ports
     using limit = timeLimit(clock, DISK_TIMEOUT_MS, stopped)
     const checks = candidates.map(async ({ row, entry }) => {
       const written = row.written?.cid === entry.cid ? row.written : null
       const path = join(root, savedPathOf(row))
-      const found = await inspectPath(path, { written }, this.#ports, limit.signal).catch(onError)
-      if (typeof found !== 'object' || (written !== null && found.content?.cid !== written.cid)) return []
+      // Only a running download vouches for a file that it has placed but not yet recorded.
+      const isTrusted = written === null && destinations.isWriting(id)
+      const expected = { written, size: isTrusted || written ? undefined : entry.size }
+      const found = await inspectPath(path, expected, this.#ports, limit.signal).catch(onError)
+      if (typeof found !== 'object' || (!isTrusted && found.content?.cid !== entry.cid)) return []
 
       return { ...entry, size: found.stats.size, modified: Math.round(found.stats.mtimeMs) }
     })
@@ -232,25 +234,6 @@ export class LocalCopySearch {
 
 export function listedPathOf({ isFolder, root }: LocalCopy, row: DownloadedFileRow): string {
   return `${isFolder ? `${basename(root)}/` : ''}${savedPathOf(row)}`.replace(/\/$/, '').normalize()
-}
-
-/**
- * Returns the cid of a folder that has exactly these rows. It differs from the owner's if only some files
- * were selected.
- */
-export function* folderCidOf(
-  folder: string,
-  rows: readonly DownloadedFileRow[]
-): Generator<void, string | undefined> {
-  const tree = new FolderTree()
-  for (const row of rows) {
-    const path = unescapeSourcePath(row.source.slice(folder.length))
-    if (path === '' || row.written === null) continue
-    yield isFolderRow(row) ? tree.addFolder(path) : tree.set(path, row.written)
-  }
-
-  yield* tree.build()
-  return tree.cid
 }
 
 /** Returns the entry as the index records it, with an unknown date, if the file has been written. */

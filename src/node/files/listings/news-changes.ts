@@ -7,8 +7,10 @@ import type { Clock, PeerKey } from '../../../base/ports.ts'
 import { setMostRecent } from '../../../base/set-most-recent.ts'
 import type { FolderFile } from '../../../content/index.ts'
 import type { FolderChanges, News } from '../../api/listing-shapes.ts'
+import type { ReceivedChanges } from '../downloaded-files/downloaded-file-index.ts'
 import { changesBetween, changesInside } from '../saving/changed-files.ts'
 import type { FolderContents } from './folder-contents.ts'
+import { isWithin, type Part } from './saved-files.ts'
 import type { PeerFolder, SavedFolders, SavedVersion } from './saved-folders.ts'
 
 /** A larger folder is not listed only to name its changes. */
@@ -64,7 +66,7 @@ export class NewsChanges {
     const versions = folders.flatMap(folder =>
       Array.from(savedFolders.savedVersionsOf(folder), saved => ({ folder, saved }))
     )
-    const outdated = versions.findLast(({ saved }) => saved.placement.path === update?.path)
+    const outdated = versions.findLast(({ saved }) => saved.path === update?.path)
     const changes = update
       ? outdated && (await this.#available(outdated.folder, outdated.saved, signal))
       : this.#received(versions.map(({ saved }) => saved))
@@ -74,7 +76,7 @@ export class NewsChanges {
 
   #received(versions: readonly SavedVersion[]): FolderChanges | undefined {
     const [latest] = versions
-      .flatMap(({ copy, source }) => (copy.changes && changesInside(copy.changes, source)) ?? [])
+      .flatMap(({ parts, source }) => parts.flatMap(part => receivedIn(part, source) ?? []))
       .sort((a, b) => b.at - a.at)
 
     return latest && this.#ports.clock.now() - latest.at < RECENT_MS ? latest : undefined
@@ -86,8 +88,8 @@ export class NewsChanges {
     signal: AbortSignal
   ): Promise<FolderChanges | undefined> {
     const { clock, onError } = this.#ports
-    const { copy, source } = saved
-    const key = [copy.id, copy.cid, copy.changes?.at, source, folder.cid].join(' ')
+    const versions = saved.parts.map(({ copy }) => [copy.id, copy.cid, copy.hasFinished, copy.changes?.at])
+    const key = [versions, saved.source, folder.cid].join(' ')
     const comparison = this.#comparisons.get(key) ?? { retryAt: -Infinity }
     setMostRecent(this.#comparisons, key, comparison, MAX_COMPARISONS)
 
@@ -100,10 +102,7 @@ export class NewsChanges {
   async #load(comparison: Comparison, folder: Folder, saved: SavedVersion): Promise<void> {
     const { savedFolders, clock, onError } = this.#ports
     const changes = await this.#filesOf(folder)
-      .then(current => {
-        const files = current && savedFolders.filesOf(saved)
-        return files && changesBetween(files, current)
-      })
+      .then(async current => current && changesBetween(await savedFolders.filesOf(saved), current))
       .catch(error => void onError(error))
 
     if (changes?.at !== undefined) changes.at = Math.min(changes.at, clock.now())
@@ -123,4 +122,13 @@ export class NewsChanges {
 
     return content?.files
   }
+}
+
+/** Returns what the last update of a part has changed in the folder at a source path. */
+function receivedIn({ copy: { changes }, prefix }: Part, source: string): ReceivedChanges | undefined {
+  if (changes === undefined) return undefined
+  if (isWithin(source, prefix)) return changesInside(changes, source.slice(prefix.length))
+
+  const named = changes.named.map(file => ({ ...file, path: prefix.slice(source.length) + file.path }))
+  return isWithin(prefix, source) ? { ...changes, named } : undefined
 }

@@ -1,18 +1,14 @@
 /**
- * Derives the saved state of a peer's folder or file for every view: followed, outdated or present.
+ * Compares the files and folders that peers list with the saved ones: followed, outdated or present.
  */
-import { basename, dirname, join, resolve } from 'node:path'
-import { baseNameOf, remoteFolderPath } from '../../../base/hit-folders.ts'
-import type { PeerKey } from '../../../base/ports.ts'
+import { join } from 'node:path'
+import { remoteFolderPath } from '../../../base/hit-folders.ts'
+import type { Clock, PeerKey } from '../../../base/ports.ts'
 import type { FolderUpdate, SavedState } from '../../../search/index.ts'
 import type { AskOptions, Follow } from '../../api/api.ts'
-import { isInside, pathInside } from '../../paths.ts'
-import { runInSlices } from '../../timing/run-in-slices.ts'
+import { isInside } from '../../paths.ts'
 import {
   type DownloadedFileIndex,
-  type DownloadedFileRow,
-  isFolderRow,
-  type LocalCopy,
   SINGLE_FILE_SOURCE,
   unescapeSourcePath
 } from '../downloaded-files/downloaded-file-index.ts'
@@ -23,15 +19,17 @@ import {
   originsAbove,
   remotePathBetween
 } from '../placement/origin.ts'
-import type { Placement, Placements } from '../placement/placements.ts'
-import type { PartFiles } from '../saving/ports.ts'
-import { isWhole, scopeOf } from '../saving/scope.ts'
+import type { Placement } from '../placement/placements.ts'
 import type { ForwardedVersions } from '../versions/forwarded-versions.ts'
-import type { SignedVersion } from '../versions/version-rules.ts'
-import { folderCidOf, MAX_FOLDER_FILES } from './local-copy-search.ts'
+import { ownedFolderAt } from '../versions/saved-versions.ts'
+import type { ForwardedVersion, SignedVersion } from '../versions/version-rules.ts'
+import { pinnedPathOf } from './folder-groups.ts'
+import { isWithin, type Part, versionOf } from './saved-files.ts'
+import type { SavedStates, SavedStatesPorts } from './saved-states.ts'
 
-/** The most index rows that one response reads: enough to check a large folder and then its subfolders. */
-const MAX_CHECKED_ROWS = 4 * MAX_FOLDER_FILES
+/** The check of a folder with more files is reused for a multiple of its duration, because Home polls. */
+const LARGE_FOLDER_FILES = 500
+const REUSE_FACTOR = 20
 
 /** `share` and `cid` are set only if the peer itself has listed or signed the folder. */
 export interface PeerFolder {
@@ -41,30 +39,33 @@ export interface PeerFolder {
   cid?: string | undefined
   isFile?: boolean | undefined
   /** The folder's version, if another peer has presented it. */
-  forwarded?: SignedVersion | undefined
+  forwarded?: (SignedVersion & Partial<ForwardedVersion>) | undefined
 }
 
-export interface SavedFoldersPorts {
-  placements: Pick<Placements, 'of'>
-  downloadedFiles: Pick<DownloadedFileIndex, 'localCopy' | 'row' | 'rows'>
-  files: Pick<PartFiles, 'stat' | 'lstatAll'>
-  follows(): Array<Pick<Follow, 'id' | 'name' | 'path' | 'only' | 'place'>>
+export interface SavedFoldersPorts
+  extends Pick<SavedStatesPorts, 'placements' | 'savedFiles' | 'files' | 'versions' | 'follows' | 'onError'> {
+  states: Pick<SavedStates, 'groupsAround' | 'newestOf' | 'onOffered'>
+  downloadedFiles: Pick<DownloadedFileIndex, 'row' | 'rowsWithState'>
   isAdmissible: ForwardedVersions['isAdmissible']
-  downloadsFolder: string
-  onError(error: unknown): void
+  /** Asks an owner for the versions of the folders that are saved from it. */
+  checkOwner(peer: PeerKey): void
+  clock: Clock
 }
 
-/** A version of a peer's file or folder, at the source path `source` of a finished local copy. */
+/** A peer's file or folder that was saved whole, at the source path `source` of a saved folder. */
 export interface SavedVersion {
-  placement: Placement
-  copy: LocalCopy
+  root: Placement
+  parts: Part[]
   source: string
+  path: string
+  /** The cid with which it was last requested. */
+  requested: string | undefined
 }
 
-/** What the lookups of one response have in common. */
-interface Lookup {
-  followedPaths: readonly string[]
-  rowsLeft: number
+interface Check {
+  cid: string | undefined
+  hasAllFiles: boolean
+  conflicts: number
 }
 
 type DerivedState = SavedState & { have?: 'all' }
@@ -79,9 +80,17 @@ export type SavedStateOf = (folders: readonly PeerFolder[], hasContent: boolean)
 
 export class SavedFolders {
   readonly #ports: SavedFoldersPorts
+  /** The checks of large folders, by path. The expiry time is on the `steadyNow` clock. */
+  #checks = new Map<string, Check & { expiresAt: number }>()
+  /** For each saved folder, the listed cid for which its owner was last asked. */
+  readonly #asked = new WeakMap<Placement, string | undefined>()
 
   constructor(ports: SavedFoldersPorts) {
     this.#ports = ports
+  }
+
+  invalidate(): void {
+    this.#checks = new Map()
   }
 
   /** Returns the lookup for one response. Only an administrator learns what is saved or followed. */
@@ -89,7 +98,7 @@ export class SavedFolders {
     if (publicOnly) return async () => ({})
 
     const follows = this.#ports.follows()
-    const lookup = { followedPaths: follows.map(({ path }) => path), rowsLeft: MAX_CHECKED_ROWS }
+    const followedPaths = follows.map(({ path }) => path)
     return async (folders, hasContent) => {
       const origins = folders.map(originOfFolder)
       const matching = follows.filter(each =>
@@ -97,142 +106,143 @@ export class SavedFolders {
       )
       const follow = matching.find(({ only }) => only === undefined) ?? matching[0]
 
-      const state: DerivedState = follow ? { followed: follow.id } : {}
-      for (const folder of folders) {
-        const found = await this.#compare(folder, hasContent, lookup).catch(this.#ports.onError)
-        if (found?.isPresent) state.have = 'all'
-        if (found?.outdated && !follow) state.update ??= this.#updateOf(found.outdated, folder)
-      }
-      return state
+      const state: DerivedState = {}
+      for (const folder of folders.toReversed())
+        Object.assign(
+          state,
+          await this.#compare(folder, hasContent, followedPaths).catch(this.#ports.onError)
+        )
+      return follow ? { ...(state.have && { have: state.have }), followed: follow.id } : state
     }
+  }
+
+  /** Returns a folder that was listed earlier, with its newest known cid if the listed one was replaced. */
+  atNewestVersion<Folder extends PeerFolder>(folder: Folder): Folder {
+    const { states, versions } = this.#ports
+    const saved = this.savedVersionsOf(folder).at(-1)
+    const owned = saved && ownedFolderAt({ ...saved.root.origin, path: originOfFolder(folder).path })
+    const newest = owned && states.newestOf(owned)
+
+    if (folder.cid === undefined) return { ...folder, cid: newest?.root ?? saved?.requested }
+    return newest && versions.withRoot(newest, folder.cid) ? { ...folder, cid: newest.root } : folder
   }
 
   /**
-   * Compares a folder with its saved versions. `outdated` is the latest of them, unless one is current.
+   * Compares a folder with its saved versions. The latest of them needs an update, unless one is current.
    * Follows update themselves, so they count for neither. A forwarded version that might take the saved
    * one back counts as present.
    */
-  async #compare(
-    folder: PeerFolder,
-    hasContent: boolean,
-    lookup: Lookup
-  ): Promise<{ outdated: Placement | undefined; isPresent: boolean }> {
-    let [isCurrent, isPresent] = [false, false]
-    let latest: Placement | undefined
+  async #compare(folder: PeerFolder, hasContent: boolean, followedPaths: string[]): Promise<DerivedState> {
+    const { files, states, isAdmissible, checkOwner } = this.#ports
+    const state: DerivedState = {}
+    let [isCurrent, outdated] = [false, undefined as SavedVersion | undefined]
 
     for (const saved of folder.cid ? this.savedVersionsOf(folder) : []) {
-      const { path, kind } = saved.placement
-      if ((await this.#ports.files.stat(path))?.isFolder !== (kind !== 'file')) continue
+      const { root, path, source } = saved
+      if ((await files.stat(path))?.isFolder !== !folder.isFile) continue
 
-      const isSame = (await this.#cidOf(saved, lookup)) === folder.cid
-      if (isSame && !hasContent) isPresent ||= await this.#hasAllFiles(saved, lookup)
-      if (lookup.followedPaths.some(followed => isInside(followed, path))) continue
+      const { cid, hasAllFiles, conflicts } = await this.#check(saved, folder.cid, hasContent)
+      if (cid === folder.cid && hasAllFiles) state.have = 'all'
+      if (isCurrent || followedPaths.some(followed => isInside(followed, path))) continue
 
-      isCurrent ||= isSame
-      latest = saved.placement
+      isCurrent = cid === folder.cid
+      outdated = isCurrent ? undefined : saved
+      const inside = folder.isFile ? source : path.slice(root.path.length + 1).replaceAll('\\', '/')
+      if (root.kind !== 'file') state.saved = { id: root.copy, path: root.path, inside, conflicts }
     }
-    if (isCurrent || latest === undefined) return { outdated: undefined, isPresent }
+    if (outdated === undefined) return state
 
-    const destination = { path: latest.path, isUpdate: true }
-    const mayBeOlder = folder.forwarded && !(await this.#ports.isAdmissible(folder.forwarded, destination))
-    return mayBeOlder ? { outdated: undefined, isPresent: true } : { outdated: latest, isPresent }
+    const { forwarded, peerId, cid } = folder
+    if (forwarded && !(await isAdmissible(forwarded, { path: outdated.path, isUpdate: true })))
+      return { ...state, have: 'all' }
+
+    // No catalog reports a change to a restricted share.
+    if (forwarded?.holder) states.onOffered({ ...forwarded, holder: forwarded.holder })
+    else if (outdated.source === '' && this.#asked.get(outdated.root) !== cid) {
+      this.#asked.set(outdated.root, cid)
+      checkOwner(peerId)
+    }
+    return { ...state, update: this.#updateOf(outdated, folder) }
   }
 
-  /** Yields the versions that were requested whole, ending with the origin's own. */
-  *savedVersionsOf(folder: PeerFolder): Iterable<SavedVersion> {
-    const { placements, downloadedFiles } = this.#ports
+  /** Returns the places where a peer's file or folder was saved whole, oldest first. */
+  savedVersionsOf(folder: PeerFolder): SavedVersion[] {
+    const { placements, states, savedFiles, downloadedFiles } = this.#ports
     const origin = originOfFolder(folder)
-    const kind = folder.isFile ? 'file' : 'folder'
-    const isSavedWhole = (placement: Placement, copy: LocalCopy): boolean =>
-      placement.kind === 'folder' || (copy.isFolder && isWhole(scopeOf(copy)))
+    const related = [origin, ...originsAbove(origin)].flatMap(each => placements.of(each))
 
-    for (const outer of originsAbove(origin).flatMap(each => placements.of(each))) {
-      const inside = remotePathBetween(outer.origin, origin)
-      const source = folder.isFile ? inside : `${inside}/`
-      const copy = downloadedFiles.localCopy(outer.copy)
-      const row = copy?.hasFinished ? downloadedFiles.row(copy.id, source) : undefined
-      if (!copy || !row?.written || (!folder.isFile && !isSavedWhole(outer, copy))) continue
+    return states.groupsAround(related).flatMap(group => {
+      const { root } = group
+      const between = remotePathBetween(root.origin, origin)
+      const source = between === '' || folder.isFile ? between : `${between}/`
+      const parts = savedFiles.partsOf(group)
 
-      const [path, name] = [join(outer.path, row.path), baseNameOf(inside)]
-      yield { placement: { copy: outer.copy, path, name, origin, kind, chosenBy: 'user' }, copy, source }
-    }
+      const found = parts.flatMap(({ copy, prefix, isWhole }) => {
+        const isCovering = copy.isFolder ? isWithin(source, prefix) : source === prefix
+        const isRequested = folder.isFile ? !copy.isFolder || source !== prefix : isWhole
+        if (!copy.hasFinished || !isCovering || !isRequested) return []
 
-    for (const placement of placements.of(origin)) {
-      const copy = downloadedFiles.localCopy(placement.copy)
-      if (copy?.hasFinished && (folder.isFile ? placement.kind === 'file' : isSavedWhole(placement, copy)))
-        yield { placement, copy, source: folder.isFile ? SINGLE_FILE_SOURCE : '' }
-    }
-  }
-
-  /** Returns the cid of each file of a saved folder, by its owner's path. Undefined if there are too many. */
-  filesOf(saved: SavedVersion): Map<string, string | undefined> | undefined {
-    const rows = this.#rowsOf(saved, { rowsLeft: MAX_CHECKED_ROWS })?.filter(row => !isFolderRow(row))
-    const files = rows?.map(({ source, state, wanted, written }) => {
-      const isAwaited = state === 'pending' || state === 'waiting'
-      return [
-        unescapeSourcePath(source.slice(saved.source.length)),
-        (isAwaited ? written : wanted)?.cid
-      ] as const
+        const row = downloadedFiles.row(
+          copy.id,
+          copy.isFolder ? source.slice(prefix.length) : SINGLE_FILE_SOURCE
+        )
+        if (source === prefix) return { path: join(copy.root, row?.path ?? ''), requested: copy.cid }
+        return row?.written ? { path: join(copy.root, row.path), requested: row.wanted?.cid } : []
+      })
+      return found.slice(-1).map(each => ({ root, parts, source, ...each }))
     })
-
-    return files && new Map(files)
   }
 
-  /** After a partial or interrupted update, the requested cid does not describe all files of a folder. */
-  async #cidOf(saved: SavedVersion, lookup: Lookup): Promise<string | undefined> {
-    const { copy, source } = saved
-    const row = this.#ports.downloadedFiles.row(copy.id, source)
-    const isMixed = isFolderRow(saved) && (copy.only || copy.isSelection || row?.state === 'pending')
-    if (!isMixed) return source === '' ? copy.cid : row?.wanted?.cid
-
-    const rows = this.#rowsOf(saved, lookup)
-    return rows && (await runInSlices(folderCidOf(source, rows)))
+  /** Returns the cid of each file of a saved folder, by its owner's path. */
+  async filesOf({ parts, source }: SavedVersion): Promise<Map<string, string | undefined>> {
+    const { files } = await this.#ports.savedFiles.inspect(parts, source, false)
+    const owned = files.filter(({ row }) => row.wanted !== null)
+    return new Map(owned.map(file => [unescapeSourcePath(file.source.slice(source.length)), versionOf(file)]))
   }
 
-  /** Whether every file was saved, and still has a file under its name. */
-  async #hasAllFiles(saved: SavedVersion, lookup: Lookup): Promise<boolean> {
-    const rows = this.#rowsOf(saved, lookup)?.filter(row => !isFolderRow(row))
-    if (!rows?.every(({ written, wanted }) => written?.cid === wanted?.cid)) return false
+  /** Reads the disk, unless the index alone decides the comparison with a listed cid. */
+  async #check(saved: SavedVersion, listed: string | undefined, hasContent: boolean): Promise<Check> {
+    const { savedFiles, downloadedFiles, clock } = this.#ports
+    const { parts, source, path, requested } = saved
+    const isPlain = ({ copy }: Part): boolean =>
+      !copy.only &&
+      !copy.isSelection &&
+      downloadedFiles.rowsWithState(copy.id, ['pending', 'waiting', 'conflict', 'orphan'], 1).length === 0
+    if ((hasContent || requested !== listed) && parts.length === 1 && parts.every(isPlain))
+      return { cid: requested, hasAllFiles: false, conflicts: 0 }
 
-    const stats = await this.#ports.files.lstatAll(rows.map(({ path }) => join(saved.copy.root, path)))
-    return stats.every(each => each?.kind === 'file')
+    const [checks, startedAt] = [this.#checks, clock.steadyNow()]
+    const cached = checks.get(path)
+    if (cached !== undefined && cached.expiresAt > startedAt) return cached
+
+    const { files, cid } = await savedFiles.inspect(parts, source, false)
+    const hasAllFiles = files.every(({ state }) => state !== 'missing')
+    const check = { cid, hasAllFiles, conflicts: files.filter(({ state }) => state === 'conflict').length }
+
+    const expiresAt = startedAt + REUSE_FACTOR * (clock.steadyNow() - startedAt)
+    if (files.length > LARGE_FOLDER_FILES) checks.set(path, { ...check, expiresAt })
+    return check
   }
 
-  /** Returns the index rows of a version. Undefined if the response may not check so many. */
-  #rowsOf(saved: SavedVersion, lookup: Pick<Lookup, 'rowsLeft'>): DownloadedFileRow[] | undefined {
-    const { downloadedFiles } = this.#ports
-    const { copy, source } = saved
-    if (!isFolderRow(saved)) return [downloadedFiles.row(copy.id, source) ?? []].flat()
+  /** A saved path is its own target, unless it does not name exactly one owner's folder. */
+  #updateOf({ root, path }: SavedVersion, folder: PeerFolder): FolderUpdate {
+    const isOther = ({ origin, kind }: Placement): boolean =>
+      kind !== 'file' && !['same', 'inside'].includes(compareLocations(origin, root.origin))
+    const isAmbiguous =
+      root.kind === 'file' || root.isByCid || this.#ports.placements.enclosing(path).some(isOther)
 
-    const wanted = Iterator.from(downloadedFiles.rows(copy.id, source)).filter(row => row.wanted !== null)
-    const rows = wanted.take(Math.min(MAX_FOLDER_FILES, lookup.rowsLeft) + 1).toArray()
-    const isComplete = rows.length <= Math.min(MAX_FOLDER_FILES, lookup.rowsLeft)
-    lookup.rowsLeft = Math.max(0, lookup.rowsLeft - rows.length)
-
-    return isComplete ? rows : undefined
-  }
-
-  /** Returns the options with which a download chooses this placement again. */
-  #updateOf({ path, name, tree, chosenBy, renamed, origin }: Placement, folder: PeerFolder): FolderUpdate {
-    const update = { path, target: remoteFolderPath(folder.peerId, folder.path), parents: tree !== undefined }
-    const isNamedByUser = chosenBy === 'user' && tree === undefined && basename(path) !== name
-    // Its parents do not lead to a part that was saved with `inPlace`.
-    const isInPlace = tree !== undefined && !isParentsPath(path, tree, origin)
-    if (isInPlace)
-      return { ...update, parents: false, output: basename(path) === name ? dirname(path) : path }
-    if (isNamedByUser) return { ...update, output: path }
-
-    const parent = tree ?? dirname(path)
-    if (chosenBy === 'node' && parent === resolve(this.#ports.downloadsFolder)) return update
-
-    const hasLabels =
-      renamed !== undefined || (tree !== undefined && path !== join(tree, origin.path || name))
-    return { ...update, output: parent, separate: chosenBy === 'node' || hasLabels }
+    return isAmbiguous
+      ? { path, target: remoteFolderPath(folder.peerId, folder.path), parents: false, output: path }
+      : { path, target: path, parents: false }
   }
 }
 
-function isParentsPath(path: string, tree: string, { path: remote = '' }: Origin): boolean {
-  return remote === '' || pathInside(tree, path).split('/').length === remote.split('/').length
+/** Returns the owner's folder that a version describes, because a download of a copy is saved as the owner's. */
+export function ownersFolderOf(forwarded: PeerFolder['forwarded']): PeerFolder[] {
+  const path = forwarded && pinnedPathOf(forwarded)
+  return path
+    ? [{ peerId: forwarded.signer, path, share: forwarded.share, cid: forwarded.root, forwarded }]
+    : []
 }
 
 function originOfFolder({ peerId, path, share }: PeerFolder): Origin {

@@ -1,12 +1,11 @@
 import assert from 'node:assert/strict'
-import { SavedFolders } from '../../../../../src/node/files/listings/saved-folders.ts'
+import { SavedFolders, type SavedFoldersPorts } from '../../../../../src/node/files/listings/saved-folders.ts'
 
 describe('the saved state of a folder', () => {
   const folder = { peerId: 'ana', path: 'Work/notes', share: '0000000a' }
   const saved = new SavedFolders({
     placements: { of: () => [] },
-    downloadedFiles: { localCopy: () => undefined, row: () => undefined, rows: () => [] },
-    files: { stat: async () => undefined, lstatAll: async () => [] },
+    states: { groupsAround: () => [] },
     follows: () => [
       {
         id: 'f1',
@@ -15,10 +14,8 @@ describe('the saved state of a folder', () => {
         place: { peerId: 'ana', shareId: folder.share, path: 'notes' }
       }
     ],
-    isAdmissible: async () => true,
-    downloadsFolder: '/downloads',
     onError: assert.ifError
-  })
+  } as unknown as SavedFoldersPorts)
 
   it('is reported only to administrators', async () => {
     assert.deepEqual(await saved.lookupFor({})([folder], false), { followed: 'f1' })

@@ -1,0 +1,333 @@
+/**
+ * The state of a saved folder, as `GET /saved`, Home, listings and the command line report it.
+ */
+import assert from 'node:assert/strict'
+import { existsSync } from 'node:fs'
+import { readFile, rename, rm, symlink } from 'node:fs/promises'
+import { join } from 'node:path'
+import * as fc from 'fast-check'
+import type { GetRequest, SavedFolder } from '../../src/node/api/api.ts'
+import { systemClock } from '../../src/node/timing/system-clock.ts'
+import { sleep } from '../../src/node/timing/timers.ts'
+import { writeFiles } from '../support/page-samples.ts'
+import { perTest } from '../support/per-test.ts'
+import { type LocalNode, LocalNodes } from './local-nodes.ts'
+
+const never = { signal: new AbortController().signal }
+const FIRST = {
+  'plan.txt': 'plan',
+  'old.txt': 'old',
+  'Rome/caesar.txt': 'caesar',
+  'Greece/sparta.txt': 'sparta'
+}
+
+/** Ben saves Ana's folder `History`. */
+class Course {
+  readonly net: LocalNodes
+  readonly ana: LocalNode
+  ben: LocalNode
+  path = ''
+
+  constructor(net: LocalNodes, ana: LocalNode, ben: LocalNode) {
+    this.net = net
+    this.ana = ana
+    this.ben = ben
+  }
+
+  static async start(net: LocalNodes, files: Record<string, string> = FIRST): Promise<Course> {
+    const course = new Course(net, await net.join('ana'), await net.join('ben'))
+    await course.ana.share(await writeFiles(net.path('History'), files))
+    await course.settle()
+    course.path = (await course.get('')).path
+    return course
+  }
+
+  settle = (): Promise<void> => sleep(systemClock, 25_000)
+  update = (inside = '') => this.ben.get({ target: join(this.path, inside), update: true, yes: true })
+  edit = (files: Record<string, string>) => writeFiles(this.path, files)
+
+  get(inside: string, options: Partial<GetRequest> = {}, node = this.ben) {
+    return node.get({ target: join(this.ana.peerId, 'History', inside), ...options })
+  }
+
+  async publish(files: Record<string, string>, ...deleted: string[]): Promise<void> {
+    await writeFiles(this.net.path('History'), files)
+    for (const name of deleted) await rm(this.net.path(`History/${name}`))
+    await this.ana.api.scan(undefined, never)
+    await this.settle()
+  }
+
+  async restart(): Promise<void> {
+    await this.ben.kill()
+    this.ben = await this.net.join('ben')
+    await this.settle()
+  }
+
+  async state(): Promise<SavedFolder> {
+    const [folder, ...others] = await this.ben.api.saved()
+    assert.deepEqual([folder?.path, others], [this.path, []])
+    return folder as SavedFolder
+  }
+
+  async home() {
+    await this.ben.api.news(never)
+    await sleep(systemClock, 2_000)
+    return (await this.ben.api.news(never)).rows[0]
+  }
+
+  async listed(place: string, path = ''): Promise<string[]> {
+    return (await this.ben.api.list({ place, path }, never)).items.map(({ name }) => name).sort()
+  }
+}
+
+describe('The state of a saved folder', function () {
+  this.timeout(120_000)
+  const test = perTest()
+  const start = async (files?: Record<string, string>): Promise<Course> =>
+    await Course.start(test.use(await LocalNodes.inVirtualTime()), files)
+
+  it('has an update without a visit to Home, also after a restart and on the command line', async () => {
+    const c = await start()
+    const owner = { peerId: c.ana.peerId, nickname: 'ana', path: '', isReachable: true }
+    assert.partialDeepStrictEqual(await c.state(), { state: 'complete', scope: 'whole', owner, size: 19 })
+
+    const events = c.ben.api.events(never)[Symbol.asyncIterator]()
+    const changed = (async () => {
+      for await (const { event } of { [Symbol.asyncIterator]: () => events })
+        if (event.type === 'saved:changed') return event.path
+      return undefined
+    })()
+    await c.publish({ 'plan.txt': 'new' })
+    assert.equal(await changed, c.path)
+
+    await c.restart()
+    assert.equal((await c.state()).state, 'outdated')
+    assert.match(
+      (await c.ben.cli('downloads')).err,
+      /History: changed since you saved it; to update: p2pnode update/
+    )
+    assert.deepEqual(await c.ben.api.saved({ path: c.net.path('elsewhere') }), [])
+  })
+
+  it("is updated from the page of a holder's copy while the owner is offline", async () => {
+    const c = await start()
+    const cleo = await c.net.join('cleo')
+    await c.publish({ 'plan.txt': 'new' }, 'old.txt')
+    await c.get('', {}, cleo)
+    await c.settle()
+    await c.ana.kill()
+    await c.settle()
+
+    const { holder } = (await c.ben.api.news(never)).folders[0] ?? {}
+    const listing = await c.ben.api.list({ place: cleo.peerId, path: holder?.path }, never)
+    assert.partialDeepStrictEqual(listing, { owner: { nickname: 'ana' }, update: { target: c.path } })
+    assert.partialDeepStrictEqual(await c.state(), { update: { from: { nickname: 'cleo' } } })
+
+    await c.update()
+    assert.partialDeepStrictEqual(await c.state(), { state: 'complete', forwardedBy: { nickname: 'cleo' } })
+  })
+
+  it('stays outdated if a plain download has saved the new files under numbered names', async () => {
+    const c = await start()
+    await c.publish({ 'plan.txt': 'new' })
+    await c.get('')
+
+    assert.equal((await c.home())?.update?.path, c.path)
+    assert.partialDeepStrictEqual(await c.state(), { state: 'outdated', conflicts: [] })
+  })
+
+  it('keeps its conflicts through the update of a subfolder, and without its downloads', async () => {
+    const c = await start()
+    await c.edit({ 'plan.txt': 'mine', 'old.txt': 'mine' })
+    await c.publish({ 'plan.txt': 'theirs' }, 'old.txt')
+    await c.update()
+    await c.publish({ 'Rome/nero.txt': 'nero' })
+    await c.update('Rome')
+    for (const { id } of c.ben.api.downloads()) await c.ben.cancel(id)
+    await c.restart()
+
+    assert.equal((await c.home())?.saved?.conflicts, 2)
+    assert.deepEqual((await c.state()).conflicts, [
+      { path: join(c.path, 'old.txt'), savedAs: null },
+      { path: join(c.path, 'plan.txt'), savedAs: join(c.path, 'plan (2).txt') }
+    ])
+
+    await c.ben.api.resolveSaved({ path: join(c.path, 'old.txt'), keep: 'theirs' })
+    const resolved = await c.ben.api.resolveSaved({ path: join(c.path, 'plan.txt'), keep: 'mine' })
+    assert.partialDeepStrictEqual(resolved, { state: 'complete', edited: 1, missing: 0 })
+    await assert.rejects(c.ben.api.resolveSaved({ path: join(c.path, 'plan.txt'), keep: 'mine' }), {
+      code: 'not-found'
+    })
+  })
+
+  it('receives a file that is downloaded from a search result', async () => {
+    const c = await start()
+    await c.publish({ 'Greece/athens.txt': 'athens' })
+    const [hit] = (await c.ben.search({ text: 'athens' })).hits
+    const listed = { listedBy: c.ana.peerId, listedAt: 'History/Greece/athens.txt' }
+    await c.ben.api.getBatch([{ target: hit?.cid as string, inPlace: true, ...listed }], never)
+    await c.settle()
+
+    assert.equal(await readFile(join(c.path, 'Greece/athens.txt'), 'utf8'), 'athens')
+    assert.equal((await c.state()).state, 'complete')
+  })
+
+  it('is listed as the disk has it, but not through a symbolic link', async () => {
+    const c = await start()
+    await c.edit({ 'plan.txt': 'mine', 'notes.txt': 'my own' })
+    await c.publish({ 'plan.txt': 'theirs' })
+    const place = `download:${(await c.update()).id}`
+    await c.publish({ 'Rome/nero.txt': 'nero' })
+    await c.update('Rome')
+    await symlink(await writeFiles(c.net.path('outside'), { 'secret.txt': 's' }), join(c.path, 'link'))
+
+    assert.deepEqual(await c.listed(place), [
+      'Greece',
+      'Rome',
+      'notes.txt',
+      'old.txt',
+      'plan (2).txt',
+      'plan.txt'
+    ])
+    assert.deepEqual(await c.listed(place, 'Rome'), ['caesar.txt', 'nero.txt'])
+
+    const open = (path: string) => c.ben.api.openContent({ target: `${place}/${path}` }, never)
+    assert.equal(Buffer.concat(await Array.fromAsync((await open('plan.txt')).read())).toString(), 'mine')
+    for (const path of ['link/secret.txt', '../../outside/secret.txt']) await assert.rejects(open(path))
+  })
+
+  it('names only the changes of the last update, or of the available one', async () => {
+    const c = await start()
+    const named = async () => (await c.home())?.changes?.named.map(({ path }) => path).sort()
+
+    await c.publish({ 'plan.txt': 'second' })
+    await c.update()
+    await c.publish({ 'old.txt': 'second' })
+    await c.update()
+    assert.deepEqual(await named(), ['old.txt'])
+
+    await c.publish({ 'Rome/nero.txt': 'nero', 'quiz.txt': 'quiz' })
+    await c.update('Rome')
+    assert.deepEqual(await named(), ['quiz.txt'])
+    await c.update()
+    assert.deepEqual(await named(), ['quiz.txt'])
+  })
+
+  it('follows a folder that was moved and updated', async () => {
+    const c = await start()
+    await rename(c.path, `${c.path} of mine`)
+    assert.equal((await c.state()).state, 'missing')
+
+    c.path = `${c.path} of mine`
+    await c.update()
+    assert.equal((await c.state()).state, 'complete')
+  })
+
+  it('is hidden from other accounts if the copy is private', async () => {
+    const c = await start()
+    await c.ana.share(await writeFiles(c.net.path('Marks'), { 'ben.txt': 'A' }), { to: [c.ben.peerId] })
+    await c.settle()
+    await c.ben.get({ target: `${c.ana.peerId}/Marks` })
+
+    const names = (folders: SavedFolder[]) => folders.map(({ name }) => name)
+    assert.deepEqual(names(await c.ben.api.saved()), ['History', 'Marks'])
+    assert.deepEqual(names(await c.ben.api.asGuest('bob').saved()), ['History'])
+  })
+
+  it('notices a deletion in a large folder @long', async () => {
+    const c = await start(Object.fromEntries(Array.from({ length: 5_100 }, (_, i) => [`${i}.txt`, `${i}`])))
+    for (const { id } of c.ben.api.shares()) await c.ben.unshare(id)
+    assert.equal((await c.home())?.have, 'all')
+
+    await rm(join(c.path, '5099.txt'))
+    await c.settle()
+    assert.notEqual((await c.home())?.have, 'all')
+    assert.partialDeepStrictEqual(await c.state(), { state: 'incomplete', missing: 1 })
+  })
+
+  for (const [numRuns, tag] of [
+    [4, ''],
+    [60, ' @long']
+  ] as const)
+    it(`is true of the disk in ${numRuns} random histories${tag}`, async function () {
+      this.timeout(600_000)
+      const step = fc.tuple(fc.constantFrom(...ACTIONS), fc.constantFrom(...NAMES))
+      const histories = fc.array(step, { minLength: 12, maxLength: 16 })
+      await fc.assert(fc.asyncProperty(histories, checkHistory), { numRuns, endOnFailure: true })
+    })
+})
+
+const NAMES = [...Object.keys(FIRST), 'Rome/nero.txt']
+const ACTIONS = [
+  ...['publish', 'publish', 'withdraw', 'edit', 'conflict', 'delete', 'get', 'get part'],
+  ...['update', 'update part', 'keep mine', 'keep theirs', 'remove', 'restart']
+] as const
+
+async function checkHistory(history: Array<[string, string]>): Promise<void> {
+  await using net = await LocalNodes.inVirtualTime()
+  const owners: Record<string, string> = { ...FIRST, 'fixed.txt': 'fixed', 'Rome/fixed.txt': 'also fixed' }
+  const c = await Course.start(net, owners)
+
+  for (const [i, [action, name]] of [...history, ['update', ''] as const].entries()) {
+    const [conflict] = (await c.state()).conflicts
+    const exists = existsSync(join(c.path, name))
+
+    if (['edit', 'conflict'].includes(action) && exists) await c.edit({ [name]: `mine ${i}` })
+    if (['publish', 'conflict'].includes(action)) {
+      owners[name] = `theirs ${i}`
+      await c.publish({ [name]: `theirs ${i}` })
+    }
+    if (action === 'withdraw' && name in owners) {
+      delete owners[name]
+      await c.publish({}, name)
+    }
+    if (action === 'delete') await rm(join(c.path, name), { force: true })
+    if (action === 'get') await c.get('')
+    if (action === 'get part' && name in owners) await c.get(name, { inPlace: true })
+    if (action === 'update' || action === 'conflict') await c.update()
+    if (action === 'update part') await c.update('Rome')
+    if (action.startsWith('keep') && conflict)
+      await c.ben.api.resolveSaved({ path: conflict.path, keep: action === 'keep mine' ? 'mine' : 'theirs' })
+    if (action === 'remove') for (const { id } of c.ben.api.downloads()) await c.ben.cancel(id)
+    if (action === 'restart') await c.restart()
+
+    await c.settle()
+    await assertTrueOfDisk(c, owners, action === 'update', `after step ${i}`)
+  }
+}
+
+async function assertTrueOfDisk(
+  c: Course,
+  owners: Record<string, string>,
+  isUpdated: boolean,
+  when: string
+): Promise<void> {
+  const folder = await c.state()
+  const read = (path: string) => (existsSync(path) ? readFile(path, 'utf8') : undefined)
+  const texts = await Promise.all(NAMES.map(async name => ({ name, text: await read(join(c.path, name)) })))
+  const message = `${when}: ${JSON.stringify({ folder, texts, owners })}`
+
+  const edited = texts.filter(({ text }) => text?.startsWith('mine'))
+  const differing = texts.filter(each => each.text !== owners[each.name] && !edited.includes(each))
+  const isBeside = ({ name }: { name: string }): boolean =>
+    existsSync(join(c.path, name.replace('.', ' (2).')))
+  if (folder.state === 'complete')
+    assert.deepEqual(
+      differing.filter(each => each.text || !isBeside(each)),
+      [],
+      message
+    )
+  if (isUpdated && folder.conflicts.length === 0) assert.equal(folder.state, 'complete', message)
+  if (isUpdated) assert.deepEqual([folder.update, folder.missing], [undefined, 0], message)
+
+  for (const { path, savedAs } of folder.conflicts) {
+    assert.match((await read(path)) ?? '', /^mine/, message)
+    assert.ok(savedAs === null || existsSync(savedAs), message)
+  }
+  assert.ok(folder.edited <= edited.length, message)
+
+  const row = await c.ben.api.list({ place: c.ana.peerId, path: 'History' }, never)
+  assert.equal(row.update !== undefined, folder.update !== undefined, message)
+  assert.equal(row.saved?.conflicts, folder.conflicts.length, message)
+  if (folder.missing > 0 && row.update === undefined) assert.equal(row.have, undefined, message)
+}
