@@ -115,9 +115,8 @@ describe(`Home${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}
     await page.locator('.sidebar').getByRole('link', { name: 'Home' }).click()
     await page.locator('.news').getByRole('link', { name: '1 conflict' }).click()
 
-    await button(row, 'Resolve: Notes').click()
-    await button(row, 'Keep mine: a.txt').click()
-    await row.getByText('You have it').waitFor()
+    await button(page, 'Keep mine: a.txt').click()
+    await page.locator('.saved-state').getByText('You have it').waitFor()
     assert.equal(await readFile(pages.path(1, 'downloads/Notes/a.txt'), 'utf8'), 'mine')
   })
 
@@ -147,7 +146,7 @@ describe(`Home${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}
 
     await button(row, 'Download again: Notes').click()
     await row.getByText('You have it').waitFor()
-    assert.equal(await row.count(), 1)
+    await eventually(async () => assert.equal(await row.count(), 1), SOON)
     assert.equal(await readFile(pages.path(1, 'downloads/Notes/a.txt'), 'utf8'), 'theirs')
     assert.equal(await readFile(pages.path(1, 'Elsewhere/a.txt'), 'utf8'), 'mine')
   })
@@ -174,7 +173,8 @@ describe(`Home${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}
     await eventually(async () => (await ben.search('letter.txt')).hits.length > 0, SOON)
     await searchFor(page, 'letter.txt')
     await button(page, 'Download letter.txt').click()
-    await eventually(() => rm(pages.path(1, 'downloads/letter.txt')).then(() => true), SOON)
+    await page.locator('.lines').getByText('You have it').first().waitFor()
+    await rm(pages.path(1, 'downloads/letter.txt'))
 
     await page.locator('.sidebar').getByRole('link', { name: 'Transfers' }).click()
     const row = listRow(page, 'letter.txt')

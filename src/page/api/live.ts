@@ -20,7 +20,6 @@ import type {
 import type { ResolveConflictRequest } from '../../node/api/follow-shapes.ts'
 import { peerName } from '../../typed/peer-name.ts'
 import { ApiError, callApi, isAdmin, sessionState, storageKey, streamEvents } from './client.ts'
-import { DownloadHistory } from './download-history.ts'
 import { refreshGroupNodesInBackground } from './group-nodes.ts'
 import { latestResponseSetter } from './latest-response.ts'
 import { tryLock, waitForLockRetry } from './tabs.ts'
@@ -76,7 +75,10 @@ export const allDownloads = computed<readonly Download[]>(() =>
 export const downloads = computed<readonly Download[]>(() =>
   allDownloads.value.filter(({ cleared }) => !cleared)
 )
-export const downloadHistory = new DownloadHistory()
+/** When the state of a saved file or folder may last have changed, in ms since the epoch. */
+export const savedChangedAt = signal(0)
+/** Dispatches `change` for each such change, with the path as its detail if that is known. */
+export const savedChanges = new EventTarget()
 export const uploads = signal<readonly Upload[]>([])
 /** The followed folders. Empty for roles other than admin. */
 export const follows = signal<readonly Follow[]>([])
@@ -262,10 +264,10 @@ export async function refreshState(): Promise<void> {
     isAdmin.value ? callApi('GET /follows') : { follows: [] }
   ])
   await applyResponse(state, ([newStatus, newPeers, newShares, newDownloads, newUploads, newFollows]) => {
+    if (status.peek() !== undefined) onSavedChanged(undefined)
     set(status, newStatus)
     set(peers, newPeers.peers)
     set(shares, newShares.shares)
-    if (downloadIndex.peek().byId.size > 0) newDownloads.downloads.forEach(recordFinished)
     set(downloadIndex, { byId: new Map(newDownloads.downloads.map(each => [each.id, each])) })
     set(uploads, newUploads.uploads)
     set(follows, newFollows.follows)
@@ -296,6 +298,7 @@ function applyQueuedEvents(): void {
       if (event.type === 'catalogue:changed') catalogChanges.dispatchEvent(new Event(event.provider))
       if (event.type === 'want:matched')
         savedSearchMatches.value = [...savedSearchMatches.value, event].slice(-20)
+      else if (event.type === 'saved:changed') onSavedChanged(event.path)
       else if (event.type === 'replica:updated') replicasRevision.value++
       else if (event.type === 'sends:changed' || event.type === 'offers:changed') sendsRevision.value++
       else if (event.type === 'arrivals:changed') arrivalsRevision.value++
@@ -514,6 +517,10 @@ export async function resolveConflict(id: string, body: ResolveConflictRequest):
   await applyResponse(callApi('POST /downloads/:id/resolve', { params: { id }, body }), upsertDownload)
 }
 
+export async function resolveSavedConflict(body: ResolveConflictRequest): Promise<void> {
+  await callApi('POST /saved/resolve', { body })
+}
+
 /** Asks the node which downloads were moved or deleted. It answers with events. */
 export function checkDownloads(): void {
   callApi('GET /downloads', { query: { check: true } }).catch(error =>
@@ -542,14 +549,16 @@ function upsertRequested(download: Download): void {
 /** Adds or updates a download. */
 function upsertDownload(download: Download): void {
   if (removed.has(download.id)) return
-  if (!downloadIndex.peek().byId.has(download.id)) downloadHistory.recordStart(download, Date.now())
-  recordFinished(download)
+  // Only an administrator receives `saved:changed`.
+  if (download.state === 'done' && !isAdmin.peek()) onSavedChanged(download.path)
   downloadIndex.value = { byId: downloadIndex.peek().byId.set(download.id, download) }
 }
 
-function recordFinished(download: Download): void {
-  if (download.state === 'done' && downloadIndex.peek().byId.get(download.id)?.state !== 'done')
-    downloadHistory.recordFinish(download, Date.now())
+export function onSavedChanged(path: string | undefined): void {
+  // A follow reports its own state.
+  if (!follows.peek().some(follow => follow.path === path))
+    savedChanges.dispatchEvent(new CustomEvent('change', { detail: path }))
+  savedChangedAt.value = Date.now()
 }
 
 function removeDownload(id: string): void {

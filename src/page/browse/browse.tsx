@@ -4,8 +4,10 @@
  */
 
 import { useEffect, useState } from 'preact/hooks'
+import { isAdmin } from '../api/client.ts'
 import { groupFolders } from '../api/folders.ts'
 import { latestDownloadOf, status } from '../api/live.ts'
+import { useSavedFolders } from '../api/saved.ts'
 import { type LocatedItem, locateItems } from '../files/pager.ts'
 import { ErrorMessage, useAsyncValue } from '../ui/async-value.tsx'
 import { TranslatedError } from '../ui/attempt.ts'
@@ -20,6 +22,7 @@ import { FolderTools } from './folder-tools.tsx'
 import { type FolderLocation, useFolderView } from './folder-view.ts'
 import { GROUP_FOLDER_PREFIX, GroupFolderActions, useGroupFolder } from './group-folder.tsx'
 import { Inbox } from './inbox/inbox.tsx'
+import { SavedFolderState } from './saved-folder.tsx'
 import { useFolderSelection } from './tracking.ts'
 import { DeletionResult, useTrash } from './trash.tsx'
 import { FolderViewer } from './viewer.tsx'
@@ -60,6 +63,9 @@ function Folder({ at, place, path, open }: FolderLocation & { at: string; open: 
   const view = useFolderView(at, { place, path })
   const { query, pager, listing, folder, isGroupRoot } = view
   const groupFolder = useGroupFolder(place, pager)
+  const [saved] = useSavedFolders(
+    isAdmin.value && at.startsWith(DOWNLOAD) && at.slice(DOWNLOAD.length)
+  ).folders
   const selection = useFolderSelection(query, pager)
 
   const [viewed, setViewed] = useState<LocatedItem>()
@@ -82,9 +88,16 @@ function Folder({ at, place, path, open }: FolderLocation & { at: string; open: 
 
   return (
     <>
-      <Heading title={groupFolder?.name ?? titleOf(place)} at={at} place={place} path={path} folder={folder}>
+      <Heading
+        title={groupFolder?.name ?? titleOf(place, saved?.name)}
+        at={at}
+        place={place}
+        path={path}
+        folder={folder}
+      >
         {isGroupRoot && groupFolder !== undefined && <GroupFolderActions folder={groupFolder} />}
       </Heading>
+      {saved !== undefined && saved.follow === undefined && <SavedFolderState folder={saved} pager={pager} />}
       <FolderTools view={view} selection={selection} trash={trash} />
       {viewed === undefined && <DeletionResult trash={trash} />}
       <ErrorMessage text={problem} />

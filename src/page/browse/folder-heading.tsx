@@ -17,11 +17,11 @@ import { GROUP_FOLDER_PREFIX } from './group-folder.tsx'
 
 export const DOWNLOAD = 'download:'
 
-export function titleOf(place: string): string {
+export function titleOf(place: string, savedName?: string): string {
   const w = uiStrings.value
   if (place === 'shares') return w.myShares
   if (place.startsWith(GROUP_FOLDER_PREFIX)) return albumStrings.value.groupFolder
-  if (!isPeerLocation(place)) return downloadAt(place)?.name ?? w.transfers
+  if (!isPeerLocation(place)) return savedName ?? downloadAt(place)?.name ?? w.transfers
   if (peers.value.some(({ peerId }) => peerId === place)) return peerNameOf(place)
   // A search hit's provider may not be connected, so its nickname is taken from the hits.
   return (

@@ -1,3 +1,4 @@
+import { peerDisplayName } from '../api/live.ts'
 import { albumStrings } from '../files/words.ts'
 import { explainError } from '../ui/attempt.ts'
 import { ActivityIndicator } from '../ui/parts.tsx'
@@ -42,6 +43,11 @@ export function FolderNotices({ at, view }: { at: string; view: FolderView }) {
       {listing?.offlineOwner && (
         <Notice class="others">
           <bdi>{memberCatalogStatusText(listing.offlineOwner, w)}</bdi>
+        </Notice>
+      )}
+      {listing?.owner && (
+        <Notice class="others">
+          <bdi>{w.saved.copyOf(peerDisplayName(listing.owner), w.f.date(listing.owner.asOf))}</bdi>
         </Notice>
       )}
       {listing?.incomplete && !listing.offlineOwner && (

@@ -5,6 +5,7 @@ import { folderRow, isPeerLocation, outermostRows } from '../files/rows.ts'
 import { albumStrings } from '../files/words.ts'
 import { FollowButton, followOf } from '../follow/follow-button.tsx'
 import { queueDownloads, saveZip } from '../list/actions.tsx'
+import { LocalCopyLink } from '../list/download-button.tsx'
 import type { RowSelection } from '../list/selection.ts'
 import { SelectionBar } from '../list/selection-bar.tsx'
 import { SortMenu, type SortOrder } from '../list/sort-menu.tsx'
@@ -12,7 +13,6 @@ import { play } from '../player/playback.ts'
 import { Icon } from '../ui/icon.tsx'
 import { SaveToDevice } from '../ui/local-actions.tsx'
 import { navigate, routeParameters } from '../ui/routes.ts'
-import { SavedChip } from '../ui/saved-chip.tsx'
 import { showErrorToast } from '../ui/toast.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
 import type { FolderLocation, FolderView } from './folder-view.ts'
@@ -99,7 +99,7 @@ function FolderActions({
 }: FolderLocation & { folder: Listing; matches: number | undefined; canPlay: boolean }) {
   const w = uiStrings.value
   const { counts, size, offlineOwner } = folder
-  const row = folderRow(place, path, 0, { ...folder, restricted: folder.items[0]?.restricted })
+  const row = folderRow(place, path, Infinity, { ...folder, restricted: folder.items[0]?.restricted })
   const follow = followOf(row.target ?? '', row.followed)
 
   const isFullyFollowed = follow !== undefined && follow.only === undefined
@@ -118,7 +118,7 @@ function FolderActions({
         <div class="acts">
           {row.target !== null && (
             <>
-              {!isFullyFollowed && isSaved && <SavedChip />}
+              {!isFullyFollowed && isSaved && <LocalCopyLink row={row} download={undefined} />}
               {!isFullyFollowed && !isSaved && (
                 <button
                   type="button"

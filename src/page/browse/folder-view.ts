@@ -1,10 +1,9 @@
 import { useEffect, useRef, useState } from 'preact/hooks'
 import { SORT_KEYS } from '../../base/item-comparator.ts'
 import type { Listing, ListingRequest } from '../../node/api/listing-shapes.ts'
-import { allDownloads, catalogChanges, peers, shares } from '../api/live.ts'
+import { catalogChanges, peers, savedChanges, shares } from '../api/live.ts'
 import { type Pager, usePager } from '../files/pager.ts'
 import { isPeerLocation } from '../files/rows.ts'
-import { isPending } from '../list/row-downloads.ts'
 import type { SortOrder } from '../list/sort-menu.tsx'
 import { routeParameters } from '../ui/routes.ts'
 import { GROUP_FOLDER_PREFIX } from './group-folder.tsx'
@@ -94,7 +93,7 @@ export function useFolderView(at: string, location: FolderLocation): FolderView 
 }
 
 /**
- * Lists the folder again during a scan, after downloads from the peer, and after the shares, or the files
+ * Lists the folder again during a scan, after something was saved, and after the shares, or the files
  * that the peer announces, have changed.
  */
 function useRefresh(pager: Pager, place: string): void {
@@ -112,13 +111,10 @@ function useRefresh(pager: Pager, place: string): void {
   useEffect(() => {
     const ended = new AbortController()
     catalogChanges.addEventListener(place, () => setOutdated(true), { signal: ended.signal })
+    if (isPeerLocation(place))
+      savedChanges.addEventListener('change', () => setOutdated(true), { signal: ended.signal })
     return () => ended.abort()
   }, [place])
-  // Only the node can tell whether a download that began before the listing has its content.
-  const isDownloading = allDownloads.value.some(
-    download => download.place?.peerId === place && isPending(download)
-  )
-  useEffect(() => (isDownloading ? () => setOutdated(true) : undefined), [isDownloading])
   const isRestricted =
     isPeerLocation(place) && pager.listing.value?.items.some(({ restricted }) => restricted)
   useEffect(() => {

@@ -1,7 +1,7 @@
 /**
  * The folders that the connected peers have shared most recently.
  */
-import { computed } from '@preact/signals'
+import { computed, signal } from '@preact/signals'
 import { Contrast } from 'lucide'
 import type { ComponentChildren } from 'preact'
 import { useEffect, useMemo, useState } from 'preact/hooks'
@@ -10,13 +10,11 @@ import type { News } from '../../node/api/api.ts'
 import { callApi, isViewer } from '../api/client.ts'
 import { groupFolders } from '../api/folders.ts'
 import { peerNameOf, peers, rememberNames, status } from '../api/live.ts'
-import { NO_NEWS, news } from '../api/news.ts'
 import { FolderCover } from '../files/cover.tsx'
 import { type FileListRow, folderRow, visibleRowsOf } from '../files/rows.ts'
 import { DownloadButton, downloadChipOf } from '../list/download-button.tsx'
 import { Holders, PlayButton, RowCheckbox } from '../list/file-row-view.tsx'
 import { RowActions } from '../list/row-actions.tsx'
-import { downloadOf } from '../list/row-downloads.ts'
 import { useSelection } from '../list/selection.ts'
 import { SelectionBar } from '../list/selection-bar.tsx'
 import { groupFolderAt } from '../search/albums.ts'
@@ -38,6 +36,9 @@ const REFRESH_MS = 2_000
 const DAY_MS = 86_400_000
 
 type NewFolderRow = FileListRow & Pick<News['rows'][number], 'changes'> & { isTile: boolean }
+
+const NO_NEWS = { folders: [], rows: [], cut: [], unanswered: [], askedAt: 0, hadPeers: false }
+const news = signal<News & { askedAt: number; hadPeers: boolean }>(NO_NEWS)
 
 /** Whether the connected peers have been asked, so that an empty list means that nothing is new. */
 export const hasAskedForNews = computed(() => news.value.hadPeers)
@@ -77,14 +78,24 @@ export function useNewFolders(): NewFolderRow[] {
     return rows
       .toSorted((a, b) => dateOf(b) - dateOf(a))
       .flatMap(
-        ({ copies: indexes, since, have, hasAudio, kind, update, followed, changes }): NewFolderRow[] => {
+        ({
+          copies: indexes,
+          since,
+          have,
+          hasAudio,
+          kind,
+          update,
+          saved,
+          followed,
+          changes
+        }): NewFolderRow[] => {
           const copies = indexes.flatMap(index => folders[index] ?? [])
           const [first] = copies
           if (first === undefined || groupFolderAt(first.peerId, first.path, 'any') !== undefined) return []
           const online = new Set(copies.flatMap(({ peerId, owner }) => (owner ? [] : peerId)))
           const holders = [...online].map(peerId => ({ peerId, state: 'here' as const }))
           const mine = { have: have === 'all' || undefined, hasPart: have === 'some' }
-          const row = folderRow(first.peerId, first.path, askedAt, { ...first, update, followed })
+          const row = folderRow(first.peerId, first.path, askedAt, { ...first, update, saved, followed })
           const facts = {
             cid: first.cid,
             holders,
@@ -107,8 +118,7 @@ function atHolder(row: NewFolderRow, { peerId, owner, holder }: News['folders'][
   if (holder.peerId !== status.value?.peerId)
     return { ...signed, place: holder.peerId, holders: [{ peerId: holder.peerId, state: 'here' }] }
 
-  const download = downloadOf(row)
-  const own = download ? { place: `download:${download.id}`, path: '' } : { place: 'shares' }
+  const own = row.saved ? { place: `download:${row.saved.id}`, path: row.saved.inside } : { place: 'shares' }
   return { ...signed, ...own, holders: [] }
 }
 
@@ -245,7 +255,7 @@ function FolderLine({ row, checkbox }: FolderProps) {
             {w.list.partlySaved}
           </Chip>
         ) : (
-          (date ?? <SavedChip hasUpdate />)
+          (date ?? <SavedChip state="outdated" />)
         ))
       }
       action={!chip && <DownloadButton row={row} />}

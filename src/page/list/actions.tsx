@@ -15,6 +15,7 @@ import { explainError, prefixErrorText, TranslatedError } from '../ui/attempt.ts
 import { mentionResharing } from '../ui/reshare-notice.tsx'
 import { showToast, showWarningToast } from '../ui/toast.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
+import { withSavedState } from './saved-rows.ts'
 
 /** The timeout for fetching a folder's file count and size if the search result lacks them, in ms. */
 const COUNT_TIMEOUT_MS = 3_000
@@ -26,7 +27,12 @@ const COUNT_TIMEOUT_MS = 3_000
  */
 export async function queueDownloads(wanted: readonly FileListRow[]): Promise<boolean> {
   const w = uiStrings.value
-  const rows = await Promise.all(wanted.filter(({ target }) => target !== null).map(withTotals))
+  const rows = await Promise.all(
+    wanted
+      .filter(({ target }) => target !== null)
+      .map(withSavedState)
+      .map(withTotals)
+  )
   const unsaved = rows.filter(({ update }) => update === undefined)
   if (needsDownloadConfirmation(unsaved) && !(await confirmLargeDownload(unsaved))) return false
 

@@ -4,8 +4,10 @@
 
 import { Clock, Download as DownloadIcon, RefreshCw } from 'lucide'
 import type { VNode } from 'preact'
+import { folderOf } from '../../base/hit-folders.ts'
 import type { Download } from '../../node/api/api.ts'
-import { downloadHistory, status } from '../api/live.ts'
+import { isAdmin } from '../api/client.ts'
+import { status } from '../api/live.ts'
 import { locateOwnFolder } from '../files/own-folder.ts'
 import { type FileListRow, isPeerLocation } from '../files/rows.ts'
 import { FollowLink, followOf } from '../follow/follow-button.tsx'
@@ -18,24 +20,31 @@ import { SavedChip } from '../ui/saved-chip.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
 import { queueDownloads } from './actions.tsx'
 import { downloadOf, pendingDownloadOf } from './row-downloads.ts'
+import { withSavedState } from './saved-rows.ts'
 
 const TONES = { queued: 'wait', finding: 'wait', paused: 'plain', failed: 'bad' } as const
 
 /** @param label - if set, the button is prominent and shows this text */
 export function DownloadButton({ row, label }: { row: FileListRow; label?: string }) {
-  return downloadChipOf(row) ?? <StartButton row={row} label={label} />
+  return downloadChipOf(row) ?? <StartButton row={withSavedState(row)} label={label} />
 }
 
 /**
  * Returns the state of a row that this node has, or is downloading. Undefined if a download can be started.
  */
-export function downloadChipOf(row: FileListRow): VNode | undefined {
+export function downloadChipOf(listed: FileListRow): VNode | undefined {
   const w = uiStrings.value
+  const row = withSavedState(listed)
   const download = downloadOf(row)
   const follow = row.isFolder ? followOf(row.target ?? '', row.followed) : undefined
   if (follow !== undefined && follow.only === undefined && follow.obstacle !== 'other-network')
     return <FollowLink follow={follow} name={row.name} />
-  if (hasLocally(row, download)) return <LocalCopyLink row={row} download={download} />
+
+  // The node tells other accounts only of what it shares.
+  const isDelivered =
+    !isAdmin.value && download?.state === 'done' && !download.missing && !download.incomplete
+  if ((row.have || isDelivered) && row.update === undefined)
+    return <LocalCopyLink row={row} download={download} />
   if (row.target === null || !isPeerLocation(row.place)) return undefined
 
   const pending = download?.state === 'failed' ? download : pendingDownloadOf(row)
@@ -92,21 +101,12 @@ function StartButton({ row, label }: { row: FileListRow; label: string | undefin
   )
 }
 
-/** Whether this node has the row's file or folder. */
-function hasLocally(row: FileListRow, download: Download | undefined): boolean {
-  // A saved folder that has all of the row's files may also have some that the owner has deleted.
-  if (row.update !== undefined) return downloadHistory.hasDelivered(row)
-
-  const isIntact = download?.state === 'done' && !download.missing && !download.incomplete
-  return row.have || (isIntact && download.cid === row.cid) || downloadHistory.hasDelivered(row)
-}
-
 /**
- * Shows that this node has the row's file or folder, with a link to the finished download, share or group
- * folder that contains it, if known.
+ * Shows that this node has the row's file or folder, with a link to the saved folder, download, share or
+ * group folder that contains it, if known.
  */
-function LocalCopyLink({
-  row: { ownFolder },
+export function LocalCopyLink({
+  row: { ownFolder, saved, isFolder },
   download
 }: {
   row: FileListRow
@@ -115,20 +115,18 @@ function LocalCopyLink({
   const album = groupFolderAt(status.value?.peerId, ownFolder ?? '')
   const own = locateOwnFolder(ownFolder)
   const shared = album ? pathToFolder(`group-folder:${album.id}`) : own && pathToFolder(own.place, own.path)
-  const saved = download?.state === 'done' && !download.missing ? download : undefined
-  const href = saved ? pathToFolder(`download:${saved.id}`) : shared
-
-  const conflicts = saved?.updated?.conflicts.length ?? 0
-  if (conflicts > 0)
-    return (
-      <a class="chip-link" href={pathTo('transfers')}>
-        <SavedChip conflicts={conflicts} />
-      </a>
-    )
+  const downloaded =
+    download?.state === 'done' && !download.missing && pathToFolder(`download:${download.id}`)
+  const inSaved =
+    saved && pathToFolder(`download:${saved.id}`, isFolder ? saved.inside : folderOf(saved.inside))
 
   return (
-    <a class="chip-link" href={href || undefined} title={uiStrings.value.youHaveIt}>
-      <SavedChip />
+    <a
+      class="chip-link"
+      href={inSaved || downloaded || shared || undefined}
+      title={saved?.conflicts ? undefined : uiStrings.value.youHaveIt}
+    >
+      <SavedChip conflicts={saved?.conflicts} />
     </a>
   )
 }

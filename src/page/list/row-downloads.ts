@@ -5,7 +5,7 @@ import { computed } from '@preact/signals'
 import { remoteFolderPath } from '../../base/hit-folders.ts'
 import type { Download } from '../../node/api/api.ts'
 import { targetsOfDownload } from '../api/download-targets.ts'
-import { allDownloads, downloadHistory } from '../api/live.ts'
+import { allDownloads } from '../api/live.ts'
 import { ancestorFolders, type FileListRow } from '../files/rows.ts'
 
 const latest = computed(
@@ -24,7 +24,10 @@ const latest = computed(
 export function downloadOf(row: FileListRow): Download | undefined {
   const found = [row.cid ?? '', row.target ?? '', remoteFolderPath(row.place, row.path)]
     .flatMap(name => latest.value.get(name) ?? [])
-    .filter(download => !downloadHistory.isOutdated(download, row))
+    .filter(
+      download =>
+        isPending(download) || !row.cid || !download.cid || download.names || download.cid === row.cid
+    )
   return found.find(isPending) ?? found[0]
 }
 

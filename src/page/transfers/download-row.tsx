@@ -2,37 +2,28 @@
  * The row of a download, from the queue to the saved file or folder.
  */
 
-import {
-  ArrowUpToLine,
-  Download as DownloadIcon,
-  ExternalLink,
-  Pause,
-  Play,
-  RefreshCw,
-  RotateCw,
-  X
-} from 'lucide'
+import { ArrowUpToLine, Download as DownloadIcon, ExternalLink, Pause, Play, RotateCw, X } from 'lucide'
 import { remoteFolderPath } from '../../base/hit-folders.ts'
 import type { Download, UpdateReport } from '../../node/api/api.ts'
-import { ApiError, callApi, checkTicket, isAdmin, isViewer, requestPreviewUrl } from '../api/client.ts'
+import { checkTicket, isAdmin, isViewer, requestPreviewUrl } from '../api/client.ts'
 import { groupSubfolders } from '../api/folders.ts'
 import {
   cancelDownload,
-  checkDownloads,
   isOnline,
   isTransferring,
   pauseOrResume,
   peerNameOf,
   prioritizeDownload,
   resolveConflict,
+  resolveSavedConflict,
   download as startDownload
 } from '../api/live.ts'
-import { hasKnownUpdate } from '../api/news.ts'
 import { Conflicts } from '../follow/conflicts.tsx'
 import { FollowButton } from '../follow/follow-button.tsx'
 import { pastedLinks } from '../search/search.ts'
 import { ActionButton } from '../ui/action-button.tsx'
-import { explainWarning, TranslatedError } from '../ui/attempt.ts'
+import { ask } from '../ui/ask.tsx'
+import { explainWarning } from '../ui/attempt.ts'
 import { Chip } from '../ui/chip.tsx'
 import { iconKindOf, Kind } from '../ui/kind-icon.tsx'
 import { MessageList } from '../ui/lines.tsx'
@@ -42,17 +33,15 @@ import { Person } from '../ui/person.tsx'
 import { pathToFolder } from '../ui/routes.ts'
 import { Row, type RowProps } from '../ui/row.tsx'
 import { SavedChip } from '../ui/saved-chip.tsx'
-import { showWarningToast } from '../ui/toast.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
-import { parentOf, type SavedRow, type TransferGroup } from './groups.ts'
+import { parentOf, type TransferGroup, type TransferRow } from './groups.ts'
 import { awaitedOfflineSources, downloadSummary, fractionDone } from './progress.ts'
-import { keptEditsText, startUpdate } from './updates.tsx'
+import { asMissing, keptEditsText, UpdateButton } from './updates.tsx'
 
-type Listed = Download & Partial<Pick<SavedRow, 'ids' | 'latest'>>
 type RowParts = Partial<RowProps> & { detail: string }
 
 interface DownloadRowProps {
-  download: Listed
+  download: TransferRow
   group: TransferGroup<Download>
   /** Whether a heading above the row names its folder. */
   hasHeading: boolean
@@ -165,23 +154,25 @@ function pendingParts(download: Download, name: string, isWaiting: boolean): Row
   }
 }
 
-function savedParts(download: Listed, name: string, isFolder: boolean): RowParts {
-  if (download.missing) return missingParts(download, name)
-
+function savedParts(download: TransferRow, name: string, isFolder: boolean): RowParts {
   const w = uiStrings.value
-  const { id, size, readOnly, decrypted, ids = [id], latest = download } = download
-  const { updated, skipped = [], waitingFiles, asOf, forwardedBy } = latest
+  const { id, path, readOnly, decrypted, saved, latest = download } = download
+  if (saved === undefined) return { detail: w.f.bytes(download.size ?? 0) }
+  if (saved.state === 'missing') return missingParts(download, saved.downloads, name)
 
-  const conflicts = updated?.conflicts.length ?? 0
-  const mayResolve = conflicts > 0 && isAdmin.value
-  const change = updated && (conflicts > 0 ? keptEditsText(updated.conflicts) : updateSummary(updated, asOf))
+  const { updated, skipped = [], waitingFiles, asOf, forwardedBy } = latest
+  const { conflicts } = saved
+  const mayResolve = conflicts.length > 0 && isAdmin.value
+  const change = conflicts.length > 0 ? keptEditsText(conflicts) : updated && updateSummary(updated, asOf)
   const holder = forwardedBy && (forwardedBy.nickname || peerNameOf(forwardedBy.peerId))
   const version = asOf !== undefined && holder && w.queue.forwarded(w.f.shortDate(asOf), holder)
-  const isIncomplete = skipped.length > 0 || Boolean(waitingFiles || updated?.isOwnerUnavailable)
+  const lacksFiles = skipped.length > 0 || Boolean(waitingFiles || updated?.isOwnerUnavailable)
   const link = isFolder ? pastedLinks.get(id) : undefined
 
   const buttons = [
-    isFolder && updateButtonOf(download),
+    isAdmin.value && (saved.owner ?? saved.copyOf) && (
+      <UpdateButton key="update" name={name} path={path} cid={latest.cid} />
+    ),
     canShowInFolder() && <ShowInFolder key="show" id={id} name={name} />,
     !isFolder && !decrypted && (
       <ActionButton
@@ -194,21 +185,21 @@ function savedParts(download: Listed, name: string, isFolder: boolean): RowParts
     )
   ].filter(Boolean)
   const [action, ...others] = mayResolve ? [undefined, ...buttons] : buttons
-  const remove = (): Promise<unknown> => Promise.all(ids.map(cancelDownload))
+  const remove = async (): Promise<void> => {
+    const question = `${w.saved.removeSure(name)} ${w.saved.conflictsStay}`
+    if (conflicts.length === 0 || (await ask(question, w.removeShort)))
+      await Promise.all(saved.downloads.map(cancelDownload))
+  }
 
   return {
-    href: isViewer.value ? undefined : pathToFolder(`download:${id}`),
-    detail: [version, download.partlyDeleted ? w.saved.filesGone : (change ?? w.f.bytes(size ?? 0))]
+    href: isViewer.value ? undefined : pathToFolder(`download:${(isAdmin.value && saved.id) || id}`),
+    detail: [
+      version,
+      saved.missing > 0 && !lacksFiles ? w.saved.filesGone : (change ?? w.f.bytes(saved.size))
+    ]
       .filter(Boolean)
       .join(' · '),
-    state: (
-      <SavedChip
-        conflicts={conflicts}
-        isIncomplete={isIncomplete || download.partlyDeleted}
-        hasUpdate={hasKnownUpdate(download.path)}
-        isPart={!isFolder || Boolean(download.names || download.filtered)}
-      />
-    ),
+    state: <SavedChip state={saved.state} conflicts={conflicts.length} />,
     action,
     menu: (others.length > 0 || !readOnly) && (
       <>
@@ -217,15 +208,15 @@ function savedParts(download: Listed, name: string, isFolder: boolean): RowParts
         {!readOnly && <ActionButton icon={X} label={w.removeShort} name={name} run={remove} />}
       </>
     ),
-    isOpenAtFirst: isIncomplete,
+    isOpenAtFirst: lacksFiles,
     detailsAction: mayResolve ? w.queue.resolve : undefined,
     details: (
       <>
-        {updated && mayResolve && (
+        {mayResolve && (
           <Conflicts
-            conflicts={updated.conflicts}
-            root={isFolder ? download.path : parentOf(download.path)}
-            resolve={request => resolveConflict(latest.id, request)}
+            conflicts={conflicts}
+            root={isFolder ? path : parentOf(path)}
+            resolve={isFolder ? resolveSavedConflict : request => resolveConflict(id, request)}
           />
         )}
         <Saved download={latest} />
@@ -235,9 +226,9 @@ function savedParts(download: Listed, name: string, isFolder: boolean): RowParts
 }
 
 /** The row of a download that is no longer where it was saved. */
-function missingParts(download: Listed, name: string): RowParts {
+function missingParts(download: Download, ids: readonly string[], name: string): RowParts {
   const w = uiStrings.value
-  const { id, path, readOnly, ids = [id] } = download
+  const { path, readOnly } = download
 
   const remove = !readOnly && (
     <ActionButton
@@ -259,7 +250,7 @@ function missingParts(download: Listed, name: string): RowParts {
 
   return {
     detail: w.saved.wasIn(parentOf(path)),
-    state: <SavedChip isMissing />,
+    state: <SavedChip state="missing" />,
     action: again || remove,
     menu: again && remove
   }
@@ -280,23 +271,6 @@ function repeatableTargetOf({
   return isAdmin.value && !restricted && !decrypted ? cid : undefined
 }
 
-function updateButtonOf({ name, path, place, latest, cid }: Listed) {
-  if (place === undefined || !isAdmin.value) return null
-
-  // An update of a missing folder would download it again.
-  const start = async (): Promise<void> => {
-    await callApi('GET /folders', { query: { path } }).catch(error => {
-      throw asMissing(error, 'bad-input', name)
-    })
-
-    // The node drops an update that changes nothing and that the owner has not confirmed, so no row reports it.
-    const started = await startUpdate({ path, target: path })
-    if (started.asOf !== undefined && started.cid === (latest?.cid ?? cid))
-      showWarningToast(uiStrings.value.update.noNewer(name))
-  }
-  return <ActionButton icon={RefreshCw} label={uiStrings.value.update.action} name={name} run={start} />
-}
-
 /** Opens a downloaded file. The browser shows it if it can, and otherwise saves it. */
 async function openFile({ id, path }: Download): Promise<void> {
   const name = path.slice(parentOf(path).length + 1)
@@ -307,14 +281,6 @@ async function openFile({ id, path }: Download): Promise<void> {
   } catch (error) {
     throw asMissing(error, 'not-found', name)
   }
-}
-
-/** @param code - the code with which the route reports a missing path */
-function asMissing(error: unknown, code: string, name: string): unknown {
-  const isMissing = error instanceof ApiError && error.code === code
-  if (isMissing) checkDownloads()
-
-  return isMissing ? new TranslatedError(uiStrings.value.fileMissing(name)) : error
 }
 
 /** Shows where a finished download was saved, and which of its files were skipped or renamed. */

@@ -1,8 +1,7 @@
 /**
  * Orders transfers by stage, and groups them by peer and folder. Pure.
  */
-import { folderOf } from '../../base/hit-folders.ts'
-import type { Download } from '../../node/api/api.ts'
+import type { Download, SavedFolder } from '../../node/api/api.ts'
 
 const STAGES = ['running', 'waiting', 'conflicted', 'finished'] as const
 export type TransferStage = (typeof STAGES)[number]
@@ -22,7 +21,10 @@ type Classified<Item> = Omit<TransferGroup<Item>, 'key' | 'items'> & { item: Ite
  * Groups the downloads in queue order, with finished downloads newest first.
  * @param root - the downloads folder
  */
-export function downloadGroups(downloads: readonly Download[], root: string): Array<TransferGroup<Download>> {
+export function downloadGroups(
+  downloads: readonly TransferRow[],
+  root: string
+): Array<TransferGroup<TransferRow>> {
   const open = downloads
     .filter(({ state }) => state !== 'done')
     .sort((a, b) => (a.position ?? 0) - (b.position ?? 0))
@@ -44,58 +46,65 @@ export function downloadGroups(downloads: readonly Download[], root: string): Ar
   )
 }
 
-export function stageOf(download: Download & Partial<Pick<SavedRow, 'latest'>>): TransferStage {
-  const { state, waitingFor, latest = download } = download
-  if (state === 'done')
-    return latest.updated?.conflicts.length && !download.missing ? 'conflicted' : 'finished'
+export function stageOf({ state, waitingFor, saved }: TransferRow): TransferStage {
+  if (state === 'done') return saved?.state === 'conflict' ? 'conflicted' : 'finished'
 
   const isRunning =
     state === 'downloading' || state === 'verifying' || (state === 'finding' && waitingFor === undefined)
   return isRunning ? 'running' : 'waiting'
 }
 
-/** A finished download that stands for everything that was saved at or inside its path. */
-export interface SavedRow extends Download {
-  /** The ids of all those downloads. */
-  ids: string[]
-  /** The most recent of them. */
-  latest: Download
+/** An unfinished download, or a finished one that stands for all downloads of its saved folder. */
+export interface TransferRow extends Download {
+  /** Absent until the download has finished, and while the node is being asked. */
+  saved?: Pick<SavedFolder, 'state' | 'conflicts' | 'missing' | 'size' | 'downloads'> & Partial<SavedFolder>
+  /** The folder's most recent download. */
+  latest?: Download
 }
 
-/**
- * Merges the finished downloads of each saved folder, with its parts and updates, into one row. The rest stay
- * as they are.
- */
-export function withOneRowPerFolder(downloads: readonly Download[]): Array<Download | SavedRow> {
-  const done = downloads.filter(({ state }) => state === 'done')
-  const keyOf = ({ path, place }: Pick<Download, 'path' | 'place'>): string =>
-    `${place?.peerId} ${place?.path} ${path}`
-  const known = new Set(done.map(keyOf))
+/** Returns one row for each saved folder, at the position of its latest download, and one for each other path. */
+export function transferRows(
+  downloads: readonly Download[],
+  { folders, isLoading }: { folders: readonly SavedFolder[]; isLoading: boolean }
+): TransferRow[] {
+  const folderOf = new Map(folders.flatMap(folder => folder.downloads.map(id => [id, folder] as const)))
+  const keyOf = ({ id, path }: Download): SavedFolder | string => folderOf.get(id) ?? path
+  const finished = Map.groupBy(
+    downloads.filter(({ state }) => state === 'done'),
+    keyOf
+  )
 
-  // An update finds a folder that the user has moved, and so replaces the row of its old path.
-  const placeOf = ({ place }: Download): string => `${place?.peerId} ${place?.path}`
-  const whole = done.filter(({ place, names }) => place !== undefined && names === undefined)
-  const latestAt = new Map(whole.map(download => [placeOf(download), download]))
+  return downloads.flatMap((download): TransferRow | never[] => {
+    if (download.state !== 'done') return download
 
-  const outermostKeyOf = (download: Download): string => {
-    let { path, place } = (download.missing && latestAt.get(placeOf(download))) || download
-    let key = keyOf({ path, place })
-    while (place?.path.includes('/')) {
-      path = parentOf(path)
-      place = { ...place, path: folderOf(place.path) }
-      if (known.has(keyOf({ path, place }))) key = keyOf({ path, place })
-    }
-    return key
+    const all = finished.get(keyOf(download)) as Download[]
+    if (download !== all.at(-1)) return []
+
+    const saved = folderOf.get(download.id)
+    if (saved === undefined)
+      return download.isFolder && isLoading ? download : { ...download, saved: stateOfSingle(download, all) }
+
+    const own = all.filter(({ path }) => path === saved.path)
+    const shown = own.findLast(({ names }) => names === undefined) ?? own.at(-1)
+    const whole = { ...download, name: saved.name, path: saved.path, names: undefined, isFolder: true }
+    return { ...(shown ?? whole), saved, latest: download }
+  })
+}
+
+/** Describes a file outside any saved folder, or a folder whose state this account may not see. */
+function stateOfSingle(
+  { missing, incomplete, size, updated }: Download,
+  all: readonly Download[]
+): NonNullable<TransferRow['saved']> {
+  const conflicts = missing ? [] : (updated?.conflicts ?? [])
+  const present = conflicts.length > 0 ? 'conflict' : incomplete ? 'incomplete' : 'partial'
+  return {
+    state: missing ? 'missing' : present,
+    conflicts,
+    missing: 0,
+    size: size ?? 0,
+    downloads: all.map(({ id }) => id)
   }
-
-  const rows = new Map<Download, SavedRow>()
-  for (const [key, same] of Map.groupBy(done, outermostKeyOf)) {
-    const own = same.filter(each => keyOf(each) === key)
-    const latest = same.at(-1) as Download
-    const shown = own.findLast(({ names }) => names === undefined) ?? own.at(-1) ?? latest
-    rows.set(latest, { ...shown, ids: same.map(({ id }) => id), latest })
-  }
-  return downloads.flatMap(download => (download.state === 'done' ? (rows.get(download) ?? []) : download))
 }
 
 export function parentOf(path: string): string {

@@ -18,6 +18,7 @@ import {
   status,
   uploads
 } from '../api/live.ts'
+import { useSavedFolders } from '../api/saved.ts'
 import { ActionButton } from '../ui/action-button.tsx'
 import { Confirm } from '../ui/confirm.tsx'
 import { Icon } from '../ui/icon.tsx'
@@ -31,7 +32,7 @@ import { DownloadRow } from './download-row.tsx'
 import { FollowByLink, FollowRow } from './follow-row.tsx'
 import { TransferRateGraph } from './graph.tsx'
 import { TransferGroupList } from './group-list.tsx'
-import { downloadGroups, stageOf, type TransferGroup, withOneRowPerFolder } from './groups.ts'
+import { downloadGroups, stageOf, type TransferGroup, type TransferRow, transferRows } from './groups.ts'
 import { PauseResumeAllButtons } from './pause-resume-all.tsx'
 import { Uploads } from './uploads.tsx'
 
@@ -45,14 +46,15 @@ export function Transfers() {
   const listed = downloads.value.filter(
     transfer => !(['done', 'failed'].includes(transfer.state) && isInFollowedFolder(transfer))
   )
-  const rows = withOneRowPerFolder(listed)
+  const saved = useSavedFolders()
+  const rows = transferRows(listed, saved)
   const finished = rows.filter(row => stageOf(row) === 'finished' && !row.readOnly)
-  const mayClear = !isViewer.value && finished.length > 0
+  const mayClear = !isViewer.value && finished.some(row => row.saved)
 
-  // The row of an open conflict stays, because it is the only way to resolve it.
+  // The row of an open conflict stays.
   const clear = async (): Promise<void> => {
     if (!rows.some(row => stageOf(row) === 'conflicted')) return await clearFinishedDownloads()
-    for (const id of finished.flatMap(row => ('ids' in row ? row.ids : row.id))) await cancelDownload(id)
+    for (const id of finished.flatMap(row => row.saved?.downloads ?? row.id)) await cancelDownload(id)
   }
 
   return (
@@ -71,7 +73,7 @@ export function Transfers() {
         {!showsUploads && mayClear && <ActionButton icon={ListX} label={w.queue.clear} run={clear} />}
       </div>
       <h2 class="unseen">{showsUploads ? w.goingOut : w.comingIn}</h2>
-      {showsUploads ? <Uploads /> : <Downloads listed={listed} />}
+      {showsUploads ? <Uploads /> : <Downloads rows={rows} />}
       {!showsUploads && isAdmin.value && <FollowByLink />}
       <details class="extra">
         <summary>
@@ -84,25 +86,28 @@ export function Transfers() {
   )
 }
 
-function Downloads({ listed }: { listed: readonly Download[] }) {
+function Downloads({ rows }: { rows: readonly TransferRow[] }) {
   const w = uiStrings.value
   const fromPhones =
     arrivals.value?.filter(({ kind, path }) => kind === 'upload' && !groupSubfolders.value.has(path)) ?? []
-  const isEmpty = listed.length + standaloneFollows.value.length + fromPhones.length === 0
+  const isEmpty = rows.length + standaloneFollows.value.length + fromPhones.length === 0
 
   // The user moves or deletes files in another window.
+  const hasSingles = rows.some(({ saved }) => saved !== undefined && saved.id === undefined)
   useEffect(() => {
+    if (!hasSingles) return undefined
+
     checkDownloads()
     addEventListener('focus', checkDownloads)
     return () => removeEventListener('focus', checkDownloads)
-  }, [])
+  }, [hasSingles])
 
   return (
     <>
       {isEmpty && <EmptyState kind="inbox" title={w.nothingIn} text={!isViewer.value && w.queue.emptyHelp} />}
       <TransferGroupList
         label={w.comingIn}
-        groups={downloadGroups(withOneRowPerFolder(listed), status.value?.downloads ?? '')}
+        groups={downloadGroups(rows, status.value?.downloads ?? '')}
         beforeFinished={standaloneFollows.value.map(follow => (
           <FollowRow key={`follow ${follow.id}`} follow={follow} />
         ))}

@@ -1,9 +1,14 @@
 /**
  * Updates saved folders, and asks before an update that the node holds for confirmation.
  */
+
 import { effect, signal } from '@preact/signals'
+import { RefreshCw } from 'lucide'
 import type { Download, GetRequest } from '../../node/api/api.ts'
-import { allDownloads, cancelDownload, download } from '../api/live.ts'
+import { ApiError, callApi } from '../api/client.ts'
+import { allDownloads, cancelDownload, checkDownloads, download, onSavedChanged } from '../api/live.ts'
+import { ActionButton } from '../ui/action-button.tsx'
+import { TranslatedError } from '../ui/attempt.ts'
 import { Confirm } from '../ui/confirm.tsx'
 import { pathTo } from '../ui/routes.ts'
 import { showErrorToast, showWarningToast } from '../ui/toast.tsx'
@@ -41,6 +46,31 @@ export async function startUpdate({ path: _, ...options }: GetRequest & { path: 
   const started = await download(request.target, request)
   requests.value = new Map(requests.value).set(started.id, request)
   return started
+}
+
+/** @param cid - the saved version, if known */
+export function UpdateButton({ name, path, cid }: { name: string; path: string; cid?: string }) {
+  const w = uiStrings.value
+
+  const start = async (): Promise<void> => {
+    await callApi('GET /folders', { query: { path } }).catch(error => {
+      throw asMissing(error, 'bad-input', name)
+    })
+
+    // The node drops an update that changes nothing and that the owner has not confirmed, so no row reports it.
+    const started = await startUpdate({ path, target: path })
+    if (started.asOf !== undefined && started.cid === cid) showWarningToast(w.update.noNewer(name))
+  }
+  return <ActionButton icon={RefreshCw} label={w.update.action} name={name} run={start} />
+}
+
+/** @param code - the code with which the route reports a missing path */
+export function asMissing(error: unknown, code: string, name: string): unknown {
+  const isMissing = error instanceof ApiError && error.code === code
+  if (isMissing) checkDownloads()
+  if (isMissing) onSavedChanged(undefined)
+
+  return isMissing ? new TranslatedError(uiStrings.value.fileMissing(name)) : error
 }
 
 export function UpdateConfirmation() {

@@ -6,11 +6,11 @@ import { type SavedFacts, savedStateOf } from './saved-state.ts'
 /** The state of a saved file or folder. Without any fact, it says that the user has it. */
 export function SavedChip(facts: SavedFacts) {
   const { tone, text } = savedStateOf(facts, uiStrings.value)
-  const isAboutUpdates = facts.follow ? tone === 'good' : tone === 'wait' && !facts.isIncomplete
+  const isAboutUpdates = facts.follow ? tone === 'good' : facts.state === 'outdated'
   const icon = isAboutUpdates ? RefreshCw : undefined
 
   return (
-    <Chip tone={tone} icon={facts.isMissing ? SearchX : icon}>
+    <Chip tone={tone} icon={facts.state === 'missing' ? SearchX : icon}>
       {text}
     </Chip>
   )

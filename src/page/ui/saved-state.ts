@@ -1,7 +1,7 @@
 /**
- * Derives the state of a saved file or folder, so that no two views disagree about it. Pure.
+ * Words the state of a saved file or folder, so that no two views disagree about it. Pure.
  */
-import type { Follow } from '../../node/api/api.ts'
+import type { Follow, SavedFolder } from '../../node/api/api.ts'
 import type { UiStrings } from '../words/en.ts'
 
 export interface SavedFacts {
@@ -9,16 +9,8 @@ export interface SavedFacts {
   follow?:
     | Pick<Follow, 'state' | 'obstacle' | 'conflicts' | 'pending' | 'author' | 'waiting' | 'unavailable'>
     | undefined
-  /** The number of conflicts that the last manual update left. */
+  state?: SavedFolder['state'] | undefined
   conflicts?: number | undefined
-  /** Whether the owner has a newer version. */
-  hasUpdate?: boolean | undefined
-  /** Whether it is no longer where it was saved. */
-  isMissing?: boolean | undefined
-  /** Whether its download had to leave out files, or some were deleted since. */
-  isIncomplete?: boolean | undefined
-  /** Whether it is a single file, or only the chosen part of a folder. */
-  isPart?: boolean | undefined
 }
 
 export interface SavedState {
@@ -26,21 +18,24 @@ export interface SavedState {
   text: string
 }
 
-export function savedStateOf(facts: SavedFacts, w: UiStrings): SavedState {
-  const { follow, conflicts = 0, isMissing } = facts
-  if (isMissing && follow === undefined) return { tone: 'plain', text: w.saved.missing }
-
+export function savedStateOf(
+  { follow, state = 'complete', conflicts = 0 }: SavedFacts,
+  w: UiStrings
+): SavedState {
   const count = follow?.conflicts.length ?? conflicts
-  if (count > 0) return { tone: 'bad', text: w.saved.conflicts(count) }
+  if (follow !== undefined && count === 0) return followStateOf(follow, w)
 
-  return follow === undefined ? downloadStateOf(facts, w) : followStateOf(follow, w)
-}
-
-function downloadStateOf({ isIncomplete, isPart, hasUpdate }: SavedFacts, w: UiStrings): SavedState {
-  if (isIncomplete) return { tone: 'wait', text: w.saved.partial }
-  if (isPart) return { tone: 'good', text: w.queue.done }
-
-  return hasUpdate ? { tone: 'wait', text: w.saved.outdated } : { tone: 'good', text: w.youHaveIt }
+  const states: Record<SavedFolder['state'], SavedState> = {
+    downloading: { tone: 'busy', text: w.saved.updating },
+    missing: { tone: 'plain', text: w.saved.missing },
+    unreadable: { tone: 'bad', text: w.saved.unreadable },
+    conflict: { tone: 'bad', text: w.saved.conflicts(count) },
+    incomplete: { tone: 'wait', text: w.saved.partial },
+    outdated: { tone: 'wait', text: w.saved.outdated },
+    partial: { tone: 'good', text: w.queue.done },
+    complete: { tone: 'good', text: w.youHaveIt }
+  }
+  return states[count > 0 ? 'conflict' : state]
 }
 
 function followStateOf(follow: NonNullable<SavedFacts['follow']>, w: UiStrings): SavedState {

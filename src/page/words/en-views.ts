@@ -31,6 +31,11 @@ export const EN_VIEWS = {
     missing: 'Moved or deleted',
     filesGone: 'Some files were moved or deleted',
     wasIn: (folder: string): string => `No longer in ${folder}`,
+    unreadable: 'Cannot be read',
+    copyOf: (owner: string, date: string): string => `This is a copy of a folder by ${owner}, as of ${date}.`,
+    removeSure: (name: string): string => `Remove ${name} from the list?`,
+    conflictsStay:
+      'It has unresolved conflicts. Your files stay on this computer, and the conflicts stay open.',
     again: 'Download again',
     outdated: 'Update available'
   }

@@ -32,6 +32,12 @@ export const ES_VIEWS: typeof EN_VIEWS = {
     missing: 'Movido o eliminado',
     filesGone: 'Se movieron o eliminaron algunos archivos',
     wasIn: (folder: string): string => `Ya no está en ${folder}`,
+    unreadable: 'No se puede leer',
+    copyOf: (owner: string, date: string): string =>
+      `Esta es una copia de una carpeta de ${owner}, con fecha de ${date}.`,
+    removeSure: (name: string): string => `¿Quitar ${name} de la lista?`,
+    conflictsStay:
+      'Tiene conflictos sin resolver. Tus archivos se quedan en este equipo y los conflictos siguen abiertos.',
     again: 'Descargar de nuevo',
     outdated: 'Hay cambios'
   }

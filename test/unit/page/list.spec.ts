@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import type { ResultRow } from '../../../src/node/api/api.ts'
-import { DownloadHistory } from '../../../src/page/api/download-history.ts'
+import type { SavedFolder } from '../../../src/node/api/saved-shapes.ts'
 import { targetsOfDownload } from '../../../src/page/api/download-targets.ts'
 import {
   folderRow,
@@ -15,7 +15,7 @@ import { NO_FILTER } from '../../../src/page/search/filter.ts'
 import { withoutOfflineMembers } from '../../../src/page/search/gaps.ts'
 import { withLabels } from '../../../src/page/search/namesakes.ts'
 import { shownRows } from '../../../src/page/search/shown-rows.ts'
-import { downloadGroups, withOneRowPerFolder } from '../../../src/page/transfers/groups.ts'
+import { downloadGroups, transferRows } from '../../../src/page/transfers/groups.ts'
 import { aDownload } from '../../support/api-samples.ts'
 
 const result = (row: number, path: string, more: Partial<ResultRow> = {}): ResultRow => ({
@@ -124,23 +124,6 @@ describe('similar search results', () => {
   })
 })
 
-describe('the download history of a tab', () => {
-  it('does not count a download of a path that started before its changed content was listed', () => {
-    const history = new DownloadHistory()
-    const download = aDownload({ cid: 'old', place: { peerId: 'ana', path: 'A', isFolder: true } })
-    history.recordStart(download, 10)
-    history.recordFinish(download, 30)
-
-    const changed = { ...folderRow('ana', 'A', 20, {}), cid: 'new' }
-    const rows = [changed, { ...changed, cid: 'old' }, folderRow('ana', 'A/B', 5, {})]
-    assert.deepEqual(
-      rows.map(row => history.hasDelivered(row)),
-      [false, true, true]
-    )
-    assert.ok(history.isOutdated(download, changed))
-  })
-})
-
 describe('the gaps of a search', () => {
   it('omit members that are reported as offline', () => {
     const peers = ['ana', 'ben'].map(peerId => ({ peerId, nickname: '' }))
@@ -228,35 +211,29 @@ describe('the grouped download list', () => {
   })
 })
 
-describe('withOneRowPerFolder', () => {
-  it("merges a saved folder's parts and updates, but not another owner's folder or an unfinished download", () => {
-    const downloads = [
-      ['get', 'ana', 'Course', 'done'],
-      ['part', 'ana', 'Course/Week 2/a.txt', 'done'],
-      ['other', 'ben', 'Course', 'done'],
-      ['update', 'ana', 'Course', 'done'],
-      ['running', 'ana', 'Course/Week 3', 'downloading']
-    ] as const
-    const rows = withOneRowPerFolder(
-      downloads.map(([id, peerId, path, state]) =>
-        aDownload({ id, state, path: `/d/${path}`, place: { peerId, path, isFolder: true } })
-      )
+describe('transferRows', () => {
+  it('has one row for each saved folder, at its latest download', () => {
+    const downloads = ['get', 'other', 'part', 'running'].map(id =>
+      aDownload({
+        id,
+        state: id === 'running' ? 'downloading' : 'done',
+        path: id === 'get' ? '/d/Course' : `/d/Course/${id}`
+      })
     )
-    assert.deepEqual(
-      rows.map(row => ('ids' in row ? row.ids.join() : row.id)),
-      ['other', 'get,part,update', 'running']
-    )
-  })
+    const folder = {
+      id: 'get',
+      path: '/d/Course',
+      state: 'conflict',
+      downloads: ['get', 'part']
+    } as SavedFolder
 
-  it('merge the row of a moved folder into that of its later update', () => {
-    const place = { peerId: 'ana', path: 'Course', isFolder: true }
-    const rows = withOneRowPerFolder([
-      aDownload({ id: 'get', state: 'done', path: '/d/Course', place, missing: true }),
-      aDownload({ id: 'update', state: 'done', path: '/d/Mine', place })
-    ])
     assert.deepEqual(
-      rows.map(row => [row.path, 'ids' in row && row.ids]),
-      [['/d/Mine', ['get', 'update']]]
+      transferRows(downloads, { folders: [folder], isLoading: false }).map(row => [row.id, row.saved?.state]),
+      [
+        ['other', 'partial'],
+        ['get', 'conflict'],
+        ['running', undefined]
+      ]
     )
   })
 })

@@ -10,10 +10,11 @@ function followed(changes: Partial<NonNullable<SavedFacts['follow']>>): SavedFac
 describe('The state of a saved folder', () => {
   const cases: Array<[SavedFacts, string]> = [
     [{}, 'good: You have it'],
-    [{ hasUpdate: true }, 'wait: Update available'],
-    [{ hasUpdate: true, conflicts: 2 }, 'bad: 2 conflicts'],
-    [{ isMissing: true, hasUpdate: true, conflicts: 2 }, 'plain: Moved or deleted'],
-    [{ isIncomplete: true, hasUpdate: true }, 'wait: Incomplete'],
+    [{ state: 'outdated' }, 'wait: Update available'],
+    [{ state: 'conflict', conflicts: 2 }, 'bad: 2 conflicts'],
+    [{ state: 'missing' }, 'plain: Moved or deleted'],
+    [{ state: 'incomplete' }, 'wait: Incomplete'],
+    [{ state: 'unreadable' }, 'bad: Cannot be read'],
     [followed({}), 'good: Kept up to date'],
     [followed({ conflicts: [{ path: 'a', savedAs: null }] }), 'bad: 1 conflict'],
     [followed({ state: 'needs-confirmation' }), 'bad: Confirm the update'],
