@@ -17,11 +17,11 @@ import {
   type Origin,
   originFrom,
   originsAbove,
+  ownedFolderAt,
   remotePathBetween
 } from '../placement/origin.ts'
 import type { Placement } from '../placement/placements.ts'
 import type { ForwardedVersions } from '../versions/forwarded-versions.ts'
-import { ownedFolderAt } from '../versions/saved-versions.ts'
 import type { ForwardedVersion, SignedVersion } from '../versions/version-rules.ts'
 import { pinnedPathOf } from './folder-groups.ts'
 import { isWithin, type Part, versionOf } from './saved-files.ts'

@@ -11,9 +11,11 @@ import { isInside } from '../../paths.ts'
 import { forEachLimit } from '../../timing/for-each-limit.ts'
 import type { Downloads } from '../download/downloads.ts'
 import { isPrivateCopy } from '../downloaded-files/downloaded-file-index.ts'
+import { originOf } from '../placement/origin.ts'
 import type { Placement, Placements } from '../placement/placements.ts'
+import { ownedFolderOf } from '../placement/placements.ts'
 import type { PartFiles } from '../saving/ports.ts'
-import { originOf, ownedFolderOf, type SavedVersions } from '../versions/saved-versions.ts'
+import type { SavedVersions } from '../versions/saved-versions.ts'
 import {
   type ForwardedVersion,
   folderKeyOf,
