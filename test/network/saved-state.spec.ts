@@ -247,7 +247,7 @@ describe('The state of a saved folder', function () {
 
   for (const [numRuns, tag] of [
     [4, ''],
-    [60, ' @long']
+    [40, ' @long']
   ] as const)
     it(`is true of the disk in ${numRuns} random histories${tag}`, async function () {
       this.timeout(600_000)

@@ -124,6 +124,9 @@ describe('updating a download', () => {
       /conflict: kept the local .*b; the new version of the folder no longer contains this file/
     )
     assert.deepEqual((await saved()).files, { a: 'a2', b: 'B!' })
+    assert.match((await update(next)).err, /1 in conflict/)
+
+    await rm(net.path('ben/downloads/album/b'))
     assert.match((await update(next)).err, /already up to date/)
   })
 
