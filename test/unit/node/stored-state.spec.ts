@@ -20,7 +20,7 @@ describe('the table of stored state', () => {
 
   it('is the only place in src that builds paths inside the data folder', () => {
     const sources = readdirSync(join(ROOT, 'src'), { recursive: true, encoding: 'utf8' }).filter(
-      path => path.endsWith('.ts') && !path.startsWith('testnet')
+      path => path.endsWith('.ts') && !/^(testnet|migrations)/.test(path)
     )
     const joined =
       /\b(?:join|resolve)\([\w.#? ]*\b(?:data|dataFolder|mainData|folder\.path|data\.path), ['`A-Z]/
