@@ -1,6 +1,7 @@
 /**
  * One node of a test network, with the same interface whether it runs in this process or in its own.
  */
+
 import type { Libp2p } from '@libp2p/interface'
 import type { LibraryApi } from '../daemon/core/library-api.ts'
 import type {
@@ -35,6 +36,7 @@ import type {
   Want,
   WantOptions
 } from '../node/api/api.ts'
+import type { SavedFolder, SavedQuery } from '../node/api/saved-shapes.ts'
 import type { Entry } from '../wire/entry.ts'
 
 export type SearchDone = Extract<SearchEvent, { type: 'done' }>
@@ -76,6 +78,7 @@ export interface TestApi {
     options?: { signal?: AbortSignal; onProgress?: (d: Download) => void }
   ): Promise<Download>
   downloads(): Promise<Download[]>
+  saved(query?: SavedQuery): Promise<SavedFolder[]>
   pause(id: string): Promise<Download>
   resume(id: string): Promise<Download>
   cancel(id: string): Promise<Download>
@@ -180,6 +183,7 @@ export function testApi(node: NodeApi): TestApi {
     get: (request, options = {}) =>
       awaitDownload(node.get(request, { signal: options.signal ?? never }), options.onProgress),
     downloads: async () => node.downloads(),
+    saved: query => node.saved(query),
     pause: id => node.pause(id),
     resume: id => node.resume(id),
     cancel: id => node.cancel(id),

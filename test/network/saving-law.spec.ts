@@ -32,7 +32,7 @@ describe('The law of the offline owner', () => {
 })
 
 describe('The law of one origin', () => {
-  for (const seed of [7]) it(`holds for the random history ${seed}`, () => checkOriginLaw(seed))
+  for (const seed of [4027]) it(`holds for the random history ${seed}`, () => checkOriginLaw(seed))
 })
 
 describe('The law of naming', () => {

@@ -101,6 +101,7 @@ class History {
     for (const student of STUDENTS.filter(each => this.#course.isOnline(each))) {
       const copies = this.#copiesOf(student)
       for (const copy of copies) this.#checkContent(copy)
+      for (const copy of copies) await this.#checkState(copy)
       await this.#checkNothingIsExposed(student, copies)
     }
   }
@@ -399,6 +400,21 @@ class History {
     for (const [file, text] of copy.edited) assert.equal(files.get(file), text, 'an edit was lost')
     for (const [file, text] of files)
       assert.ok(copy.edited.has(file) || this.#texts.has(text), `${file} is not Ana's`)
+  }
+
+  /** The reported state names the owner, and is `complete` only if the disk has a version of hers. */
+  async #checkState(copy: Copy): Promise<void> {
+    const course = this.#course
+    const saved = (await course.node(copy.student).saved({ path: copy.path })).findLast(
+      ({ path }) => path === copy.path
+    )
+    assert.ok(saved, `${this.#shown(copy.path)} has no state`)
+    if (copy.isOwned) assert.equal(saved.owner?.peerId, course.ids[ANA], 'the state names another owner')
+    if (saved.state !== 'complete' || saved.copyOf !== undefined || saved.owner === undefined) return
+
+    const files = this.#filesOf(copy)
+    for (const file of [EXAM, ...WORKSHEETS].filter(each => each.startsWith(copy.part)))
+      assert.ok(files.has(file), `${this.#shown(copy.path)} is complete without ${file}`)
   }
 
   #checkIsCurrent(copy: Copy): void {

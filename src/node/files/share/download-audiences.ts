@@ -130,6 +130,16 @@ export class DownloadAudiences {
   }
 
   /**
+   * Applies the rules anew, because a copy's new origin may have rules, and its own now cover other copies.
+   * @throws NodeError `disk`
+   */
+  async onOriginChanged(copy: string): Promise<void> {
+    const { resharePolicy: policy } = this.#ports
+    policy.onCopyChanged(copy)
+    if (policy.rules.size > 0) await this.#apply()
+  }
+
+  /**
    * Narrows or removes the reshares that the rules restrict entirely, and withdraws the restricted files of
    * the others.
    */
