@@ -114,7 +114,12 @@ function Downloads({ rows }: { rows: readonly TransferRow[] }) {
         actions={group => <GroupActions group={group} />}
       >
         {(download, group, hasHeading) => (
-          <DownloadRow key={download.id} download={download} group={group} hasHeading={hasHeading} />
+          <DownloadRow
+            key={download.saved?.id ?? download.id}
+            download={download}
+            group={group}
+            hasHeading={hasHeading}
+          />
         )}
       </TransferGroupList>
       {fromPhones.length > 0 && (
