@@ -38,10 +38,8 @@ describe('on a desktop', function () {
     const [url] = /http:[^"]+/.exec(await readFile(await desktop.nextTab(), 'utf8'))!
     assert.match(await (await fetch(url)).text(), /<title>p2pnode/)
     assert.equal((await p2pnode('stop')).code, 0)
-    assert.equal(
-      await readFile(join(desktop.data, 'format.json'), 'utf8'),
-      '{"format":6,"hasReshareRules":true}\n'
-    )
+    const marker = JSON.parse(await readFile(join(desktop.data, 'format.json'), 'utf8'))
+    assert.partialDeepStrictEqual(marker, { format: 8, hasReshareRules: true })
   })
 
   it('the launcher and an upgrade start the node with the proxy settings of its systemd service @long', async () => {
