@@ -9,6 +9,7 @@ import * as fc from 'fast-check'
 import type { GetRequest, SavedFolder } from '../../src/node/api/api.ts'
 import { systemClock } from '../../src/node/timing/system-clock.ts'
 import { sleep } from '../../src/node/timing/timers.ts'
+import { eventually } from '../../src/testnet/index.ts'
 import { writeFiles } from '../support/page-samples.ts'
 import { perTest } from '../support/per-test.ts'
 import { type LocalNode, LocalNodes } from './local-nodes.ts'
@@ -158,6 +159,18 @@ describe('The state of a saved folder', function () {
     await assert.rejects(c.ben.api.resolveSaved({ path: join(c.path, 'plan.txt'), keep: 'mine' }), {
       code: 'not-found'
     })
+  })
+
+  it('names an update beside a conflict on the command line', async () => {
+    const c = await start()
+    await c.edit({ 'plan.txt': 'mine' })
+    await c.publish({ 'plan.txt': 'theirs' })
+    await c.update()
+    await c.publish({ 'Rome/nero.txt': 'nero' })
+
+    await eventually(async () =>
+      assert.match((await c.ben.cli('downloads')).err, /History: 1 in conflict; changed since you saved it/)
+    )
   })
 
   it('receives a file that is downloaded from a search result', async () => {

@@ -75,15 +75,20 @@ export function savedName({ name, path }: Download): string {
 }
 
 /** Describes a saved folder that needs attention. */
-export function savedStateText({ state, path, conflicts, missing }: SavedFolder): string | undefined {
-  const command = `p2pnode update "${escapeForTerminal(shellSafeName(path, 'PATH'))}"`
+export function savedStateText(folder: SavedFolder): string | undefined {
+  const command = `p2pnode update "${escapeForTerminal(shellSafeName(folder.path, 'PATH'))}"`
+  const update = folder.update && t`changed since you saved it; to update: ${command}`
 
+  return [problemText(folder), update].filter(Boolean).join('; ') || undefined
+}
+
+function problemText({ state, conflicts, missing }: SavedFolder): string | undefined {
   if (state === 'missing') return t`moved or deleted`
   if (state === 'unreadable') return t`cannot be read`
   if (state === 'conflict') return t`${conflicts.length} in conflict`
   if (state === 'incomplete')
     return missing > 0 ? t`${formatCount(missing, 'file')} missing` : t('incomplete')
-  return state === 'outdated' ? t`changed since you saved it; to update: ${command}` : undefined
+  return undefined
 }
 
 function terminalColumns(
