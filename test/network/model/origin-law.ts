@@ -41,6 +41,8 @@ interface Copy {
   mayStayOwnerless: boolean
   /** Whether the directory may differ from every version that Ana has signed. */
   isAltered: boolean
+  /** Whether its download outlived the request, so that only its next update must find the owner. */
+  hasWaited?: boolean
 }
 
 interface Request {
@@ -182,7 +184,10 @@ class History {
       { target, output, only: isPartial ? [basename(EXAM)] : undefined }
     )
 
-    assert.ok(done || !facts.isOwned || !this.#course.isOnline(ANA), 'the request has failed')
+    // A holder's older version is refused in the directory of a newer one.
+    const mayGoBack = !namesAna && earlier !== undefined && output === dirname(earlier.path)
+    const mayFail = !facts.isOwned || !this.#course.isOnline(ANA) || mayGoBack
+    assert.ok(done || mayFail, 'the request has failed')
   }
 
   async #targetOf(student: number, way: Way, part: Part, holder?: number): Promise<string | undefined> {
@@ -222,6 +227,7 @@ class History {
       const done = downloads.find(({ id, state }) => id === request.id && state === 'done')
 
       request.copy.mayStayOwnerless ||= !request.copy.isOwned && this.#mayStateNothing(student)
+      request.copy.hasWaited = !request.namesAna
       if (done !== undefined) this.#onFinished(request, done)
     }
   }
@@ -368,6 +374,7 @@ class History {
 
     const after = this.#filesOf(copy)
     copy.isOwned ||= isFromAna
+    copy.hasWaited &&= !isFromAna
     if (isFromAna && course.isOnline(ANA)) this.#checkIsCurrent(copy)
     else if (!copy.mayStayOwnerless) assert.notDeepEqual(after, before, 'only Ana can confirm a copy')
     if (isFromAna)
@@ -405,11 +412,11 @@ class History {
   /** The reported state names the owner, and is `complete` only if the disk has a version of hers. */
   async #checkState(copy: Copy): Promise<void> {
     const course = this.#course
-    const saved = (await course.node(copy.student).saved({ path: copy.path })).findLast(
-      ({ path }) => path === copy.path
-    )
+    const folders = await course.node(copy.student).saved({ path: copy.path })
+    const saved = folders.findLast(({ path }) => path === copy.path)
     assert.ok(saved, `${this.#shown(copy.path)} has no state`)
-    if (copy.isOwned) assert.equal(saved.owner?.peerId, course.ids[ANA], 'the state names another owner')
+    if (copy.isOwned && !copy.hasWaited)
+      assert.equal(saved.owner?.peerId, course.ids[ANA], 'the state names another owner')
     if (saved.state !== 'complete' || saved.copyOf !== undefined || saved.owner === undefined) return
 
     const files = this.#filesOf(copy)

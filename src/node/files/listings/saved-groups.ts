@@ -4,7 +4,7 @@
  */
 import { pathInside } from '../../paths.ts'
 import { compareLocations, localPathOf, remotePathBetween } from '../placement/origin.ts'
-import { ancestorsOf, type Placement } from '../placement/placements.ts'
+import { ancestorsOf, ownedFolderOf, type Placement } from '../placement/placements.ts'
 
 export interface SavedGroup {
   root: Placement
@@ -17,8 +17,9 @@ export function groupPlacements(
   placements: readonly Placement[],
   followedPaths: ReadonlySet<string>
 ): SavedGroup[] {
-  const presentFirst = placements.toSorted((a, b) => Number(a.isGone ?? false) - Number(b.isGone ?? false))
-  const byPath = Map.groupBy(presentFirst, ({ path }) => path)
+  const rank = (each: Placement): number => (each.isGone ? 2 : 0) + (ownedFolderOf(each) ? 0 : 1)
+  const presentAndOwnedFirst = placements.toSorted((a, b) => rank(a) - rank(b))
+  const byPath = Map.groupBy(presentAndOwnedFirst, ({ path }) => path)
 
   const rootOf = (placement: Placement): Placement => {
     let root = placement
@@ -35,6 +36,10 @@ export function groupPlacements(
 function belongsTo(inner: Placement, outer: Placement): boolean {
   if (inner === outer) return true
   if (outer.isGone && !inner.isGone) return false
+
+  // As in an update, the owner's folder stands for a copy without an owner in the same directory.
+  const isOwnerless = inner.kind !== 'file' && ownedFolderOf(inner) === undefined
+  if (isOwnerless && inner.path === outer.path && ownedFolderOf(outer)) return true
 
   const relation = compareLocations(inner.origin, outer.origin)
   const expected = localPathOf(remotePathBetween(outer.origin, inner.origin), outer.renamed)
