@@ -139,6 +139,22 @@ describe("The origin of a copy of Ana's course", () => {
       await course.assertIsHers(BEN, copy)
     })
 
+    it("is Ana's for a link to a holder's edited copy", async () => {
+      const hers = await startWithHolder()
+      course.write('worksheet.txt', hers)
+      await course.rescan(CLEO)
+      const copy = await course.save(BEN, (await course.node(CLEO).link(hers)).link)
+
+      await course.assertIsHers(BEN, copy)
+    })
+
+    it('is outdated while no signature of Ana covers its files', async () => {
+      const path = await saveIncompleteCopy()
+
+      const [saved] = await course.node(BEN).saved({ path })
+      assert.deepEqual([saved?.state, saved?.owner?.peerId], ['outdated', course.ids[ANA]])
+    })
+
     it('has no false conflicts after an update by her path', async () => {
       const copy = await saveIncompleteCopy()
       await course.restart(ANA)

@@ -187,7 +187,7 @@ export class SavedStates {
       return withoutFiles('unreadable')
     })
 
-    const owner = isDownload ? statedFolder && originOf(statedFolder) : isByCid ? undefined : origin
+    const owner = statedFolder ? originOf(statedFolder) : isDownload || isByCid ? undefined : origin
     return {
       ...{ id, path, name, ...facts, follow },
       ...(follow !== undefined && { update: undefined }),
@@ -227,7 +227,8 @@ export class SavedStates {
 
     const folder = ownedFolderOf(root)
     const newest = folder && this.newestOf(folder)
-    const isOutdated = requested.isWhole && cid !== (newest?.root ?? requested.cid)
+    const isOutdated =
+      requested.isWhole && (root.statedFolder !== undefined || cid !== (newest?.root ?? requested.cid))
     const states = {
       conflict: conflicts.length > 0,
       incomplete: missing > 0 || requested.lacksFiles || parts.length === 0 || isStarting,
