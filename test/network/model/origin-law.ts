@@ -41,8 +41,10 @@ interface Copy {
   mayStayOwnerless: boolean
   /** Whether the directory may differ from every version that Ana has signed. */
   isAltered: boolean
-  /** Whether its download outlived the request, so that only its next update must find the owner. */
+  /** Whether its download outlived the request, so that it may have no signature to show to others. */
   hasWaited?: boolean
+  /** Whether no holder could prove Ana at the time, so that only the next update must find her. */
+  awaitsOwner?: boolean
 }
 
 interface Request {
@@ -178,7 +180,8 @@ class History {
     this.#hasUnprovenName ||= way === 'name' && !isProvable
 
     const facts = { isOwned: namesAna || isProvable, mayStayOwnerless, isAltered: isPartial }
-    const copy = { student, part, isPartial, edited: new Map(), isUnshared: false, ...facts }
+    const awaitsOwner = !namesAna && known.some(({ hasWaited }) => hasWaited)
+    const copy = { student, part, isPartial, edited: new Map(), isUnshared: false, awaitsOwner, ...facts }
     const done = await this.#request(
       { copy, namesAna },
       { target, output, only: isPartial ? [basename(EXAM)] : undefined }
@@ -227,7 +230,7 @@ class History {
       const done = downloads.find(({ id, state }) => id === request.id && state === 'done')
 
       request.copy.mayStayOwnerless ||= !request.copy.isOwned && this.#mayStateNothing(student)
-      request.copy.hasWaited = !request.namesAna
+      Object.assign(request.copy, { hasWaited: true, awaitsOwner: !request.namesAna })
       if (done !== undefined) this.#onFinished(request, done)
     }
   }
@@ -374,7 +377,7 @@ class History {
 
     const after = this.#filesOf(copy)
     copy.isOwned ||= isFromAna
-    copy.hasWaited &&= !isFromAna
+    if (isFromAna) Object.assign(copy, { hasWaited: false, awaitsOwner: false })
     if (isFromAna && course.isOnline(ANA)) this.#checkIsCurrent(copy)
     else if (!copy.mayStayOwnerless) assert.notDeepEqual(after, before, 'only Ana can confirm a copy')
     if (isFromAna)
@@ -415,7 +418,7 @@ class History {
     const folders = await course.node(copy.student).saved({ path: copy.path })
     const saved = folders.findLast(({ path }) => path === copy.path)
     assert.ok(saved, `${this.#shown(copy.path)} has no state`)
-    if (copy.isOwned && !copy.hasWaited)
+    if (copy.isOwned && !copy.awaitsOwner)
       assert.equal(saved.owner?.peerId, course.ids[ANA], 'the state names another owner')
     if (saved.state !== 'complete' || saved.copyOf !== undefined || saved.owner === undefined) return
 
