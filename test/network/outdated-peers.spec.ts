@@ -75,7 +75,7 @@ describe('a peer that runs a p2pnode older than 0.10.0', () => {
     ['p2pnode/0.9.0', false],
     ['other/0.9.0', true]
   ] as const)
-    it(`is told by its agent before a stream is served: ${agent} is ${isServed ? 'served' : 'refused'}`, async () => {
+    it(`is identified before its first stream: ${agent} is ${isServed ? 'served' : 'refused'}`, async () => {
       await using net = await LocalNodes.onLoopback()
       const ana = await net.start('ana')
       await using peer = await HostileHost.start({ agent })

@@ -130,7 +130,7 @@ export class DownloadAudiences {
   }
 
   /**
-   * Applies the rules anew, because a copy's new origin may have rules, and its own now cover other copies.
+   * Reapplies the reshare rules: the new origin may have rules, and this copy's rules now cover other copies.
    * @throws NodeError `disk`
    */
   async onOriginChanged(copy: string): Promise<void> {
