@@ -10,7 +10,7 @@ import type * as dagPb from '@ipld/dag-pb'
 import { varint } from 'multiformats'
 import { MAX_DIRECTORY_NODE_BYTES } from '../wire/limits.ts'
 import { type Codec, cidPartsOf } from './cid.ts'
-import { decodeDagPb, InvalidDagNodeError, TYPE_DIRECTORY, TYPE_HAMT_SHARD } from './inner-node.ts'
+import { decodeDagPb, fail, readVarint, TYPE_DIRECTORY, TYPE_HAMT_SHARD } from './inner-node.ts'
 
 /** The cid bytes before the digest: version, codec, and sha2-256 with a length of 32 bytes. */
 const RAW_CID_START = '\x01\x55\x12\x20'
@@ -64,7 +64,7 @@ export function decodeDirectoryNode(bytes: Uint8Array): DirectoryNode {
   const node = decodeDagPb(bytes)
   const { type, slots } = readUnixfs(node.Data)
   if (type !== TYPE_DIRECTORY && type !== TYPE_HAMT_SHARD) {
-    throw new InvalidDagNodeError('not-a-folder', `it is of UnixFS type ${type}`)
+    fail('not-a-folder', `it is of UnixFS type ${type}`)
   }
   const links = node.Links.map(readLink)
   if (type === TYPE_DIRECTORY) return { entries: links, shards: [] }
@@ -73,7 +73,7 @@ export function decodeDirectoryNode(bytes: Uint8Array): DirectoryNode {
   const shards: DirectoryLink[] = []
   for (const link of links) {
     if (!/^[0-9A-F]+$/.test(link.name.slice(0, digits)) || link.name.length < digits)
-      throw new InvalidDagNodeError('not-unixfs', `invalid shard link name ${JSON.stringify(link.name)}`)
+      fail('not-unixfs', `invalid shard link name ${JSON.stringify(link.name)}`)
     if (link.name.length === digits) shards.push(link)
     else entries.push({ ...link, name: link.name.slice(digits) })
   }
@@ -105,7 +105,7 @@ function encode(data: Uint8Array, links: readonly DirectoryLink[]): Uint8Array {
     dagSize
   }))
   named.sort((a, b) => Buffer.compare(a.bytes, b.bytes))
-  const lengths = named.map(linkLength)
+  const lengths = named.map(({ bytes, dagSize }) => linkLength(bytes.length, dagSize))
   const size = lengths.reduce((sum, length) => sum + 1 + varint.encodingLength(length) + length, 0)
   const out = Buffer.allocUnsafe(size + 1 + varint.encodingLength(data.length) + data.length)
   let at = 0
@@ -130,74 +130,47 @@ function encode(data: Uint8Array, links: readonly DirectoryLink[]): Uint8Array {
   return out
 }
 
-function linkLength({ bytes, dagSize }: { bytes: Uint8Array; dagSize: number }): number {
-  return (
-    2 +
-    CID_BYTES +
-    1 +
-    varint.encodingLength(bytes.length) +
-    bytes.length +
-    1 +
-    varint.encodingLength(dagSize)
-  )
+function linkLength(nameBytes: number, dagSize: number): number {
+  return 2 + CID_BYTES + 1 + varint.encodingLength(nameBytes) + nameBytes + 1 + varint.encodingLength(dagSize)
 }
 
 /** Returns the encoded size of a link in bytes, including its protobuf key and length prefix. */
 export function encodedLinkSize({ name, dagSize }: Pick<DirectoryLink, 'name' | 'dagSize'>): number {
-  const nameBytes = Buffer.byteLength(name)
-  const length =
-    2 + CID_BYTES + 1 + varint.encodingLength(nameBytes) + nameBytes + 1 + varint.encodingLength(dagSize)
+  const length = linkLength(Buffer.byteLength(name), dagSize)
   return 1 + varint.encodingLength(length) + length
 }
 
 function writeVarint(out: Uint8Array, value: number, at: number): number {
-  let next = at
-  let rest = value
-  for (; rest >= 0x80; rest = Math.floor(rest / 0x80)) out[next++] = (rest % 0x80) | 0x80
-  out[next++] = rest
-  return next
+  varint.encodeTo(value, out, at)
+  return at + varint.encodingLength(value)
 }
 
 function readLink({ Hash, Name = '', Tsize = 0 }: dagPb.PBLink): DirectoryLink {
   const cid = cidPartsOf(Hash)
   if (cid == null)
-    throw new InvalidDagNodeError(
-      'not-this-profile',
-      `${JSON.stringify(Name)} has the unsupported cid ${Hash.toString()}`
-    )
+    fail('not-this-profile', `${JSON.stringify(Name)} has the unsupported cid ${Hash.toString()}`)
   return { name: Name, codec: cid.codec, digest: cid.digest, dagSize: Tsize }
 }
 
 function prefixDigits(slots: number | undefined): number {
   const isPower = slots != null && slots >= MIN_SLOTS && slots <= MAX_SLOTS && (slots & (slots - 1)) === 0
-  if (!isPower) throw new InvalidDagNodeError('not-unixfs', `invalid number of shard slots: ${slots}`)
+  if (!isPower) fail('not-unixfs', `invalid number of shard slots: ${slots}`)
   return (slots - 1).toString(16).length
 }
 
 /** Reads the type and fanout from a UnixFS message; other fields are skipped. */
 function readUnixfs(data: Uint8Array | undefined): { type: number | undefined; slots: number | undefined } {
-  if (data == null) throw new InvalidDagNodeError('not-unixfs', 'it has no UnixFS message')
+  if (data == null) fail('not-unixfs', 'it has no UnixFS message')
   const found: { type: number | undefined; slots: number | undefined } = { type: undefined, slots: undefined }
-  for (let at = 0; at < data.length; ) {
-    const key = readVarint(data, at)
-    const value = (key.value & 7) === 5 ? { value: 0, next: key.next + 4 } : readVarint(data, key.next)
-    at = value.next
-    if ((key.value & 7) === 2) at += value.value
-    if (key.value === 0x08) found.type = value.value
-    if (key.value === 0x30) found.slots = value.value
-    if (at > data.length) throw new InvalidDagNodeError('not-unixfs', 'its UnixFS message is truncated')
+  for (const input = { data, at: 0 }; input.at < data.length; ) {
+    const key = readVarint(input)
+    const wireType = key & 7
+    // A field of wire type 5 has four bytes, and one of type 2 has as many as its varint says.
+    const value = wireType === 5 ? 4 : readVarint(input)
+    if (wireType === 5 || wireType === 2) input.at += value
+    if (key === 0x08) found.type = value
+    if (key === 0x30) found.slots = value
+    if (input.at > data.length) fail('not-unixfs', 'its UnixFS message is truncated')
   }
   return found
-}
-
-function readVarint(data: Uint8Array, from: number): { value: number; next: number } {
-  let value = 0
-  // Eight bytes are enough for any safe integer, and no folder field needs more.
-  for (let at = from, factor = 1; at < from + 8; at++, factor *= 0x80) {
-    const byte = data[at]
-    if (byte == null) break
-    value += (byte & 0x7f) * factor
-    if (byte < 0x80 && Number.isSafeInteger(value)) return { value, next: at + 1 }
-  }
-  throw new InvalidDagNodeError('not-unixfs', 'it contains an invalid varint')
 }

@@ -6,8 +6,7 @@ import { equals } from 'multiformats/bytes'
 import { MAX_DIRECTORY_ENTRIES, MAX_DIRECTORY_NODE_BYTES } from '../wire/limits.ts'
 import { parseCid, sha256 } from './cid.ts'
 import { type DirectoryLink, decodeDirectoryNode } from './directory-node.ts'
-import { ContentError, type InvalidNodeReason } from './errors.ts'
-import { InvalidDagNodeError } from './inner-node.ts'
+import { fail, verifyNodeOf } from './inner-node.ts'
 
 /**
  * The maximum depth of nested shards. A million names need 3 levels; far deeper trees result from
@@ -44,13 +43,7 @@ export class DirectoryVerifier {
    *   folder; see InvalidNodeReason for which flaws are the sender's fault
    */
   add(bytes: Uint8Array): void {
-    try {
-      this.#verifyNext(bytes)
-    } catch (cause) {
-      if (!(cause instanceof InvalidDagNodeError)) throw cause
-      const fault = { code: 'bad-node' as const, root: this.#root, flaw: cause.flaw, detail: cause.message }
-      throw new ContentError(fault, { cause })
-    }
+    verifyNodeOf(this.#root, () => this.#verifyNext(bytes))
   }
 
   #verifyNext(bytes: Uint8Array): void {
@@ -68,8 +61,4 @@ export class DirectoryVerifier {
     for (const { digest } of shards) this.#expected.push({ digest, depth: expected.depth + 1 })
     this.#next++
   }
-}
-
-function fail(flaw: InvalidNodeReason, detail: string): never {
-  throw new InvalidDagNodeError(flaw, detail)
 }

@@ -6,10 +6,12 @@
  */
 
 import * as dagPb from '@ipld/dag-pb'
+import { varint } from 'multiformats'
 import { writer } from 'protons-runtime'
+import { tryOrUndefined } from '../base/try-or-undefined.ts'
 import { MAX_NODE_LINKS } from '../wire/limits.ts'
 import { type Codec, cidPartsOf, toCid } from './cid.ts'
-import type { InvalidNodeReason } from './errors.ts'
+import { ContentError, type InvalidNodeReason } from './errors.ts'
 
 /** Values of the UnixFS `Type` field; 1 and 5 are folders. */
 const TYPE_FILE = 2
@@ -48,6 +50,20 @@ export class InvalidDagNodeError extends Error {
   }
 }
 
+export function fail(flaw: InvalidNodeReason, detail: string): never {
+  throw new InvalidDagNodeError(flaw, detail)
+}
+
+/** Runs `verify`, and reports an invalid node of `root` as the ContentError `bad-node`. */
+export function verifyNodeOf(root: string, verify: () => void): void {
+  try {
+    verify()
+  } catch (cause) {
+    if (!(cause instanceof InvalidDagNodeError)) throw cause
+    throw new ContentError({ code: 'bad-node', root, flaw: cause.flaw, detail: cause.message }, { cause })
+  }
+}
+
 export function encodeInnerNode(links: readonly NodeLink[]): Uint8Array {
   return dagPb.encode({
     Data: encodeSizes(links.map(link => link.size)),
@@ -63,23 +79,16 @@ export function encodeInnerNode(links: readonly NodeLink[]): Uint8Array {
 export function decodeInnerNode(bytes: Uint8Array): NodeLink[] {
   // Detects a folder before decoding its links, of which there may be thousands.
   if (FOLDER_END.every((byte, i) => bytes[bytes.length - FOLDER_END.length + i] === byte))
-    throw new InvalidDagNodeError('a-folder', 'it is a folder')
+    fail('a-folder', 'it is a folder')
   const { Data: data, Links: links } = decodeDagPb(bytes)
-  if (data == null) throw new InvalidDagNodeError('not-unixfs', 'it has no UnixFS message')
+  if (data == null) fail('not-unixfs', 'it has no UnixFS message')
   const sizes = decodeSizes(data)
   if (links.length !== sizes.length || links.length < 1 || links.length > MAX_NODE_LINKS) {
-    throw new InvalidDagNodeError(
-      'not-this-profile',
-      `it has ${links.length} links and ${sizes.length} block sizes`
-    )
+    fail('not-this-profile', `it has ${links.length} links and ${sizes.length} block sizes`)
   }
   return links.map((link, i) => {
     const cid = cidPartsOf(link.Hash)
-    if (cid == null)
-      throw new InvalidDagNodeError(
-        'not-this-profile',
-        `link ${i} has the unsupported cid ${link.Hash.toString()}`
-      )
+    if (cid == null) fail('not-this-profile', `link ${i} has the unsupported cid ${link.Hash.toString()}`)
     return { codec: cid.codec, digest: cid.digest, size: sizes[i] as number, dagSize: link.Tsize ?? 0 }
   })
 }
@@ -102,51 +111,34 @@ function encodeSizes(sizes: readonly number[]): Uint8Array {
 
 function decodeSizes(data: Uint8Array): number[] {
   const input = { data, at: 0 }
-  if (data[input.at++] !== KEY_TYPE)
-    throw new InvalidDagNodeError('not-unixfs', 'its UnixFS message has no type')
+  if (data[input.at++] !== KEY_TYPE) fail('not-unixfs', 'its UnixFS message has no type')
   const type = readVarint(input)
-  if (type === TYPE_DIRECTORY || type === TYPE_HAMT_SHARD)
-    throw new InvalidDagNodeError('a-folder', 'it is a folder')
-  if (type !== TYPE_FILE) throw new InvalidDagNodeError('not-a-file', `it is of UnixFS type ${type}`)
+  if (type === TYPE_DIRECTORY || type === TYPE_HAMT_SHARD) fail('a-folder', 'it is a folder')
+  if (type !== TYPE_FILE) fail('not-a-file', `it is of UnixFS type ${type}`)
   if (data[input.at++] !== KEY_FILE_SIZE)
-    throw new InvalidDagNodeError('not-this-profile', 'its UnixFS message has no file size after the type')
+    fail('not-this-profile', 'its UnixFS message has no file size after the type')
   const fileSize = readVarint(input)
   const sizes: number[] = []
   let sum = 0
   while (input.at < data.length) {
     if (data[input.at++] !== KEY_BLOCK_SIZE)
-      throw new InvalidDagNodeError(
-        'not-this-profile',
-        'its UnixFS message has an unexpected field after the file size'
-      )
+      fail('not-this-profile', 'its UnixFS message has an unexpected field after the file size')
     const size = readVarint(input)
     sizes.push(size)
     sum += size
   }
-  if (sum !== fileSize)
-    throw new InvalidDagNodeError(
-      'not-this-profile',
-      `block sizes total ${sum} in a file of ${fileSize} bytes`
-    )
+  if (sum !== fileSize) fail('not-this-profile', `block sizes total ${sum} in a file of ${fileSize} bytes`)
   return sizes
 }
 
-/** Reads one varint, which must be minimally encoded and a safe integer. */
-function readVarint(input: { data: Uint8Array; at: number }): number {
-  let value = 0
-  for (let factor = 1; ; factor *= 0x80) {
-    const byte = input.data[input.at++]
-    if (byte == null) throw new InvalidDagNodeError('not-unixfs', 'its UnixFS message is truncated')
-    value += (byte & 0x7f) * factor
-    if (!Number.isSafeInteger(value)) throw new InvalidDagNodeError('not-unixfs', 'a varint is too large')
-    if (byte < 0x80) {
-      if (byte === 0 && factor > 1)
-        throw new InvalidDagNodeError('not-unixfs', 'a varint is not minimally encoded')
-      return value
-    }
-    // A long run of 0x80 bytes adds nothing to the value and would pass the check above.
-    if (factor > Number.MAX_SAFE_INTEGER) throw new InvalidDagNodeError('not-unixfs', 'a varint is too long')
-  }
+/** Reads one varint, which must be minimally encoded and a safe integer, and advances `input` past it. */
+export function readVarint(input: { data: Uint8Array; at: number }): number {
+  const [value = Number.NaN, length = 0] =
+    tryOrUndefined(RangeError, () => varint.decode(input.data, input.at)) ?? []
+  if (!Number.isSafeInteger(value)) fail('not-unixfs', 'its UnixFS message has an invalid varint')
+
+  input.at += length
+  return value
 }
 
 /**

@@ -7,8 +7,7 @@ import { BLOCK_BYTES, HASH_BYTES, MAX_DIRECTORY_NODE_BYTES, MAX_INNER_NODE_BYTES
 import { parseCid, sha256 } from './cid.ts'
 import { blockCount, innerLevelCount, linkSizes, MAX_FILE_BYTES } from './dag-shape.ts'
 import { isDirectoryNode } from './directory-node.ts'
-import { ContentError, type InvalidNodeReason } from './errors.ts'
-import { decodeInnerNode, InvalidDagNodeError, type NodeLink } from './inner-node.ts'
+import { decodeInnerNode, fail, type NodeLink, verifyNodeOf } from './inner-node.ts'
 import { buildManifest, type Manifest } from './manifest.ts'
 
 export class ManifestVerifier {
@@ -59,13 +58,7 @@ export class ManifestVerifier {
    *   a flaw, the correct node can still be added from another peer
    */
   add(bytes: Uint8Array): void {
-    try {
-      this.#verifyNext(bytes)
-    } catch (cause) {
-      if (!(cause instanceof InvalidDagNodeError)) throw cause
-      const fault = { code: 'bad-node' as const, root: this.#root, flaw: cause.flaw, detail: cause.message }
-      throw new ContentError(fault, { cause })
-    }
+    verifyNodeOf(this.#root, () => this.#verifyNext(bytes))
   }
 
   /**
@@ -166,8 +159,4 @@ class PackedDigests {
   bytes(): Uint8Array {
     return this.#bytes.slice(0, this.count * HASH_BYTES)
   }
-}
-
-function fail(flaw: InvalidNodeReason, detail: string): never {
-  throw new InvalidDagNodeError(flaw, detail)
 }

@@ -122,12 +122,9 @@ function writeBytes(page: Uint8Array, at: number, tag: number, bytes: Uint8Array
 }
 
 function writeVarint(page: Uint8Array, at: number, tag: number, value: number): number {
-  page[at++] = tag
-  let rest = value
-  // Uses division instead of shifts, because sizes can exceed 32 bits.
-  for (; rest >= 0x80; rest = Math.floor(rest / 0x80)) page[at++] = (rest % 0x80) | 0x80
-  page[at++] = rest
-  return at
+  page[at] = tag
+  varint.encodeTo(value, page, at + 1)
+  return at + 1 + varint.encodingLength(value)
 }
 
 /** Returns the sha2-256 of an encoded page, in hex. */
