@@ -87,8 +87,7 @@ const BOUNDARY = z.object({
 })
 
 /** The stored networks that a node has joined. If the file is damaged, it has joined none, and is no server. */
-export class BoundaryFile {
-  readonly #file: JsonFile<SavedBoundary | undefined>
+export class BoundaryFile extends JsonFile<SavedBoundary | undefined> {
   readonly #first: () => Promise<SavedBoundary>
   readonly #onError: (error: unknown) => void
   #wasDamaged = false
@@ -98,17 +97,13 @@ export class BoundaryFile {
     path: string,
     options: StateFileOptions & { first(): Promise<SavedBoundary>; onError(error: unknown): void }
   ) {
-    const onCorrupt: StateFileOptions['onCorrupt'] = (...damage) => {
-      this.#wasDamaged = true
-      options.onCorrupt?.(...damage)
-    }
-    this.#file = new JsonFile(path, { schema: BOUNDARY, empty: undefined }, { onCorrupt })
+    super(path, { schema: BOUNDARY, empty: undefined }, options)
     this.#first = options.first
     this.#onError = options.onError
   }
 
-  async load(): Promise<SavedBoundary> {
-    const saved = await this.#file.load()
+  override async load(): Promise<SavedBoundary> {
+    const saved = await super.load()
     if (saved !== undefined) return saved
 
     const nothing = { named: [], neighbours: [], hasMetRouter: true, mappedPorts: null }
@@ -117,7 +112,8 @@ export class BoundaryFile {
     return created
   }
 
-  save(saved: SavedBoundary): Promise<void> {
-    return this.#file.save(saved)
+  override quarantine(error: unknown): void {
+    this.#wasDamaged = true
+    super.quarantine(error)
   }
 }

@@ -68,11 +68,7 @@ export class JsonReplicaStore implements ReplicatedFileStore {
   readonly #list: JournaledList<z.infer<typeof SAVED>>
 
   constructor(path: string, options?: StateFileOptions) {
-    this.#list = new JournaledList<z.infer<typeof SAVED>>(
-      path,
-      { schema: SAVED, keyOf: replicaOrderKeyOf },
-      options
-    )
+    this.#list = new JournaledList(path, { schema: SAVED, keyOf: replicaOrderKeyOf }, options)
   }
 
   async load(): Promise<ReplicatedFile[]> {
@@ -102,11 +98,7 @@ export class JsonTombstoneStore implements ListStore<Tombstone> {
   readonly #list: JournaledList<z.infer<typeof TOMBSTONE>>
 
   constructor(path: string, options?: StateFileOptions) {
-    this.#list = new JournaledList<z.infer<typeof TOMBSTONE>>(
-      path,
-      { schema: TOMBSTONE, keyOf: replicaOrderKeyOf },
-      options
-    )
+    this.#list = new JournaledList(path, { schema: TOMBSTONE, keyOf: replicaOrderKeyOf }, options)
   }
 
   async load(): Promise<Tombstone[]> {

@@ -7,7 +7,7 @@ import { syncFolder as sync } from '../../os/atomic-write.ts'
 import { DataFolderGuard } from '../../os/data-folder-guard.ts'
 import { runThroughDiskGate } from '../../os/disks.ts'
 import { access, mkdir } from '../../os/user-fs.ts'
-import { diskError } from './disk-error.ts'
+import { diskError, errorCode } from './disk-error.ts'
 
 export function syncFolder(path: string): Promise<void> {
   return runThroughDiskGate(path, () => sync(path)).catch(error =>
@@ -35,4 +35,15 @@ export async function ensureFolderDurably(path: string): Promise<string | undefi
   for (let at = path; created !== undefined && at.length >= created.length; at = dirname(at))
     await syncFolder(dirname(at))
   return created
+}
+
+/** Creates a folder. Returns false if the name is already in use. */
+export async function createNewFolder(path: string, mode?: number): Promise<boolean> {
+  try {
+    await mkdir(path, mode)
+    return true
+  } catch (error) {
+    if (errorCode(error) === 'EEXIST') return false
+    throw error
+  }
 }

@@ -9,7 +9,7 @@ import { inRequestOrder } from '../../os/background-work.ts'
  * @throws Error if it is not text, or larger than `maxBytes`. Reading stops at the limit, even for a pipe or
  * a device.
  */
-export async function readText(path: string, maxBytes = Number.POSITIVE_INFINITY): Promise<string> {
+export async function readText(path: string, maxBytes: number): Promise<string> {
   const bytes = Buffer.concat(
     await inRequestOrder(Array.fromAsync(createReadStream(path, { end: maxBytes })))
   )

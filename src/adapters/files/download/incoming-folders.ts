@@ -18,8 +18,8 @@ import {
   rename,
   writeFile
 } from '../../os/user-fs.ts'
-import { diskError, errorCode } from '../common/disk-error.ts'
-import { ensureFolder } from '../common/sync-folder.ts'
+import { diskError } from '../common/disk-error.ts'
+import { createNewFolder, ensureFolder } from '../common/sync-folder.ts'
 import type { MountedDisks } from './mounted-disks.ts'
 
 const EXCLUDE_ALL =
@@ -40,7 +40,7 @@ export function diskIncomingFolders(disks: MountedDisks): IncomingFolders {
   return {
     createEmpty: path =>
       writingIn(dirname(path), async () => {
-        if (await createNew(path)) return true
+        if (await createNewFolder(path)) return true
         return (await lstat(path)).isDirectory() && (await readdir(path)).length === 0
       }),
     createPrivate: path =>
@@ -76,16 +76,5 @@ async function move(from: string, folder: string, reserved: ReadonlySet<string>)
     if (reserved.has(path) || (await exists(path))) continue
     await rename(from, path)
     return path
-  }
-}
-
-/** Creates a folder. Returns false if the name is already in use. */
-async function createNew(path: string): Promise<boolean> {
-  try {
-    await mkdir(path)
-    return true
-  } catch (error) {
-    if (errorCode(error) === 'EEXIST') return false
-    throw error
   }
 }

@@ -25,13 +25,12 @@ import { checkFreeSpace, newPartPath, writePartFile } from './uploaded-file.ts'
 interface Options extends StateFileOptions {
   self: string
   disks: Pick<MountedDisks, 'checkMounted'>
-  marks?: MarkOfTheWeb
   onError(error: unknown): void
 }
 
 export class DiskReceivedFiles implements ReceivedFiles {
   readonly #options: Options
-  readonly #marks: MarkOfTheWeb
+  readonly #marks = new MarkOfTheWeb()
   readonly #list: JsonList<{ path: string }>
   readonly #writing = new Set<string>()
   readonly #folders = new UploadFolders()
@@ -45,7 +44,6 @@ export class DiskReceivedFiles implements ReceivedFiles {
   /** @param file - `<data>/receiving.json` */
   constructor(file: string, options: Options) {
     this.#options = options
-    this.#marks = options.marks ?? new MarkOfTheWeb()
     const schema = z.object({ path: z.string().endsWith('.part') })
     this.#list = new JsonList(file, { schema }, options)
   }

@@ -100,16 +100,13 @@ export function stampAfterRename(path: string, before: Stats): string {
 
 function hasContent(path: string, size: number, digests: Uint8Array): boolean {
   const buffer = Buffer.allocUnsafe(Math.min(size, BLOCK_BYTES))
-  const fd = openSync(path, 'r')
-  try {
-    for (let block = 0; block * BLOCK_BYTES < size; block++) {
-      const bytes = buffer.subarray(0, size - block * BLOCK_BYTES)
-      const digest = digests.subarray(block * HASH_BYTES, (block + 1) * HASH_BYTES)
-      const length = readSync(fd, bytes, 0, bytes.length, block * BLOCK_BYTES)
-      if (length < bytes.length || !hash('sha256', bytes, 'buffer').equals(digest)) return false
-    }
-    return true
-  } finally {
-    closeSync(fd)
+  using opened = new DisposableStack()
+  const fd = opened.adopt(openSync(path, 'r'), closeSync)
+  for (let block = 0; block * BLOCK_BYTES < size; block++) {
+    const bytes = buffer.subarray(0, size - block * BLOCK_BYTES)
+    const digest = digests.subarray(block * HASH_BYTES, (block + 1) * HASH_BYTES)
+    const length = readSync(fd, bytes, 0, bytes.length, block * BLOCK_BYTES)
+    if (length < bytes.length || !hash('sha256', bytes, 'buffer').equals(digest)) return false
   }
+  return true
 }

@@ -12,9 +12,9 @@ import {
   TRASH_FOLDER,
   type TrashedFile
 } from '../../../node/files/saving/trash-rules.ts'
-import { exists, lstat, mkdir, readdir, rmdir, unlink, writeFile } from '../../os/user-fs.ts'
-import { diskError, errorCode, isMissing } from '../common/disk-error.ts'
-import { ensureFolderDurably, syncFolder } from '../common/sync-folder.ts'
+import { exists, lstat, readdir, rmdir, unlink, writeFile } from '../../os/user-fs.ts'
+import { diskError, isMissing } from '../common/disk-error.ts'
+import { createNewFolder, ensureFolderDurably, syncFolder } from '../common/sync-folder.ts'
 import { PRIVATE_FOLDER_MODE } from './file-attributes.ts'
 import type { WriteThread } from './write-thread.ts'
 
@@ -114,19 +114,13 @@ export class DiskTrash implements Trash {
 }
 
 async function create(trash: string): Promise<void> {
-  await unlessExists(mkdir(trash, PRIVATE_FOLDER_MODE))
+  await createNewFolder(trash, PRIVATE_FOLDER_MODE)
   if (!(await lstat(trash)).isDirectory())
     throw conflictError(
       `${trash} is not a folder; move or rename it so that p2pnode can create its trash folder there`,
       'not-a-folder'
     )
   await writeFile(join(trash, '.p2pignore'), '*\n')
-}
-
-async function unlessExists(creating: Promise<unknown>): Promise<void> {
-  await creating.catch(error => {
-    if (errorCode(error) !== 'EEXIST') throw error
-  })
 }
 
 /** Removes `folder` and its ancestors while they are empty, up to but excluding `root`. */

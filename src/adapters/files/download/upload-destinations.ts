@@ -7,9 +7,9 @@ import { basename, dirname, join } from 'node:path'
 import { setMostRecent } from '../../../base/set-most-recent.ts'
 import { numberedName } from '../../../content/safe-name.ts'
 import { NodeError } from '../../../node/api/errors.ts'
-import { lstat, mkdir, open, readdir } from '../../os/user-fs.ts'
+import { lstat, open, readdir } from '../../os/user-fs.ts'
 import { errorCode } from '../common/disk-error.ts'
-import { syncFolder } from '../common/sync-folder.ts'
+import { createNewFolder, syncFolder } from '../common/sync-folder.ts'
 
 const MAX_NUMBER = 10_000
 const MAX_REMEMBERED = 10_000
@@ -47,10 +47,7 @@ export class UploadFolders {
     for (let number = 1; number <= MAX_NUMBER; number++) {
       const path = join(parent, number === 1 ? name : numberedName(name, number))
       if (isReserved(path)) continue
-      const isNew = await mkdir(path).then(
-        () => true,
-        error => (errorCode(error) === 'EEXIST' ? false : Promise.reject(error))
-      )
+      const isNew = await createNewFolder(path)
       const stats = await lstat(path, { bigint: true })
       const identity = stats.ino
       if (isNew) await syncFolder(parent)

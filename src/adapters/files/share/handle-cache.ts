@@ -9,17 +9,13 @@ import { type FileHandle, open, realpath } from '../../os/user-fs.ts'
 import type { OpenFiles } from '../common/open-files.ts'
 import { READ_FLAGS } from '../common/read-flags.ts'
 
-export interface HandleCacheOptions {
-  /**
-   * The maximum number of idle handles. Handles in use are not limited here, because the upload slots bound
-   * them.
-   */
-  maxIdle: number
-  /** The time after which an idle handle is closed. */
-  idleMs: number
-}
-
-const DEFAULTS: Readonly<HandleCacheOptions> = { maxIdle: 64, idleMs: 5_000 }
+/**
+ * The maximum number of idle handles. Handles in use are not limited here, because the upload slots bound
+ * them.
+ */
+const MAX_IDLE = 64
+/** The time after which an idle handle is closed. */
+const IDLE_MS = 5_000
 /**
  * The idle time for a handle on a network disk. It is short, because a file that is open on a hung disk can
  * keep the process from exiting.
@@ -35,16 +31,11 @@ interface Slot {
 }
 
 export class HandleCache implements OpenFiles {
-  readonly #options: HandleCacheOptions
   /** The open handles by path, least recently released first. */
   readonly #slots = new Map<string, Slot>()
   /** Paths that must stay closed, until their promise resolves. */
   readonly #blockedPaths = new Map<string, Promise<void>>()
   #sweep: NodeJS.Timeout | undefined
-
-  constructor(options: Partial<HandleCacheOptions> = {}) {
-    this.#options = { ...DEFAULTS, ...options }
-  }
 
   /**
    * Calls `read` with an open handle, which it must not retain. Errors from opening the file are propagated.
@@ -114,7 +105,7 @@ export class HandleCache implements OpenFiles {
     slot.opening.catch(() => {
       if (this.#slots.get(path) === slot) this.#slots.delete(path)
     })
-    this.#sweep ??= setInterval(() => this.#closeIdle(), this.#options.idleMs / 2).unref()
+    this.#sweep ??= setInterval(() => this.#closeIdle(), IDLE_MS / 2).unref()
     return slot
   }
 
@@ -128,13 +119,13 @@ export class HandleCache implements OpenFiles {
     if (diskGateOfRealPath(path)) slot.idleTimer = setTimeout(() => this.drop(path), NETWORK_IDLE_MS).unref()
     this.#slots.delete(path)
     this.#slots.set(path, slot)
-    if (this.#slots.size <= this.#options.maxIdle) return
+    if (this.#slots.size <= MAX_IDLE) return
     const oldest = this.#slots.entries().find(([, { users }]) => users === 0)
     if (oldest != null) this.drop(oldest[0])
   }
 
   #closeIdle(): void {
-    const before = performance.now() - this.#options.idleMs
+    const before = performance.now() - IDLE_MS
     for (const [path, slot] of this.#slots) {
       if (slot.users === 0 && slot.releasedAt <= before) this.drop(path)
     }
