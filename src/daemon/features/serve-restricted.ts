@@ -16,11 +16,7 @@ export function serveRestrictedListings({
   const { host, access } = network
   const onError = (err: unknown): void => log.debug({ err }, 'restricted shares')
 
-  const responder = new ListingResponder({ library, budget: search.responseBudget, clock })
-  streams.serve(
-    (...request) => responder.respond(...request),
-    (...request) => responder.listingFor(...request)
-  )
+  streams.serve(new ListingResponder({ library, budget: search.responseBudget, clock }))
 
   const notices = new AudienceNotices({
     clock,

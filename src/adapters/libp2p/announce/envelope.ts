@@ -90,20 +90,15 @@ export async function openEnvelope(
 ): Promise<{ signer: PeerKey; payload: Uint8Array } | undefined> {
   if (envelope.length > (purpose.maxBytes ?? MAX_ENVELOPE_BYTES)) return undefined
   try {
-    const { publicKey, payloadType, payload, ...opened } = await certify(envelope, purpose.domain)
+    const opened = await RecordEnvelope.openAndCertify(envelope, purpose.domain)
+    const { publicKey, payloadType, payload } = opened
     if (Buffer.compare(payloadType, purpose.payloadType) !== 0) return undefined
     // Requires the canonical encoding. Otherwise any peer could create variants of another node's catalog
     // head.
-    if (Buffer.compare(opened.bytes, envelope) !== 0) return undefined
+    if (Buffer.compare(new RecordEnvelope(opened).marshal(), envelope) !== 0) return undefined
     return { signer: peerIdFromPublicKey(publicKey).toString(), payload }
   } catch {
     // libp2p throws many kinds of error for a malformed envelope, and all mean that it is invalid.
     return undefined
   }
-}
-
-async function certify(envelope: Uint8Array, domain: string) {
-  const { publicKey, payloadType, payload, signature } = await RecordEnvelope.openAndCertify(envelope, domain)
-  const bytes = new RecordEnvelope({ publicKey, payloadType, payload, signature }).marshal()
-  return { publicKey, payloadType, payload, bytes }
 }

@@ -86,7 +86,7 @@ export class MdnsSchedule {
    * @param isSeeking - whether nodes may be on the LAN that earlier queries have missed, e.g. because of a
    * firewall
    */
-  takeDuePackets(now: number, isSeeking = false): { asks: boolean; answers: boolean } {
+  takeDuePackets(now: number, isSeeking: boolean): { asks: boolean; answers: boolean } {
     const asks = now >= this.#queryAt
     if (asks) {
       this.#queryAt =

@@ -73,11 +73,7 @@ interface HostContactsOptions {
   events: ContactEvents
 }
 
-const MAX_PARSED = 256
-
 export class HostContacts extends HostService<HostContactsOptions> implements Contacts {
-  /** Cache of parsed PeerIds, because downloads look up the same few peers many times a second. */
-  readonly #parsed = new Map<PeerKey, PeerId>()
   readonly #p2pnodePeers = new Set<PeerKey>()
   /**
    * Cache of each connection's address and path, because a node with hundreds of connections lists them all
@@ -123,8 +119,7 @@ export class HostContacts extends HostService<HostContactsOptions> implements Co
   }
 
   connectedAt(peer: PeerKey): number | undefined {
-    const id = this.#parsed.get(peer) ?? toPeerId(peer)
-    setMostRecent(this.#parsed, peer, id, MAX_PARSED)
+    const id = toPeerId(peer)
     return this.options.host.getConnections(id).findLast(({ status }) => status === 'open')?.timeline.open
   }
 

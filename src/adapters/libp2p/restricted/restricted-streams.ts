@@ -6,6 +6,7 @@
 import type { Libp2p, PeerId } from '@libp2p/interface'
 import type { PeerKey } from '../../../base/ports.ts'
 import { setMostRecent } from '../../../base/set-most-recent.ts'
+import type { ListingResponder } from '../../../node/network/restricted/listing-responder.ts'
 import type { ListingClient } from '../../../node/network/restricted/ports.ts'
 import type { Entry } from '../../../wire/entry.ts'
 import { WireError } from '../../../wire/errors.ts'
@@ -36,7 +37,7 @@ const IDLE_TIMEOUT_MS = 30_000
 const ABSENT_MS = 90 * 60_000
 const MAX_ABSENT = 256
 
-type ListHandler = (peer: PeerKey, request: ListRequest, signal: AbortSignal) => AsyncIterable<Entry>
+type ListServer = Pick<ListingResponder, 'respond' | 'listingFor'>
 
 interface RestrictedStreamsOptions {
   host: Libp2p
@@ -49,8 +50,7 @@ export class RestrictedStreams extends HostService<RestrictedStreamsOptions> imp
   readonly #providers = new Map<PeerKey, boolean>()
   /** The time at which each absent provider disconnected, and whether it had text. */
   readonly #absent = new Map<PeerKey, { since: number; hasText: boolean }>()
-  #handler: ListHandler | undefined
-  #listingFor: ((peer: PeerKey, request: ListRequest) => ListingState) | undefined
+  #server: ListServer | undefined
 
   async start(): Promise<void> {
     this.listen(this.options.host, 'peer:disconnect', ({ detail }) => this.#onDisconnect(String(detail)))
@@ -61,9 +61,8 @@ export class RestrictedStreams extends HostService<RestrictedStreamsOptions> imp
   }
 
   /** Sets the handler of list requests. Until this is called, every listing is empty. */
-  serve(handler: ListHandler, listingFor?: (peer: PeerKey, request: ListRequest) => ListingState): void {
-    this.#handler = handler
-    this.#listingFor = listingFor
+  serve(server: ListServer): void {
+    this.#server = server
   }
 
   /** Reports each new connection to a peer that supports the protocol. */
@@ -144,8 +143,8 @@ export class RestrictedStreams extends HostService<RestrictedStreamsOptions> imp
     if (message.type === 'list')
       await writePages(
         frames,
-        this.#handler?.(peer, message, closed.signal) ?? [],
-        this.#listingFor?.(peer, message) ?? 'whole',
+        this.#server?.respond(peer, message, closed.signal) ?? [],
+        this.#server?.listingFor(peer, message) ?? 'whole',
         signal
       )
     else if (connection.status === 'open') {

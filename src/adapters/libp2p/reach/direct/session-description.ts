@@ -6,7 +6,8 @@
  * template.
  */
 import { isIPv4 } from 'node:net'
-import { type Multiaddr, multiaddr } from '@multiformats/multiaddr'
+import { multiaddr } from '@multiformats/multiaddr'
+import { tryOrUndefined } from '../../../../base/try-or-undefined.ts'
 import type { IceParameters } from '../../../../wire/direct-message.ts'
 import { ipOf, scopeOf, scopeOfIp } from '../../host/addresses.ts'
 
@@ -48,7 +49,7 @@ export function iceParametersOf(description: string): IceParameters {
 /** Returns the peer's advertised UDP endpoints that have a public address and an unprivileged port. */
 export function publicEndpointsOf({ addresses }: IceParameters): { ip: string; port: number }[] {
   return addresses.flatMap(text => {
-    const address = tryParse(text)
+    const address = tryOrUndefined(Error, () => multiaddr(text))
     const [ip, udp, ...rest] = address?.getComponents() ?? []
     const port = udp?.name === 'udp' && rest.length === 0 ? Number(udp.value) : 0
     const isPublic = address !== undefined && ipOf(address) !== undefined && scopeOf(address) === 'public'
@@ -83,12 +84,4 @@ export function sessionDescriptionOf(
     'a=end-of-candidates'
   ]
   return `${lines.join('\r\n')}\r\n`
-}
-
-function tryParse(text: string): Multiaddr | undefined {
-  try {
-    return multiaddr(text)
-  } catch {
-    return undefined
-  }
 }

@@ -3,8 +3,9 @@
  * hosts are ignored.
  */
 import { createSocket, type RemoteInfo } from 'node:dgram'
-import { BlockList, isIPv4 } from 'node:net'
+import { isIPv4 } from 'node:net'
 import { abortable } from '../../../../base/abort.ts'
+import { inSubnets } from '../../../../node/network/peers/subnet.ts'
 import { systemClock } from '../../../../node/timing/system-clock.ts'
 import { timeLimit } from '../../../../node/timing/time-limit.ts'
 
@@ -16,13 +17,10 @@ const SEND_AT_MS = [0, 250, 750, 1_750]
 const RESPONSE_TIMEOUT_MS = 3_000
 
 /**
- * Home and office networks (RFC 1918). On other networks, e.g. in a data centre, no port mapping is
- * requested.
+ * Whether a gateway has a private (RFC 1918) address, as in a home or office, and so may be a home router. On
+ * other networks, e.g. in a data centre, no port mapping is requested.
  */
-const HOME_NETWORKS = new BlockList()
-HOME_NETWORKS.addSubnet('10.0.0.0', 8)
-HOME_NETWORKS.addSubnet('172.16.0.0', 12)
-HOME_NETWORKS.addSubnet('192.168.0.0', 16)
+export const isPrivateGateway = inSubnets(['10.0.0.0/8', '172.16.0.0/12', '192.168.0.0/16'])
 
 export interface Gateway {
   /** IPv4 address of the router. */
@@ -81,11 +79,6 @@ export class NoPublicAddressError extends Error {
     super('the router has no public address')
     this.ip = isIPv4(ip) && ip !== '0.0.0.0' ? ip : undefined
   }
-}
-
-/** Whether a gateway has a private (RFC 1918) address and so may be a home router. */
-export function isPrivateGateway(gateway: string): boolean {
-  return HOME_NETWORKS.check(gateway)
 }
 
 export interface RouterRequest<T> {
