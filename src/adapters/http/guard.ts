@@ -59,7 +59,7 @@ export function webUiUrl({ host, origin }: ServerNames, tls: Certificate | undef
  *
  * @throws HttpError `forbidden`
  */
-export function checkHostAndOrigin(request: FastifyRequest, site: ServerNames = {}): void {
+export function checkHostAndOrigin(request: FastifyRequest, site: ServerNames): void {
   const host = request.headers.host ?? ''
   if (!isOurHost(host, request, site)) {
     throw new HttpError(

@@ -40,16 +40,13 @@ const POLICY = [
   "frame-ancestors 'none'"
 ].join('; ')
 
-/**
- * @param folder - the folder that contains the built web interface; defaults to this package's `dist/page`
- */
-export function addWebUiRoutes(app: Api, folder = builtFolder()): void {
+export function addWebUiRoutes(app: Api): void {
   for (const [path, file, type] of FILES) {
     app.get(path, { schema: { hide: true } as object }, async (request, reply) => {
       const { part } = request.params as { part?: string }
       if (part !== undefined && !PART.test(part))
         throw new HttpError('not-found', 'no such file in the web interface')
-      const body = await readWebUiFile(join(file, part ?? ''), folder)
+      const body = await readWebUiFile(join(file, part ?? ''))
       const acceptsGzip = /\bgzip\b/.test(String(request.headers['accept-encoding']))
       if (acceptsGzip) reply.header('content-encoding', 'gzip')
       return reply
@@ -65,14 +62,11 @@ export function addWebUiRoutes(app: Api, folder = builtFolder()): void {
   }
 }
 
-export function readWebUiFile(path: string, folder = builtFolder()): Promise<Buffer> {
+export function readWebUiFile(path: string): Promise<Buffer> {
+  const folder = join(dirname(nodeModule.findPackageJSON(import.meta.url) as string), 'dist', 'page')
   return readFile(join(folder, path)).catch(cause => {
     throw new HttpError('not-found', 'the web interface has not been built: run `npm run build:page`', {
       cause
     })
   })
-}
-
-function builtFolder(): string {
-  return join(dirname(nodeModule.findPackageJSON(import.meta.url) as string), 'dist', 'page')
 }

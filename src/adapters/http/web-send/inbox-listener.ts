@@ -3,6 +3,7 @@
  * upload, and `GET paused`. See docs/reference/sending.md.
  */
 
+import { addAbortListener } from 'node:events'
 import type { IncomingMessage } from 'node:http'
 import type { FastifyInstance } from 'fastify'
 import * as z from 'zod'
@@ -130,16 +131,13 @@ function put(
 
 /** @throws NodeError `bad-input` if the body stalls or is interrupted */
 async function* chunksOf(body: IncomingMessage, signal: AbortSignal): AsyncGenerator<Uint8Array> {
-  const destroyBody = (): void => void body.destroy()
   signal.throwIfAborted()
-  signal.addEventListener('abort', destroyBody)
+  using _listener = addAbortListener(signal, () => body.destroy())
   try {
     yield* eagerlyFreedChunks(body)
   } catch (error) {
     const message = error instanceof HttpError ? error.message : 'the connection was lost during the upload'
     throw badInputError('body', message, error as Error)
-  } finally {
-    signal.removeEventListener('abort', destroyBody)
   }
 }
 
