@@ -117,9 +117,7 @@ export class GroupStorage {
     configured: readonly string[],
     log: Log
   ): Promise<SavedGroup | undefined> {
-    const files = {
-      onCorrupt: (path: string, err: unknown) => log.error({ err }, `a damaged file was moved to ${path}`)
-    }
+    const files = loggingDamage(log)
 
     if (existsSync(this.#pathOf(LEAVING))) {
       await this.#forgetNetwork(data, 'leave', files)
@@ -151,7 +149,7 @@ export class GroupStorage {
   async #forgetNetwork(
     data: DataFolder,
     move: 'enter' | 'leave',
-    files: Required<Pick<StateFileOptions, 'onCorrupt'>>
+    files: Required<StateFileOptions>
   ): Promise<void> {
     const edits: Record<StateNameIn<'edited'>, () => Promise<void>> = {
       peers: () => data.peers.clear(),
@@ -172,10 +170,7 @@ export class GroupStorage {
     await store.compact()
   }
 
-  async #pauseDownloads(
-    move: 'enter' | 'leave',
-    files: Required<Pick<StateFileOptions, 'onCorrupt'>>
-  ): Promise<void> {
+  async #pauseDownloads(move: 'enter' | 'leave', files: Required<StateFileOptions>): Promise<void> {
     // Unfinished downloads are paused when the node joins or leaves a group, because resuming them would
     // reveal their cids to the new network.
     const downloads = new DiskDownloadStore(this.#pathOf('downloads'), files.onCorrupt)
@@ -194,7 +189,7 @@ export class GroupStorage {
    * Sets the origin of the files downloaded in the group to `local`, so that they are neither reshared nor
    * reused in the open network.
    */
-  #keepDownloadedFilesPrivate({ onCorrupt }: Required<Pick<StateFileOptions, 'onCorrupt'>>): void {
+  #keepDownloadedFilesPrivate({ onCorrupt }: Required<StateFileOptions>): void {
     const downloadedFiles = new SqliteDownloadedFileIndex(this.#pathOf('placed.db'), onCorrupt)
     try {
       for (const { id } of downloadedFiles.copies()) {
@@ -257,4 +252,9 @@ export class GroupStorage {
   #pathOf(name: StateName): string {
     return dataPath(this.#path, name)
   }
+}
+
+/** Returns options for state files that report damage only in the log. */
+export function loggingDamage(log: Log): Required<StateFileOptions> {
+  return { onCorrupt: (path, err) => log.error({ err }, `a damaged file was moved to ${path}`) }
 }

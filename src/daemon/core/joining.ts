@@ -8,21 +8,17 @@ import { peerIdFromPrivateKey } from '@libp2p/peer-id'
 import { diskError } from '../../adapters/files/common/disk-error.ts'
 import { readText } from '../../adapters/files/common/text-file.ts'
 import { JsonReplicaStore } from '../../adapters/files/index.ts'
-import { GROUP_SIGNER } from '../../adapters/libp2p/group/group-signer.ts'
 import type { DataFolder } from '../../adapters/system/data-folder.ts'
 import { nodeNameFor } from '../../base/node-names.ts'
 import { conflictError } from '../../node/api/errors.ts'
 import { stateAfterInvitation } from '../../node/network/group/internet-option.ts'
-import { GroupStatements } from '../../node/network/group/statements.ts'
 import { dataPath } from '../../node/stored-state.ts'
-import { GroupStorage } from './group-storage.ts'
-import { isMemberAddress, openIdentity } from './identity.ts'
+import { GroupStorage, loggingDamage } from './group-storage.ts'
+import { groupStatements, isMemberAddress, openIdentity } from './identity.ts'
 import type { Log, ParsedOptions } from './options.ts'
 
 /** Large enough for an email that contains the longest invitation link. */
 const MAX_FILE_BYTES = 64 * 1024
-
-const statements = new GroupStatements(GROUP_SIGNER)
 
 /**
  * Joins the group of the configured invitation. Does nothing for a member, unless its invitation was revoked.
@@ -40,7 +36,7 @@ export async function joinGroupAtStartup(data: DataFolder, options: ParsedOption
   const text = join ?? (joinFile && (await readLinkFile(joinFile)))
   if (text === undefined) return
 
-  const { group: id, name, ...link } = await statements.readLink(text)
+  const { group: id, name, ...link } = await groupStatements.readLink(text)
   const { privateKey, group } = await openIdentity(data, options.shares ?? [], log)
   if (group !== undefined && group.state.id !== id)
     throw conflictError(
@@ -58,7 +54,7 @@ export async function joinGroupAtStartup(data: DataFolder, options: ParsedOption
     ...earlier,
     id,
     name,
-    ticket: await statements.issueTicket(id, link, self),
+    ticket: await groupStatements.issueTicket(id, link, self),
     addresses: link.addresses.filter(each => isMemberAddress(each) && !each.endsWith(self)),
     internet: stateAfterInvitation(link.rendezvous, earlier?.internet, group !== undefined)
   })
@@ -69,9 +65,8 @@ export async function joinGroupAtStartup(data: DataFolder, options: ParsedOption
  * last one.
  */
 async function checkNoReplicas(data: string, log: Log): Promise<void> {
-  const onCorrupt = (path: string, err: unknown): void =>
-    log.error({ err }, `a damaged file was moved to ${path}`)
-  if ((await new JsonReplicaStore(dataPath(data, 'replicas.json'), { onCorrupt }).load()).length === 0) return
+  const replicas = new JsonReplicaStore(dataPath(data, 'replicas.json'), loggingDamage(log))
+  if ((await replicas.load()).length === 0) return
   throw conflictError(
     'this node has copies in the open network, and joining a group could make them unreachable; start the node without --join or --join-file, and then run: p2pnode group join LINK'
   )
