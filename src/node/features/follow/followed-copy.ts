@@ -5,7 +5,7 @@
 import { dirname, isAbsolute, join, relative, sep } from 'node:path'
 import { abortable } from '../../../base/abort.ts'
 import type { Follow } from '../../api/api.ts'
-import { badInputError, conflictError, NodeError } from '../../api/errors.ts'
+import { badInputError, conflictError, notFoundError } from '../../api/errors.ts'
 import { MAX_LISTED_FOLLOW_DIFFERENCES } from '../../api/limits.ts'
 import type { Downloads } from '../../files/download/downloads.ts'
 import { renamedFilesIn } from '../../files/download/finished-result.ts'
@@ -282,10 +282,7 @@ export class FollowedCopy implements CopyObserver {
       .rowsWithState(copy?.id ?? '', ['conflict', 'orphan', 'edited'])
       .find(({ path, savedAs }) => [path.normalize(), savedAs?.normalize()].includes(inside))
     if (copy === undefined || row === undefined)
-      throw new NodeError({
-        code: 'not-found',
-        message: `${named} has no conflict and was not edited; see: p2pnode follows`
-      })
+      throw notFoundError(`${named} has no conflict and was not edited; see: p2pnode follows`)
     await keepVersion(copy, row, keep, this.#ports)
     this.refreshDifferences()
     this.#monitor?.onFilesChanged([row.path])

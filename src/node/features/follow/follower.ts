@@ -7,7 +7,7 @@ import type { PeerKey } from '../../../base/ports.ts'
 import type { Problem } from '../../../base/reasons.ts'
 import { reasonOf, withReason } from '../../../base/reasons.ts'
 import type { Download, Follow } from '../../api/api.ts'
-import { isTemporaryDiskError, NodeError } from '../../api/errors.ts'
+import { conflictError, isTemporaryDiskError, NodeError } from '../../api/errors.ts'
 import type { Downloads } from '../../files/download/downloads.ts'
 import type { ProviderFinder } from '../../files/download/sources/provider-finder.ts'
 import { isMarkedUnreadable } from '../../files/downloaded-files/marks.ts'
@@ -117,10 +117,10 @@ export class Follower {
    */
   answerConfirmation(choice: Choice): void {
     if (this.#pendingConfirmation() === undefined)
-      throw new NodeError({ code: 'conflict', message: `no update of ${this.saved.name} needs confirmation` })
+      throw conflictError(`no update of ${this.saved.name} needs confirmation`)
     if (choice === 'confirm' && this.#failure === undefined) {
       const message = `the author has changed ${this.saved.name} again; confirm once the changes have stopped`
-      throw new NodeError({ code: 'conflict', message })
+      throw conflictError(message)
     }
     this.#answer = { root: choice === 'confirm' ? this.#failure?.root : undefined, choice }
     this.#earlierConfirmation = undefined
@@ -460,11 +460,7 @@ export class Follower {
   #onApplied({ path }: Download): void {
     const { saved } = this
     if (path !== saved.path)
-      throw new NodeError({
-        code: 'conflict',
-        reason: 'not-a-folder',
-        message: `${saved.path} is not a folder, so the files were saved in ${path}`
-      })
+      throw conflictError(`${saved.path} is not a folder, so the files were saved in ${path}`, 'not-a-folder')
     this.#answer = undefined
   }
 

@@ -17,7 +17,7 @@ import {
 } from '../../../catalog/index.ts'
 import type { ListedEntry } from '../../../wire/entry.ts'
 import type { Gap, NodeEvent, Want, WantMatch, WantOptions } from '../../api/api.ts'
-import { badInputError, NodeError } from '../../api/errors.ts'
+import { badInputError, conflictError, NodeError, notFoundError } from '../../api/errors.ts'
 import { FOLDER_MIME } from '../../network/library/folder-pages.ts'
 import type { SavedSearchRecord, SavedSearchStore } from '../../network/search/ports.ts'
 import { checkQueryText } from '../../secrets.ts'
@@ -140,9 +140,11 @@ export class SavedSearches {
     )
     if (same !== undefined && options.network && !same.saved.network)
       return await this.#allowNetwork(same.saved)
-    if (same !== undefined) throw conflict(`this search is already saved, as ${same.saved.id}: ${text}`)
+    if (same !== undefined) throw conflictError(`this search is already saved, as ${same.saved.id}: ${text}`)
     if (this.#items.size >= MAX_SAVED_SEARCHES)
-      throw conflict(`the limit of ${MAX_SAVED_SEARCHES} saved searches has been reached; remove one first`)
+      throw conflictError(
+        `the limit of ${MAX_SAVED_SEARCHES} saved searches has been reached; remove one first`
+      )
     const id = Buffer.from(this.#ports.random.bytes(4)).toString('hex')
     const createdAt = this.#ports.clock.now()
     const saved = {
@@ -183,8 +185,7 @@ export class SavedSearches {
   /** @throws NodeError `not-found`, `disk` */
   async remove(id: string): Promise<Want> {
     const item = this.#items.get(id)
-    if (item === undefined)
-      throw new NodeError({ code: 'not-found', message: `there is no saved search ${id}` })
+    if (item === undefined) throw notFoundError(`there is no saved search ${id}`)
     this.#drop(item)
     try {
       await this.#save()
@@ -329,8 +330,4 @@ function isInWantedFolder({ path }: WantMatch, query: ParsedQuery): boolean {
 
 function pair(provider: PeerKey, cid: string): string {
   return `${provider} ${cid}`
-}
-
-function conflict(message: string): NodeError {
-  return new NodeError({ code: 'conflict', message })
 }

@@ -3,7 +3,7 @@
  */
 import { basename, dirname, join } from 'node:path'
 import type { PeerKey } from '../../../base/ports.ts'
-import { NodeError } from '../../api/errors.ts'
+import { conflictError, type NodeError } from '../../api/errors.ts'
 import type { DownloadsOptions } from './download-ports.ts'
 import type { Destination, DownloadRecord } from './download-record.ts'
 
@@ -37,8 +37,7 @@ export function cameFrom({ peers = [], sources }: DownloadRecord, peer: PeerKey)
 }
 
 export function followConflictError(path: string, alternative = 'choose another folder with -o'): NodeError {
-  return new NodeError({
-    code: 'conflict',
-    message: `${path} is a followed folder; ${alternative}, or stop following it with: p2pnode unfollow NAME`
-  })
+  return conflictError(
+    `${path} is a followed folder; ${alternative}, or stop following it with: p2pnode unfollow NAME`
+  )
 }

@@ -9,7 +9,7 @@ import { parseQueryOrTarget } from '../../../typed/parse-target.ts'
 import type { ListedEntry } from '../../../wire/entry.ts'
 import { BLOCK_BYTES } from '../../../wire/limits.ts'
 import type { Content } from '../../api/api.ts'
-import { NodeError } from '../../api/errors.ts'
+import { notFoundError } from '../../api/errors.ts'
 import { isInside, pathInside } from '../../paths.ts'
 import { forEachLimit } from '../../timing/for-each-limit.ts'
 import type { Downloads } from '../download/downloads.ts'
@@ -100,10 +100,7 @@ export class DownloadedFiles {
   async open({ id, path }: LocalTarget, uneditedOnly: boolean): Promise<Content> {
     const { files, mimeOf } = this.#ports
     const file = (await this.#filesOf(id, uneditedOnly, path)).find(({ listed }) => listed === path)
-    const changedError = new NodeError({
-      code: 'not-found',
-      message: `${path} was changed or removed after its download`
-    })
+    const changedError = notFoundError(`${path} was changed or removed after its download`)
     const first = file && (await this.#inspectFile(file, uneditedOnly))
     if (file === undefined || first === undefined) throw changedError
     const { cid, size } = first

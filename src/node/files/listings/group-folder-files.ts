@@ -10,7 +10,7 @@ import { setMostRecent } from '../../../base/set-most-recent.ts'
 import { cidText, sha256 } from '../../../content/index.ts'
 import { BLOCK_BYTES } from '../../../wire/limits.ts'
 import type { Content } from '../../api/api.ts'
-import { NodeError } from '../../api/errors.ts'
+import { forbiddenError, notFoundError } from '../../api/errors.ts'
 import type { GroupFolder } from '../../api/group-folder-shapes.ts'
 import type { ListingItem } from '../../api/listing-shapes.ts'
 import { FOLDER_MIME } from '../../network/library/folder-pages.ts'
@@ -110,7 +110,7 @@ export class GroupFolderFiles {
     const found = root !== undefined && isPlain ? await this.#scan(root, inside) : []
     const file = found.find(each => each.path === inside)?.file
     const message = `${path} was not found; it may have been changed or removed`
-    const missingError = new NodeError({ code: 'not-found', reason: 'path-missing', message })
+    const missingError = notFoundError(message, 'path-missing')
     if (file === undefined) throw missingError
     const { absolute, size } = file
     const [cid, name] = [versionOf(file), parts.at(-1) as string]
@@ -132,14 +132,10 @@ export class GroupFolderFiles {
   }
 
   async #requireJoinedFolder(id: string, isGuest: boolean): Promise<GroupFolder> {
-    if (isGuest)
-      throw new NodeError({ code: 'forbidden', message: 'only an administrator can open a group folder' })
+    if (isGuest) throw forbiddenError('only an administrator can open a group folder')
     const folder = (await this.#ports.folders()).find(each => each.id === id)
     if (folder?.isJoined) return folder
-    throw new NodeError({
-      code: 'not-found',
-      message: `this device has not joined the group folder ${folder?.name ?? id}`
-    })
+    throw notFoundError(`this device has not joined the group folder ${folder?.name ?? id}`)
   }
 
   /**

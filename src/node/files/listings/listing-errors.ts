@@ -2,18 +2,14 @@
  * Errors for paths that cannot be listed or fetched.
  */
 import type { ListingState } from '../../../wire/listing.ts'
-import { formatPathList, NodeError } from '../../api/errors.ts'
+import { badContentError, conflictError, formatPathList, NodeError, notFoundError } from '../../api/errors.ts'
 
 export function pathMissingError(path: string, listing?: ListingState): NodeError {
   const why =
     listing === 'scanning'
       ? 'its owner is still scanning that share, so try again later'
       : 'it may have been renamed or removed, or its name may differ in case or accents'
-  return new NodeError({
-    code: 'not-found',
-    reason: 'path-missing',
-    message: `${path} was not found; ${why}`
-  })
+  return notFoundError(`${path} was not found; ${why}`, 'path-missing')
 }
 
 export function stillScanningError(path: string): NodeError {
@@ -28,10 +24,10 @@ export function ambiguousPathError(
   choices: string[]
 ): NodeError {
   const message = `several ${what} are named ${path}; ${advice}: ${formatPathList(choices)}`
-  return new NodeError({ code: 'conflict', reason: 'ambiguous-name', message })
+  return conflictError(message, 'ambiguous-name')
 }
 
 export function tooManyItemsError(limit: number): NodeError {
   const message = `cannot list more than ${limit} items at once; choose a subfolder, or search`
-  return new NodeError({ code: 'bad-content', message })
+  return badContentError(message)
 }

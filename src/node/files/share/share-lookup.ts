@@ -5,7 +5,7 @@
 import { isAbsolute, join, resolve } from 'node:path'
 import type { Entry } from '../../../wire/entry.ts'
 import type { FolderId } from '../../../wire/follow-message.ts'
-import { NodeError } from '../../api/errors.ts'
+import { NodeError, notFoundError } from '../../api/errors.ts'
 import { containsRealPath, isInside, pathInside } from '../../paths.ts'
 import { realPath } from '../placement/real-path.ts'
 import type { ActiveShare } from './active-share.ts'
@@ -68,11 +68,7 @@ export async function entryAt(
   const containing = await sharesContaining(path, shares, scanner)
   const [first] = containing
   if (first === undefined)
-    throw new NodeError({
-      code: 'not-found',
-      reason: 'not-shared',
-      message: `${path} is not shared; share it with: p2pnode share PATH`
-    })
+    throw notFoundError(`${path} is not shared; share it with: p2pnode share PATH`, 'not-shared')
   // A download inside a downloaded folder is a separate share, so every containing share is tried.
   for (const { share, inside } of containing) {
     const found = share.entries.entryAt(inside)
@@ -85,11 +81,7 @@ export async function entryAt(
   }
   const isHashing = first.share.view().state === 'scanning'
   if (first.share.isWithheld?.(first.inside))
-    throw new NodeError({
-      code: 'not-found',
-      reason: 'left-out',
-      message: withheldMessage(path, first.share)
-    })
+    throw notFoundError(withheldMessage(path, first.share), 'left-out')
   throw new NodeError(
     isHashing
       ? { code: 'conflict', message: `${path} has not been hashed yet: try again later` }

@@ -21,7 +21,7 @@ import type { ReaderId } from '../../../../swarm/index.ts'
 import { type ServedFile, Swarm } from '../../../../swarm/index.ts'
 import type { FileAttributes } from '../../../../wire/file-message.ts'
 import { BLOCK_BYTES } from '../../../../wire/limits.ts'
-import { NodeError, noSourceError } from '../../../api/errors.ts'
+import { conflictError, type NodeError, noSourceError } from '../../../api/errors.ts'
 import { KEEP_ALIVE } from '../../../timing/timers.ts'
 import type { LocalCopyUpdater } from '../../saving/local-copy-updater.ts'
 import type { DownloadedFile, PartFile } from '../../saving/ports.ts'
@@ -544,7 +544,7 @@ export class DownloadJob implements Job {
     const wouldOverwriteFolder = onExists === 'overwrite' && (await this.#ports.files.stat(target))?.isFolder
     if (wouldOverwriteFolder) {
       const message = `${target} is a folder and cannot be overwritten by a file`
-      throw new NodeError({ code: 'conflict', message })
+      throw conflictError(message)
     }
 
     const updater = await this.#ports.plan({ size })
@@ -556,10 +556,7 @@ export class DownloadJob implements Job {
     if (missing !== undefined) return undefined
     if (existing !== undefined)
       return { path: existing.placed, manifest: existing.manifest, outcome: 'found' }
-    throw new NodeError({
-      code: 'conflict',
-      message: `${name} is excluded from updates; use --on-exists instead of --update`
-    })
+    throw conflictError(`${name} is excluded from updates; use --on-exists instead of --update`)
   }
 
   /** Verifies the blocks that an earlier run left in the part file, and returns their bitmap. */

@@ -5,7 +5,7 @@
 import { posix } from 'node:path'
 import { cidText, type DirectoryLink, fileSizeOf } from '../../../../content/index.ts'
 import { MAX_DIRECTORY_ENTRIES, MAX_PATH_DEPTH, MAX_REQUESTS_PER_STREAM } from '../../../../wire/limits.ts'
-import { formatPathList, NodeError } from '../../../api/errors.ts'
+import { badContentError, badInputError, formatPathList } from '../../../api/errors.ts'
 import { forEachLimit } from '../../../timing/for-each-limit.ts'
 import {
   type DownloadedFileRow,
@@ -182,7 +182,7 @@ function missingNames(names: ReadonlySet<string>, { allFiles, unread }: WalkResu
   if (present.size > 0) return [...names.difference(present)]
 
   const message = `the folder has none of the selected files: ${formatPathList([...names])}`
-  throw new NodeError({ code: 'bad-input', field: 'names', message })
+  throw badInputError('names', message)
 }
 
 type WalkResult = Omit<
@@ -329,7 +329,7 @@ function filterByPatterns(
   const isNothingLeft = files.length + folders.length + unread.length === 0
   if (isNothingLeft && only !== undefined && !isDifference) {
     const message = `nothing in the folder matches ${only.join(' or ')}`
-    throw new NodeError({ code: 'bad-input', field: 'only', message })
+    throw badInputError('only', message)
   }
 
   const needed = withAncestors(privateFolders.length === 0 ? [] : [...files, ...folders])
@@ -441,8 +441,4 @@ function withAncestors(entries: ReadonlyArray<{ path: string }>): Set<string> {
   for (const { path } of entries)
     for (let at = path; !paths.has(at); at = at.slice(0, Math.max(0, at.lastIndexOf('/')))) paths.add(at)
   return paths
-}
-
-function badContentError(message: string): NodeError {
-  return new NodeError({ code: 'bad-content', message })
 }
