@@ -38,6 +38,10 @@ async function start(store: SavedSearchStore = new MemoryWantStore(), given: Par
   const clock = { time: 1_000_000_000_000 }
   const wants = new SavedSearches({
     onRestrictedMatch: () => {},
+    coverageGapsOf: () => [],
+    onActivated: () => {},
+    onAdded: () => {},
+    onError: () => {},
     store,
     search: async (query, limit) => catalogue.search(query, { limit }).matches,
     self: 'me',

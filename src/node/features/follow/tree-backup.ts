@@ -47,7 +47,7 @@ export class TreeBackup {
       await folders.save(this.#key, downloadedFiles.allNodes(id))
       this.#cid = cid
     } catch (error) {
-      onError?.(error)
+      onError(error)
     }
   }
 

@@ -34,7 +34,7 @@ export interface SavedSearchPorts {
   /** Returns the already known matches from other providers. Called when a saved search is added. */
   search(query: ParsedQuery, limit: number): Promise<ProviderEntry[]>
   /** Returns the providers whose entries a saved search may not have been matched against. */
-  coverageGapsOf?(want: SavedSearchRecord): Gap[]
+  coverageGapsOf(want: SavedSearchRecord): Gap[]
   self: PeerKey
   clock: Clock
   random: Random
@@ -45,11 +45,11 @@ export interface SavedSearchPorts {
    */
   fetch(cid: string, account?: string): Promise<void>
   /** Called whenever a saved search enters the list, also when a failed removal is undone. */
-  onActivated?(): void
-  onAdded?(want: SavedSearchRecord): Promise<void> | void
+  onActivated(): void
+  onAdded(want: SavedSearchRecord): Promise<void> | void
   /** Called for a match from a restricted share, before it is fetched. */
   onRestrictedMatch(match: WantMatch): void
-  onError?(error: unknown): void
+  onError(error: unknown): void
 }
 
 interface Item {
@@ -95,7 +95,7 @@ export class SavedSearches {
         this.#add(saved, parseQuery(saved.text, this.#ports.clock.now()))
       } catch (error) {
         this.#unparsed.push(saved)
-        this.#ports.onError?.(error)
+        this.#ports.onError(error)
       }
     }
     for (const item of this.#items.values()) for (const match of item.saved.matches) this.#fetch(item, match)
@@ -166,7 +166,7 @@ export class SavedSearches {
     }
     for (const { provider, entry } of await this.#ports.search(query, MAX_MATCHES))
       if (provider !== this.#ports.self) this.#match(item, provider, entry)
-    await this.#ports.onAdded?.(saved)
+    await this.#ports.onAdded(saved)
     return this.#view(saved)
   }
 
@@ -178,7 +178,7 @@ export class SavedSearches {
       delete saved.network
       throw error
     }
-    await this.#ports.onAdded?.(saved)
+    await this.#ports.onAdded(saved)
     return this.#view(saved)
   }
 
@@ -271,7 +271,7 @@ export class SavedSearches {
     const known = new Set(saved.matches.map(({ peerId, cid }) => pair(peerId, cid)))
     const item = { saved, query, known }
     this.#items.set(saved.id, item)
-    this.#ports.onActivated?.()
+    this.#ports.onActivated()
     const word = requiredWord(query) ?? ''
     const others = this.#byWord.get(word) ?? new Set()
     this.#byWord.set(word, others.add(item))
@@ -302,7 +302,7 @@ export class SavedSearches {
   async #saveNow(): Promise<void> {
     this.#cancelSaving = undefined
     // A failed save is harmless: matches can be found again, and finished downloads are detected on disk.
-    await this.#save().catch(error => this.#ports.onError?.(error))
+    await this.#save().catch(this.#ports.onError)
   }
 
   async #save(): Promise<void> {
@@ -312,7 +312,7 @@ export class SavedSearches {
   #view(saved: SavedSearchRecord): Want {
     const { fetched: _, account: _account, matches, ...rest } = saved
     const atLimit: Gap[] = matches.length < MAX_MATCHES ? [] : [{ reason: 'more', count: 0, peers: [] }]
-    const gaps = [...atLimit, ...(this.#ports.coverageGapsOf?.(saved) ?? [])]
+    const gaps = [...atLimit, ...this.#ports.coverageGapsOf(saved)]
     return { ...rest, matches: [...matches], count: matches.length, gaps }
   }
 }

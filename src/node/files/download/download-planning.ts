@@ -45,7 +45,7 @@ export async function createLocalJobPorts(
         entry.path = spell(entry.path)
     }
 
-    options.versions?.learn(record)
+    options.versions.learn(record)
     const updater = new LocalCopyUpdater(record, opened, ports, signal)
     await updater.begin(versionChangesOf(record, opened, listing, downloadedFiles), isNew)
     for (const { id, cid } of merged)

@@ -45,7 +45,7 @@ export async function finishDownload(
 
   if ('files' in result && result.failure !== undefined) throw result.failure
 
-  await ports.versions?.whenLearned(record, halted)
+  await ports.versions.whenLearned(record, halted)
   const stats = await files.stat(result.path)
   const fields = {
     ...resultFieldsOf(record, result),

@@ -75,7 +75,7 @@ export async function savedFilesOf(
 
 /** Returns the files that an unfinished download may have finalized. */
 export function filesSavedSoFar(
-  { id, copy: copyId = id }: DownloadRecord,
+  { copy: copyId }: DownloadRecord,
   downloadedFiles: DownloadedFileIndex
 ): SavedFiles {
   const copy = downloadedFiles.localCopy(copyId)

@@ -11,7 +11,7 @@ const SAMPLED_FILES = 100
 export interface MovePorts {
   files: { lstat(path: string): Promise<{ stamp?: string | null | undefined } | undefined> }
   downloadedFiles: Pick<DownloadedFileIndex, 'rowsBelow'>
-  onError?(error: unknown): void
+  onError(error: unknown): void
 }
 
 /** A directory of a local copy, and its possible new path. */
@@ -27,7 +27,7 @@ export async function hasMoved(
   share: 'some' | 'most',
   { files, downloadedFiles, onError }: MovePorts
 ): Promise<boolean> {
-  const statsOf = (path: string) => files.lstat(path).catch(error => void onError?.(error))
+  const statsOf = (path: string) => files.lstat(path).catch(error => void onError(error))
   const rows = Iterator.from(downloadedFiles.rowsBelow(copy.id, pathInside(copy.root, from)))
 
   let balance = 0

@@ -70,7 +70,7 @@ export async function recoverRules(shares: readonly SavedShare[], ports: Ports):
     for (const { copy, share } of downloads)
       if (share === undefined && isPlaceholder(copy)) downloadedFiles.drop(copy.id)
   } catch (error) {
-    onError?.(error)
+    onError(error)
   }
 }
 

@@ -35,6 +35,6 @@ function cached<T>(read: () => T, { onCacheError }: MeasuringPorts): T | undefin
   try {
     return read()
   } catch (error) {
-    return void onCacheError?.(error)
+    return void onCacheError(error)
   }
 }

@@ -89,7 +89,7 @@ export class DownloadAudiences {
         ({ copy }) => copy?.share !== undefined && !this.#list.hasId(copy.share.id)
       )
       if (removed.length === 0 || !isRecoverable) throw saving.reason
-      onError?.(saving.reason)
+      onError(saving.reason)
     }
 
     const { network } = this.#list

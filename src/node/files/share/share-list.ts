@@ -86,7 +86,7 @@ export class ShareList {
     if (this.all().some(({ saved }) => saved.to === 'lan')) await this.#ports.markLanInUse()
     this.#cancelTimer = this.#ports.clock.timers.every(ROOT_CHECK_MS, () => this.#check(), KEEP_ALIVE)
     for (const share of this.all()) share.onFilesChanged()
-    this.#deleteOrphanedRows().catch(this.#onError)
+    this.#deleteOrphanedRows().catch(this.#ports.onError)
   }
 
   async stop(): Promise<void> {
@@ -166,8 +166,7 @@ export class ShareList {
       now: () => clock.now(),
       uptime: () => clock.timers.uptime(),
       isStarted: () => this.#cancelTimer !== undefined,
-      onError: this.#onError,
-      onSavedShareChanged: () => void this.save([saved]).catch(this.#onError)
+      onSavedShareChanged: () => void this.save([saved]).catch(this.#ports.onError)
     }
   }
 
@@ -192,7 +191,8 @@ export class ShareList {
       throw error
     })
     for (const saved of replaced) await this.#drop(saved)
-    if (settings.id !== undefined) await this.#ports.store.setRevoked(share.saved, false).catch(this.#onError)
+    if (settings.id !== undefined)
+      await this.#ports.store.setRevoked(share.saved, false).catch(this.#ports.onError)
     return share
   }
 
@@ -225,7 +225,7 @@ export class ShareList {
    * restore it.
    */
   async revoke(...grants: AudienceGrant[]): Promise<void> {
-    for (const grant of grants) await this.#ports.store.setRevoked(grant, true).catch(this.#onError)
+    for (const grant of grants) await this.#ports.store.setRevoked(grant, true).catch(this.#ports.onError)
     await this.compact()
   }
 
@@ -238,7 +238,7 @@ export class ShareList {
     library.refresh()
     try {
       // A crash before the list is saved must not restore the wider audience.
-      await store.setRevoked({ id: saved.id, to: before }, true).catch(this.#onError)
+      await store.setRevoked({ id: saved.id, to: before }, true).catch(this.#ports.onError)
       await store.setRevoked({ id: saved.id, to }, false)
       saved.to = to
       saved.nicknames = this.#nicknamesOf(saved)
@@ -248,7 +248,7 @@ export class ShareList {
     } catch (error) {
       saved.to = before
       saved.nicknames = nicknames
-      await store.setRevoked(saved, false).catch(this.#onError)
+      await store.setRevoked(saved, false).catch(this.#ports.onError)
       throw error
     } finally {
       this.#otherAudiences.delete(saved)
@@ -259,7 +259,7 @@ export class ShareList {
 
   /** Saves a peer's current nickname with the shares that name it, so that it is known while the peer is offline. */
   rememberNickname(peer: PeerKey): void {
-    const nickname = this.#ports.nicknameOf?.(peer)
+    const nickname = this.#ports.nicknameOf(peer)
     if (!nickname) return
 
     for (const share of this.all()) {
@@ -268,7 +268,7 @@ export class ShareList {
         continue
 
       saved.nicknames = this.#nicknamesOf(saved)
-      this.update(share).catch(this.#onError)
+      this.update(share).catch(this.#ports.onError)
     }
   }
 
@@ -276,7 +276,7 @@ export class ShareList {
     if (!Array.isArray(to)) return undefined
 
     const known = to.flatMap(peer => {
-      const nickname = this.#ports.nicknameOf?.(peer) || nicknames?.[peer]
+      const nickname = this.#ports.nicknameOf(peer) || nicknames?.[peer]
       return nickname ? [[peer, nickname] as const] : []
     })
     return known.length > 0 ? Object.fromEntries(known) : undefined
@@ -352,7 +352,7 @@ export class ShareList {
   }
 
   async compact(): Promise<void> {
-    await this.#ports.store.compact().catch(this.#onError)
+    await this.#ports.store.compact().catch(this.#ports.onError)
   }
 
   #track<Opened extends ActiveShare>(saved: SavedShare, open: Open<Opened>): Opened {
@@ -374,7 +374,7 @@ export class ShareList {
     share?.entries.fetched.forgetAll()
     share?.onRemoved?.()
     // Dropping the index rows is queued ahead of any later write, so there is no need to wait for it.
-    for (const section of [id, entriesSection(id)]) this.#ports.index.drop(section).catch(this.#onError)
+    for (const section of [id, entriesSection(id)]) this.#ports.index.drop(section).catch(this.#ports.onError)
     if (share !== undefined) this.#ports.emit({ type: 'share:removed', id, path })
   }
 
@@ -396,7 +396,7 @@ export class ShareList {
     }
     await Promise.all(this.all().map(share => share.whenIdle()))
     if (this.#cancelTimer === undefined) return
-    onScanned?.()
+    onScanned()
     await this.#pruneHashes()
   }
 
@@ -415,12 +415,10 @@ export class ShareList {
   }
 
   #check(): void {
-    for (const share of this.all()) share.check(RESCAN_MS).catch(this.#onError)
+    for (const share of this.all()) share.check(RESCAN_MS).catch(this.#ports.onError)
     // Joining or leaving a group folder changes which downloads are announced without their individual files.
     this.#ports.library.refresh()
     if (this.#ports.clock.timers.uptime() - this.#prunedAt >= PRUNE_MS)
-      this.#pruneHashes().catch(this.#onError)
+      this.#pruneHashes().catch(this.#ports.onError)
   }
-
-  readonly #onError = (error: unknown): void => this.#ports.onError?.(error)
 }

@@ -48,8 +48,8 @@ export function refuseOverlap(
   path: string,
   real: string,
   shares: Iterable<{ real: string; saved: SavedShare }>,
-  to?: Audience,
-  nicknameOf?: (peer: string) => string | undefined
+  to: Audience | undefined,
+  nicknameOf: (peer: string) => string | undefined
 ): void {
   for (const other of shares) {
     const { saved } = other
@@ -80,10 +80,10 @@ export function refuseOverlap(
 
 function audienceName(
   { to, nicknames }: SavedShare,
-  nicknameOf?: (peer: string) => string | undefined
+  nicknameOf: (peer: string) => string | undefined
 ): string {
   if (typeof to === 'string') return to === 'all' ? 'everyone' : 'the LAN'
-  return to.map(peer => `${nicknameOf?.(peer) ?? nicknames?.[peer] ?? ''}~${peer.slice(-4)}`).join(', ')
+  return to.map(peer => `${nicknameOf(peer) ?? nicknames?.[peer] ?? ''}~${peer.slice(-4)}`).join(', ')
 }
 
 export function cannotShareError(message: string, reason?: Reason): NodeError {

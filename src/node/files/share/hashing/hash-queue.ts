@@ -38,7 +38,7 @@ export interface HashJob {
   /** Whether the caller still needs the result. */
   isWanted?: () => boolean
   /** Called after each check of a file that may still be being written, with whether it has changed again. */
-  onStabilityChecked?(isChanging: boolean): void
+  onStabilityChecked(isChanging: boolean): void
 }
 
 export interface HashQueuePorts {
@@ -143,7 +143,7 @@ export class HashQueue {
     const isStable = isSameFileVersion(current, job.file)
     job.file = current
     if (!isStable) job.likely = undefined
-    job.onStabilityChecked?.(!isStable)
+    job.onStabilityChecked(!isStable)
     if (isStable) this.#makeReady(job)
     else this.#scheduleStabilityCheck(job)
   }
@@ -188,7 +188,7 @@ export class HashQueue {
     if ('kind' in current) return job.done(current)
     job.file = current
     job.likely = undefined
-    job.onStabilityChecked?.(true)
+    job.onStabilityChecked(true)
     this.#scheduleStabilityCheck(job)
   }
 

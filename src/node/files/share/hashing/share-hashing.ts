@@ -28,7 +28,7 @@ const MAX_UNHASHED = 2_000
 export interface HashingPorts {
   queue: HashQueue
   index: HashCache
-  onCacheError?: ((error: unknown) => void) | undefined
+  onCacheError(error: unknown): void
   /** Returns a monotonic time in ms. */
   uptime(): number
   clock: Clock
@@ -89,7 +89,7 @@ export class ShareHashing {
       this.#isCacheErrorReported = false
       return cached
     } catch (error) {
-      if (!this.#isCacheErrorReported) this.#ports.onCacheError?.(error)
+      if (!this.#isCacheErrorReported) this.#ports.onCacheError(error)
       this.#isCacheErrorReported = true
       return undefined
     }

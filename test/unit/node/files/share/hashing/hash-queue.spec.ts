@@ -18,7 +18,9 @@ const old: FileMetadata = { absolute: '/s/old', size: 1, mtimeNs: 0n, inode: 1n,
 const fresh: FileMetadata = { ...old, absolute: '/s/fresh', mtimeNs: 1_000_000n * 1_000_000n }
 
 function outcomeOf(queue: HashQueue, file: FileMetadata): Promise<HashOutcome> {
-  return new Promise(done => queue.add({ file, signal, done, onProgress: () => {} }))
+  return new Promise(done =>
+    queue.add({ file, signal, done, onProgress: () => {}, onStabilityChecked: () => {} })
+  )
 }
 
 describe('HashQueue', () => {
@@ -71,7 +73,7 @@ describe('HashQueue', () => {
     const done = (): void => {
       throw bug
     }
-    queue.add({ file: old, signal, done, onProgress: () => {} })
+    queue.add({ file: old, signal, done, onProgress: () => {}, onStabilityChecked: () => {} })
     assert.equal((await outcomeOf(queue, old)).kind, 'hashed')
     assert.deepEqual(errors, [bug])
     queue.stop()
