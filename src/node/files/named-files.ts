@@ -14,6 +14,7 @@ import { MAX_SEARCH_LIMIT } from '../api/limits.ts'
 import type { NamedFile } from '../api/search-shapes.ts'
 import { sortConfirmedFirst } from '../network/search/hit-order.ts'
 import { HIDDEN_LIST_TERMINAL_ID } from '../network/search/listed-rows.ts'
+import { pathKey } from './downloaded-files/downloaded-file-index.ts'
 
 const SEARCH_MS = 10_000
 const FOLDER_SEARCH_MS = 3_000
@@ -61,11 +62,11 @@ export async function findFilesByName(
   const text = ['words', 'row', 'rows'].includes(parseTarget(name).kind) ? queryFor(name) : ''
   if (text === '') return { files: [], gaps: [] }
   const ending = `/${name.replaceAll('\\', '/').replace(/^\.\/|\/$/g, '')}`
-  const foldedEnding = folded(ending)
+  const foldedEnding = pathKey(ending)
   let hasOthers = false
   let hasSubfolders = false
   const accepts = ({ path }: Entry): boolean => {
-    const foldedPath = folded(`/${path}`)
+    const foldedPath = pathKey(`/${path}`)
     const isNamed = foldedPath.endsWith(foldedEnding)
     hasSubfolders ||= foldedPath.indexOf(`${foldedEnding}/`) > 0
     hasOthers ||= !isNamed
@@ -91,7 +92,7 @@ export async function findFilesByName(
         return entry === undefined ? [] : { ...hit, name: entry.name, path: entry.path }
       })
   const exact = matching(text => text.normalize())
-  const files = (exact.length > 0 ? exact : matching(folded)).map(
+  const files = (exact.length > 0 ? exact : matching(pathKey)).map(
     ({ cid, name, path, size, providers, restricted }) => {
       const link = formatLink({ cid, name, ...(restricted && { restricted }), addresses: [] })
       return { cid, name, path, size, providers, link }
@@ -112,10 +113,6 @@ export async function foldersMatching(
   const request = { text: queryFor(name), rows: true, timeoutMs: FOLDER_SEARCH_MS }
   const events = await Array.fromAsync(search(request, { ...options, terminal: HIDDEN_LIST_TERMINAL_ID }))
   return events.at(-1)?.rows?.filter(({ kind, showsMatches }) => kind !== 'file' && !showsMatches) ?? []
-}
-
-function folded(text: string): string {
-  return text.normalize().toLowerCase()
 }
 
 export function hasMore(gaps: readonly Gap[]): boolean {

@@ -8,7 +8,7 @@ import { reasonOf } from '../../../base/reasons.ts'
 import { badInputError, conflictError, formatPathList } from '../../api/errors.ts'
 import type { MovedStrayFiles } from '../../api/group-folder-shapes.ts'
 import { PEER_ID } from '../../api/typed-values.ts'
-import { numberedPaths } from '../../files/download/owners.ts'
+import { firstUsable } from '../../files/placement/chooser.ts'
 import { isInside } from '../../paths.ts'
 import type { GroupFolderPorts, SavedGroupFolder, Subfolder } from './folder-ports.ts'
 import {
@@ -69,14 +69,12 @@ export class GroupFolderDirectories {
     }
     const marked = await this.#findMarkedDirectory(downloadsFolder, id, safe)
     if (marked !== undefined) return await realPath(marked)
-    let path = join(downloadsFolder, safe)
+    const path = join(downloadsFolder, safe)
     if ((await this.#inferSubfoldersFromNames({ path, isInbox, creator })).length > 0)
       throw conflictError(
         `${path} looks like an earlier copy of ${name}; use -o to select that copy or a different directory`
       )
-    for (const names = numberedPaths(path, files); (await files.lstat(path)) !== undefined; )
-      path = names.next().value
-    return await realPath(path)
+    return await realPath(await firstUsable(path, async each => !(await files.lstat(each))))
   }
 
   /**
@@ -241,9 +239,7 @@ export class GroupFolderDirectories {
     const { files } = this.#ports
     const moved: MovedStrayFiles['moved'] = []
     for (const from of strays) {
-      let to = join(into, basename(from))
-      for (const names = numberedPaths(to, files); (await files.lstat(to)) !== undefined; )
-        to = names.next().value
+      const to = await firstUsable(join(into, basename(from)), async path => !(await files.lstat(path)))
       await this.#moveTree(from, to)
       moved.push({ from, to })
     }

@@ -80,7 +80,6 @@ export interface GroupFolderPorts {
     | 'list'
     | 'move'
     | 'safeName'
-    | 'numberedName'
     | 'openFolder'
     | 'checkMounted'
     | 'removeEmptyFolder'

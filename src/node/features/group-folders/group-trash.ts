@@ -6,7 +6,7 @@ import type { Clock } from '../../../base/ports.ts'
 import { badInputError, conflictError, notFoundError } from '../../api/errors.ts'
 import type { GroupFolder } from '../../api/group-folder-shapes.ts'
 import type { GroupTrashApi, TrashPaths } from '../../api/group-shapes.ts'
-import { numberedPaths } from '../../files/download/owners.ts'
+import { firstUsable } from '../../files/placement/chooser.ts'
 import type { ExpectedFileState, PartFiles } from '../../files/saving/ports.ts'
 import { TRASH_FOLDER } from '../../files/saving/trash-rules.ts'
 import { pathInside } from '../../paths.ts'
@@ -19,7 +19,7 @@ const SCAN_MS = 2_000
 
 export interface GroupTrashPorts {
   folders(): Promise<GroupFolder[]>
-  files: Pick<PartFiles, 'lstat' | 'list' | 'move' | 'numberedName' | 'trash'>
+  files: Pick<PartFiles, 'lstat' | 'list' | 'move' | 'trash'>
   scan(share: string, signal: AbortSignal): Promise<unknown>
   clock: Clock
   onChange(): void
@@ -115,8 +115,7 @@ export class GroupTrash implements GroupTrashApi {
     const { files } = this.#ports
     const origin = originOf(root, trashed)
     if (origin === undefined) throw badInputError('paths', `${trashed} is not in the trash`)
-    let to = origin
-    for (const names = numberedPaths(origin, files); await files.lstat(to); ) to = names.next().value
+    const to = await firstUsable(origin, async path => !(await files.lstat(path)))
     await files.move(trashed, to)
     return to
   }

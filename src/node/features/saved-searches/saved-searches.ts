@@ -2,6 +2,7 @@
  * The saved searches: queries that are matched against other nodes' entries as they arrive. A query leaves
  * this node only if its saved search has `network`.
  */
+import { MultiMap } from '../../../base/multi-map.ts'
 import type { Clock, PeerKey, Random } from '../../../base/ports.ts'
 import {
   dependsOnTags,
@@ -71,7 +72,7 @@ export class SavedSearches {
    * The saved searches, indexed by a word that a match must contain, so that most entries need no comparison.
    * Those without such a word are under ''.
    */
-  readonly #byWord = new Map<string, Set<Item>>()
+  readonly #byWord = new MultiMap<string, Item>()
   readonly #fetches: SavedSearchFetches
   #cancelSaving: (() => void) | undefined
 
@@ -215,9 +216,9 @@ export class SavedSearches {
   }
 
   #newlyMatching(provider: PeerKey, entry: ListedEntry): Item[] {
-    const candidates = [...new Set(['', ...entryWords(entry), ...fuzzyEntryTokens(entry)])].flatMap(word => [
-      ...(this.#byWord.get(word) ?? [])
-    ])
+    const candidates = [...new Set(['', ...entryWords(entry), ...fuzzyEntryTokens(entry)])].flatMap(word =>
+      this.#byWord.get(word)
+    )
     return candidates.filter(({ known, query, saved }) => {
       if (known.has(pair(provider, entry.cid))) return false
       // `newer:` is relative to the current time, not to when the search was saved.
@@ -272,18 +273,13 @@ export class SavedSearches {
     const item = { saved, query, known }
     this.#items.set(saved.id, item)
     this.#ports.onActivated()
-    const word = requiredWord(query) ?? ''
-    const others = this.#byWord.get(word) ?? new Set()
-    this.#byWord.set(word, others.add(item))
+    this.#byWord.add(requiredWord(query) ?? '', item)
     return item
   }
 
   #drop(item: Item): void {
     this.#items.delete(item.saved.id)
-    const word = requiredWord(item.query) ?? ''
-    const others = this.#byWord.get(word)
-    others?.delete(item)
-    if (others?.size === 0) this.#byWord.delete(word)
+    this.#byWord.delete(requiredWord(item.query) ?? '', item)
   }
 
   #parse(text: string): ParsedQuery {

@@ -16,6 +16,7 @@ import type { ValueSummary } from '../../../wire/aggregate-message.ts'
 import { MAX_NODE_VALUES, MAX_VALUE_NAME_BYTES } from '../../../wire/limits.ts'
 import type { NamedValue } from '../../api/api.ts'
 import { badInputError, notFoundError } from '../../api/errors.ts'
+import { KeyedTaskQueue } from '../../timing/keyed-task-queue.ts'
 
 /** The name used for values that are added without one. */
 export const DEFAULT_VALUE_NAME = 'value'
@@ -38,7 +39,7 @@ export class NamedValues {
   #values: readonly StoredValue[] = []
   /** The summaries requested since the values last changed, by name. */
   readonly #summaries = new Map<string, ValueSummary>()
-  #lastChange: Promise<unknown> = Promise.resolve()
+  readonly #changes = new KeyedTaskQueue<'all'>(1)
 
   constructor(options: NamedValuesOptions) {
     this.#options = options
@@ -52,7 +53,7 @@ export class NamedValues {
 
   /** Resolves when all pending changes are saved. */
   async stop(): Promise<void> {
-    await this.#lastChange
+    await this.#changes.whenIdle()
   }
 
   /** Lists all values, or the values under one name, in insertion order. */
@@ -108,16 +109,13 @@ export class NamedValues {
 
   /** Applies changes one at a time. A change that cannot be saved is discarded. */
   async #changeValues(next: (held: readonly StoredValue[]) => readonly StoredValue[]): Promise<void> {
-    const change = async (): Promise<void> => {
+    await this.#changes.run('all', async () => {
       const held = next(this.#values)
       await this.#options.store.save(held.map(toNamedValue))
       this.#values = held
       this.#summaries.clear()
       this.#options.onChanged()
-    }
-    const changed = this.#lastChange.then(change)
-    this.#lastChange = changed.catch(() => undefined)
-    await changed
+    })
   }
 }
 

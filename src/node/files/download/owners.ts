@@ -1,19 +1,9 @@
 /**
  * Helpers for a destination that an earlier download or a follow already uses.
  */
-import { basename, dirname, join } from 'node:path'
 import type { PeerKey } from '../../../base/ports.ts'
 import { conflictError, type NodeError } from '../../api/errors.ts'
-import type { DownloadsOptions } from './download-ports.ts'
 import type { Destination, DownloadRecord } from './download-record.ts'
-
-/** Yields the numbered variants of a path: `name (2)`, `name (3)`, … */
-export function* numberedPaths(
-  path: string,
-  files: Pick<DownloadsOptions['files'], 'numberedName'>
-): Generator<string> {
-  for (let number = 2; ; number++) yield join(dirname(path), files.numberedName(basename(path), number))
-}
 
 /** Returns the download that an update replaces: the last finished one, or else an interrupted one. */
 export function findDownloadToReplace(

@@ -1,7 +1,7 @@
 /**
  * Chooses the versions that Home shows for owners that are not connected. Pure.
  */
-import { folderOf } from '../../../base/hit-folders.ts'
+import { remoteParents } from '../placement/reshare-rules.ts'
 import { type ForwardedVersion, folderKeyOf, listedPathOf, newestFirst } from '../versions/version-rules.ts'
 import { pinnedPathOf } from './folder-groups.ts'
 
@@ -18,13 +18,8 @@ export interface HeldFolder {
 export function heldFolders(versions: readonly ForwardedVersion[]): HeldFolder[] {
   const named = versions.filter(version => listedPathOf(version) !== undefined)
   const byFolder = Map.groupBy(named, folderKeyOf)
-  const isInside = ({ signer, share, path }: ForwardedVersion): boolean => {
-    for (let above = path; above !== ''; ) {
-      above = folderOf(above)
-      if (byFolder.has(folderKeyOf({ signer, share, path: above }))) return true
-    }
-    return false
-  }
+  const isInside = ({ signer, share, path }: ForwardedVersion): boolean =>
+    remoteParents(path).some(above => byFolder.has(folderKeyOf({ signer, share, path: above })))
 
   const newest = [...byFolder.values()].flatMap(same => same.sort(newestFirst).slice(0, 1))
   const byName = Map.groupBy(newest, ({ signer, name }) => `${signer}/${name}`)

@@ -1,9 +1,10 @@
 /**
  * The user's decisions on who may fetch downloads, indexed by local path, remote location and cid.
  */
-import { dirname } from 'node:path'
+import { MultiMap } from '../../../base/multi-map.ts'
 import type { RuleAudience } from './audiences.ts'
 import { compareLocations, type Origin } from './origin.ts'
+import { ancestorsOf } from './placements.ts'
 
 /** A downloaded file or folder, or a part of one. */
 export interface RuleSubject {
@@ -41,7 +42,7 @@ export class ReshareRules {
   isNew = false
   readonly #store: ReshareRuleStore
   readonly #rules = new Map<string, ReshareRule>()
-  readonly #index = new Map<string, Set<ReshareRule>>()
+  readonly #index = new MultiMap<string, ReshareRule>()
   /** Changes that apply, but are not durable yet. Null is a removal. */
   readonly #unsaved = new Map<string, ReshareRule | null>()
 
@@ -82,8 +83,7 @@ export class ReshareRules {
     this.delete(rule)
     this.#rules.set(key, rule)
     this.#unsaved.set(key, rule)
-    for (const term of indexTermsOf(rule))
-      this.#index.set(term, (this.#index.get(term) ?? new Set<ReshareRule>()).add(rule))
+    for (const term of indexTermsOf(rule)) this.#index.add(term, rule)
   }
 
   delete(subject: RuleSubject): void {
@@ -93,7 +93,7 @@ export class ReshareRules {
 
     this.#rules.delete(key)
     this.#unsaved.set(key, null)
-    for (const term of indexTermsOf(rule)) this.#index.get(term)?.delete(rule)
+    for (const term of indexTermsOf(rule)) this.#index.delete(term, rule)
   }
 
   /** @throws NodeError `disk`; the changes still apply, and the next call saves them */
@@ -148,7 +148,7 @@ export class ReshareRules {
 
   /** Returns the rules that restrict the whole subject. */
   covering({ path, origin = {} }: RuleSubject): ReshareRule[] {
-    const byPath = [path, ...localParents(path)].flatMap(at => this.at(at))
+    const byPath = [path, ...ancestorsOf(path)].flatMap(at => this.at(at))
     const byParent = remoteParents(origin.path).flatMap(at =>
       this.withOrigin({ ...origin, path: at, cid: undefined })
     )
@@ -156,7 +156,7 @@ export class ReshareRules {
   }
 
   #find(term: string): ReshareRule[] {
-    return [...(this.#index.get(term.normalize()) ?? [])]
+    return this.#index.get(term.normalize())
   }
 }
 
@@ -170,18 +170,13 @@ function mayContain(folder: Origin | undefined, other: Origin): boolean {
 }
 
 function indexTermsOf({ path, origin = {} }: ReshareRule): string[] {
-  const terms = [`at ${path}`, ...localParents(path).map(parent => `below ${parent}`)]
+  const terms = [`at ${path}`, ...ancestorsOf(path).map(parent => `below ${parent}`)]
   if (origin.cid) terms.push(`cid ${origin.cid}`)
   if (origin.peer !== undefined && origin.path !== undefined) {
     terms.push(`from ${origin.peer} ${origin.path}`)
     terms.push(...remoteParents(origin.path).map(parent => `inside ${origin.peer} ${parent}`))
   }
   return terms.map(term => term.normalize())
-}
-
-export function localParents(path: string): string[] {
-  const parent = dirname(path)
-  return parent === path ? [] : [parent, ...localParents(parent)]
 }
 
 /** Returns the folders above a `/`-separated relative path, including the empty root. */

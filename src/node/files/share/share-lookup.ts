@@ -5,7 +5,7 @@
 import { isAbsolute, join, resolve } from 'node:path'
 import type { Entry } from '../../../wire/entry.ts'
 import type { FolderId } from '../../../wire/follow-message.ts'
-import { NodeError, notFoundError } from '../../api/errors.ts'
+import { conflictError, NodeError, notFoundError } from '../../api/errors.ts'
 import { containsRealPath, isInside, pathInside } from '../../paths.ts'
 import { realPath } from '../placement/real-path.ts'
 import type { ActiveShare } from './active-share.ts'
@@ -82,15 +82,8 @@ export async function entryAt(
   const isHashing = first.share.view().state === 'scanning'
   if (first.share.isWithheld?.(first.inside))
     throw notFoundError(withheldMessage(path, first.share), 'left-out')
-  throw new NodeError(
-    isHashing
-      ? { code: 'conflict', message: `${path} has not been hashed yet: try again later` }
-      : {
-          code: 'not-found',
-          reason: 'left-out',
-          message: `${path} is left out of the share ${first.share.saved.path}`
-        }
-  )
+  if (isHashing) throw conflictError(`${path} has not been hashed yet: try again later`)
+  throw notFoundError(`${path} is left out of the share ${first.share.saved.path}`, 'left-out')
 }
 
 export function withheldMessage(path: string, { saved }: ActiveShare): string {

@@ -100,15 +100,12 @@ export class SourceSearch {
   async #searchNetwork(signal: AbortSignal): Promise<boolean> {
     const { finder, clock, restrictedSignal, addSource } = this.#ports
     let hasNewSource = false
-    const searching = new AbortController()
-    const end = (): void => searching.abort(new Error('strangers are not asked any more'))
-    for (const each of [signal, restrictedSignal]) each.addEventListener('abort', end)
+    const searching = AbortSignal.any([signal, restrictedSignal])
 
     try {
-      for await (const peer of finder.find(this.#cid, searching.signal))
+      for await (const peer of finder.find(this.#cid, searching))
         hasNewSource = addSource(peer) || hasNewSource
     } finally {
-      for (const each of [signal, restrictedSignal]) each.removeEventListener('abort', end)
       this.#nextNetworkSearchAt =
         clock.steadyNow() +
         backoffMs(this.#networkSearches++, MIN_INTERVAL_MS, MAX_NETWORK_SEARCH_INTERVAL_MS)
