@@ -15,9 +15,7 @@ export async function checkAdapters(flags: Pick<StartFlags, 'interface'>, client
   const chosen = flags.interface
   if (!Array.isArray(chosen)) return
 
-  const { adapters } = await client.request('GET /status')
-  if (adapters === undefined)
-    throw new CliError('conflict', t`the running node is too old for --interface; restart it`)
+  const { adapters = [] } = await client.request('GET /status')
 
   const names = adapters.map(({ name }) => name)
   if (!chosen.some(name => names.includes(name)))

@@ -22,7 +22,7 @@ export async function printExcludedPathCount(
 ): Promise<void> {
   if (out.json || out.quiet) return
   const deadline = performance.now() + COUNT_MS[isWaiting ? 'waiting' : 'brief']
-  for (const { path, remarks = [] } of shares.filter(({ reshared }) => !reshared)) {
+  for (const { path, remarks } of shares.filter(({ reshared }) => !reshared)) {
     try {
       const { leftOut, isWhole, warnings } = await countLeftOut(node, path, deadline)
       // The table has listed the share's remarks, but a share that is still scanning has none yet.
