@@ -9,7 +9,7 @@ import { CliError } from '../client/errors.ts'
 import type { Audience, Share } from '../node/api/api.ts'
 import { peerName } from '../typed/peer-name.ts'
 import type { Context } from './context.ts'
-import { nextLine } from './input/next-line.ts'
+import { askYesNo } from './input/next-line.ts'
 import { t } from './language/language.ts'
 import { escapeForTerminal } from './render/safe-text.ts'
 
@@ -93,6 +93,6 @@ async function confirm({ proc, out }: Context, summary: string): Promise<void> {
     new CliError('bad-input', message, { field: 'path', reason: 'already-shared' })
   if (proc.stdin.isTTY !== true || out.json)
     throw refusal(t`${summary}. Nothing was changed; to confirm, add --yes`)
-  proc.stderr.write(`${summary}\n${t('change the audience?')} [y/N] `)
-  if (!/^y(es)?$/i.test((await nextLine(proc)).trim())) throw refusal(t`the audience was not changed`)
+  if (!(await askYesNo(proc, `${summary}\n${t('change the audience?')}`)))
+    throw refusal(t`the audience was not changed`)
 }

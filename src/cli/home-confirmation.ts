@@ -9,7 +9,7 @@ import type { ApiClient } from '../client/client.ts'
 import { CliError } from '../client/errors.ts'
 import type { ParsedOperationPart } from '../node/api/operations.ts'
 import type { Context } from './context.ts'
-import { nextLine } from './input/next-line.ts'
+import { askYesNo } from './input/next-line.ts'
 import { shellQuote } from './invocation.ts'
 import { t } from './language/language.ts'
 import { escapeForTerminal } from './render/safe-text.ts'
@@ -64,9 +64,7 @@ export async function confirmHomeFolderTransfer(
 
 async function confirm({ proc, out }: Context, question: string, refusal: string): Promise<void> {
   if (proc.stdin.isTTY !== true || out.json) throw new CliError('bad-input', refusal, { field: 'path' })
-  proc.stderr.write(`${question} [y/N] `)
-  if (!/^y(es)?$/i.test((await nextLine(proc)).trim()))
-    throw new CliError('interrupted', 'nothing was shared')
+  if (!(await askYesNo(proc, question))) throw new CliError('interrupted', 'nothing was shared')
 }
 
 async function sizeOf(

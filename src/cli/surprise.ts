@@ -3,7 +3,7 @@
  */
 import { CliError } from '../client/errors.ts'
 import type { Context } from './context.ts'
-import { nextLine } from './input/next-line.ts'
+import { askYesNo } from './input/next-line.ts'
 import { t } from './language/language.ts'
 
 interface SurpriseOptions {
@@ -24,6 +24,5 @@ export async function confirmSurprise(
 ): Promise<void> {
   if (yes || out.json || proc.stdin.isTTY !== true || proc.stderr.isTTY !== true) return out[tell](notice)
 
-  proc.stderr.write(`${notice}\n${t('continue?')} [y/N] `)
-  if (!/^y(es)?$/i.test((await nextLine(proc)).trim())) throw new CliError('conflict', declined)
+  if (!(await askYesNo(proc, `${notice}\n${t('continue?')}`))) throw new CliError('conflict', declined)
 }

@@ -9,6 +9,7 @@ import { once } from 'node:events'
 import { readFile } from 'node:fs/promises'
 import type { AddressInfo, Socket } from 'node:net'
 import { endianness } from 'node:os'
+import { untilAborted } from '../../base/abort.ts'
 
 export const SOCKET_TABLE = '/proc/net/tcp'
 const LOOPBACK_HEX = endianness() === 'LE' ? '0100007F' : '7F000001'
@@ -47,11 +48,7 @@ export async function serveSameUserRedirect(target: string, uid: number): Promis
   await once(server.listen(0, '127.0.0.1'), 'listening')
   return {
     url: `http://127.0.0.1:${(server.address() as AddressInfo).port}${path}`,
-    waitUntilFollowed(signal) {
-      if (signal.aborted) resolve(false)
-      signal.addEventListener('abort', () => resolve(false), { once: true })
-      return promise
-    },
+    waitUntilFollowed: signal => Promise.race([promise, untilAborted(signal).then(() => false)]),
     [Symbol.dispose]: () => server.close().closeAllConnections()
   }
 }

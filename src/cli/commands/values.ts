@@ -93,7 +93,7 @@ async function add(
     file === undefined
       ? given
       : (await Promise.all(file.map(path => readNumberFile(parsePathInput('--file', path, proc))))).flat()
-  const body = { values, ...(name === undefined ? {} : { name }) }
+  const body = { values, name }
   const added = await (await client()).request('POST /values', { body })
   out.result(added, () => valueTable(added))
 }
@@ -112,7 +112,7 @@ async function remove(
   if (all === values.length > 0) {
     throw new CliError('usage', 'specify either the values to remove or --all', { field: 'values' })
   }
-  const body = { values: all ? ('all' as const) : values, ...(name === undefined ? {} : { name }) }
+  const body = { values: all ? ('all' as const) : values, name }
   const removed = await (await client()).request('DELETE /values', { body })
   out.result(removed, () => valueTable(removed))
   out.note(`removed ${formatCount(removed.values.length, 'value')}`)

@@ -12,3 +12,9 @@ export async function nextLine({ stdin, signal }: Pick<ProcessContext, 'stdin' |
   const [line] = await Promise.race([once(reader, 'line', { signal }), once(reader, 'close', { signal })])
   return line ?? ''
 }
+
+/** Asks `question` on stderr. Any answer but "y" or "yes" means no. */
+export async function askYesNo(proc: ProcessContext, question: string): Promise<boolean> {
+  proc.stderr.write(`${question} [y/N] `)
+  return /^y(es)?$/i.test((await nextLine(proc)).trim())
+}

@@ -87,19 +87,10 @@ export function shortenMiddle(text: string, columns: number, startColumns = Math
  * fits no line.
  */
 export function wrap(parts: readonly string[], columns: number): string[] {
-  const fits = (text: string): boolean => displayWidth(text.trimEnd()) <= columns
   const pieces = parts.flatMap(part =>
-    fits(part) ? part : Array.from(graphemes(part), ({ segment }) => segment)
+    fits(part, columns) ? part : Array.from(graphemes(part), ({ segment }) => segment)
   )
-
-  const lines: string[] = []
-  for (const piece of pieces) {
-    const last = lines.at(-1)
-    if (last !== undefined && fits(last + piece)) lines[lines.length - 1] = last + piece
-    else lines.push(piece)
-  }
-
-  return lines.map(line => line.trimEnd())
+  return fillLines(pieces, columns)
 }
 
 /**
@@ -111,13 +102,19 @@ export function wrapProse(text: string, columns: number): string[] {
 
   const clauses = text.split(/(?<=[;:] |, (?=or |o ))/)
   const pieces = clauses.flatMap(clause => (COMMAND.test(clause) ? clause : clause.split(/(?<= )/)))
+  return fillLines(pieces, columns)
+}
 
+function fillLines(pieces: readonly string[], columns: number): string[] {
   const lines: string[] = []
   for (const piece of pieces) {
     const last = lines.at(-1)
-    if (last !== undefined && displayWidth((last + piece).trimEnd()) <= columns)
-      lines[lines.length - 1] = last + piece
+    if (last !== undefined && fits(last + piece, columns)) lines[lines.length - 1] = last + piece
     else lines.push(piece)
   }
   return lines.map(line => line.trimEnd())
+}
+
+function fits(text: string, columns: number): boolean {
+  return displayWidth(text.trimEnd()) <= columns
 }

@@ -15,21 +15,9 @@ export function searchStageTable(stages: readonly StageReport[]): string {
     { title: 'HITS', cellText: report => String(report.hits), right: true },
     { title: 'MESSAGES', cellText: report => report.messages.toLocaleString('en'), right: true },
     { title: 'BYTES', cellText: report => formatBytes(report.bytes), right: true },
-    {
-      title: 'DECOYS',
-      cellText: report => (report.decoys === undefined ? '' : String(report.decoys)),
-      right: true
-    },
-    {
-      title: 'NODES',
-      cellText: report => (report.nodes === undefined ? '' : String(report.nodes)),
-      right: true
-    },
-    {
-      title: 'TWICE',
-      cellText: report => (report.duplicates === undefined ? '' : String(report.duplicates)),
-      right: true
-    },
+    { title: 'DECOYS', cellText: report => String(report.decoys ?? ''), right: true },
+    { title: 'NODES', cellText: report => String(report.nodes ?? ''), right: true },
+    { title: 'TWICE', cellText: report => String(report.duplicates ?? ''), right: true },
     { title: 'TIME', cellText: report => formatDuration(report.elapsedMs), right: true }
   ])
 }
