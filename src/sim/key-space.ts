@@ -26,11 +26,7 @@ export class KeySpace implements DistanceMetric<number, number> {
   readonly #keyNumbers = new Map<string, number>()
 
   /** @param idOf - returns the multihash of a node's PeerId */
-  constructor(
-    nodes: number,
-    idOf: (node: number) => Uint8Array,
-    isServer: (node: number) => boolean = () => true
-  ) {
+  constructor(nodes: number, idOf: (node: number) => Uint8Array, isServer: (node: number) => boolean) {
     this.#high = new Uint32Array(nodes)
     this.#low = new Uint32Array(nodes)
     for (let node = 0; node < nodes; node++) {

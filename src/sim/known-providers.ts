@@ -130,7 +130,7 @@ export class KnownProviders {
    * Returns providers by hop count, up to `MAX_HEAD_HOPS` or until the cache has space for fewer than
    * `minFree` entries. Providers at equal distance are shuffled differently for each node.
    */
-  #findNearbyProviders(node: number, minFree = 0): SimulatedHead[] {
+  #findNearbyProviders(node: number, minFree: number): SimulatedHead[] {
     const { graph, seed, entriesOf } = this.#options
     const walk = ++this.#walk
     const heads: SimulatedHead[] = []

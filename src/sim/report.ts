@@ -151,17 +151,14 @@ export interface QueryResult
 
 export function queryClassReport(queryClass: QueryClass, results: readonly QueryResult[]): QueryClassReport {
   const queries = results.length
-  const mean = (of: (result: QueryResult) => number): number =>
-    queries === 0 ? 0 : round(results.reduce((sum, result) => sum + of(result), 0) / queries)
+  const sum = (of: (result: QueryResult) => number, some = results): number =>
+    some.reduce((total, one) => total + of(one), 0)
+  const mean = (of: (result: QueryResult) => number): number => (queries === 0 ? 0 : round(sum(of) / queries))
   const count = (of: (result: QueryResult) => boolean): number => results.filter(of).length
   const succeeded = count(result => result.succeeded)
-  const sum = (of: (result: QueryResult) => number): number =>
-    results.reduce((total, one) => total + of(one), 0)
   const withinPage = results.filter(({ matches }) => matches <= DEFAULT_LIMIT)
   const shareOf = (some: readonly QueryResult[], of: (result: QueryResult) => number): number | null =>
-    some.length === 0 || queryClass === 'none'
-      ? null
-      : some.reduce((total, one) => total + of(one), 0) / some.length
+    some.length === 0 || queryClass === 'none' ? null : sum(of, some) / some.length
   const isFound = ({ targetMs }: QueryResult): number => Number(targetMs !== null)
   const fetches = results.flatMap(({ fetch }) => fetch ?? [])
   return {

@@ -2,13 +2,14 @@
  * `p2pnode demo`: real nodes show the four protocols: discovery, gossip, the flood and a download. Uses only
  * operations available to a user.
  */
-import { createHash, randomBytes } from 'node:crypto'
-import { mkdir, readFile, writeFile } from 'node:fs/promises'
-import { join } from 'node:path'
+import { hash, randomBytes } from 'node:crypto'
+import { readFile } from 'node:fs/promises'
+import { dirname, join } from 'node:path'
 import { scratchFolder } from '../adapters/os/scratch-folder.ts'
 import { untilAborted } from '../base/abort.ts'
 import { floodTree, gossipLines, linkLines, nameOf } from './demo-text.ts'
 import { eventually } from './eventually.ts'
+import { writeNewFile } from './shared-files.ts'
 import type { TestNode } from './test-node.ts'
 import { Testnet } from './testnet.ts'
 import { type Edge, random, type Topology } from './topology.ts'
@@ -93,9 +94,8 @@ async function runSteps(net: Testnet, report: Reporter, signal: AbortSignal): Pr
 
   report.say('', '4. Download: blocks come from every source, and each is checked against its hash')
   const path = await downloadAndKillSource(last, cid, holders, report)
-  if (sha256(await readFile(path)) !== sha256(song))
-    throw new Error('the downloaded song differs from the original')
-  report.step('verified', { sha256: sha256(song) })
+  if (!song.equals(await readFile(path))) throw new Error('the downloaded song differs from the original')
+  report.step('verified', { sha256: hash('sha256', song) })
 }
 
 /**
@@ -144,7 +144,7 @@ async function shareAndFindSong(
   report: Reporter
 ): Promise<string> {
   const entries = net.nodes.length + holders.length
-  await Promise.all(holders.map(node => shareSong(node, song)))
+  await Promise.all(holders.map(node => shareInFolder(node, 'music/harbour song.flac', song)))
   report.step('share', { entries })
 
   // Expect two catalog entries per file: one for the file, and one for its shared folder.
@@ -235,29 +235,16 @@ async function downloadAndKillSource(
 
 async function shareNote(node: TestNode): Promise<void> {
   const name = WORDS[node.index % WORDS.length] as string
-  const folder = join(node.folder, 'notes')
-  await mkdir(folder, { recursive: true })
-  await writeFile(
-    join(folder, `${name} note ${node.index}.txt`),
-    `This is the ${name} note of node ${node.index}.\n`
-  )
-  await shareAndAwaitHashing(node, folder)
+  const text = `This is the ${name} note of node ${node.index}.\n`
+  await shareInFolder(node, `notes/${name} note ${node.index}.txt`, text)
 }
 
-async function shareSong(node: TestNode, song: Uint8Array): Promise<void> {
-  const folder = join(node.folder, 'music')
-  await mkdir(folder, { recursive: true })
-  await writeFile(join(folder, 'harbour song.flac'), song)
-  await shareAndAwaitHashing(node, folder)
-}
-
-async function shareAndAwaitHashing(node: TestNode, folder: string): Promise<void> {
+/** Writes a file, shares the folder that contains it, and waits until that is hashed. */
+async function shareInFolder(node: TestNode, path: string, content: string | Uint8Array): Promise<void> {
+  const folder = join(node.folder, dirname(path))
+  await writeNewFile(join(node.folder, path), content)
   const { id } = await node.share(folder)
   const isReady = async (): Promise<boolean> =>
     (await node.shares()).some(share => share.id === id && share.state === 'ready' && share.pending === 0)
   await eventually(isReady, { within: 30_000, what: `${folder} to be hashed` })
-}
-
-function sha256(bytes: Uint8Array): string {
-  return createHash('sha256').update(bytes).digest('hex')
 }

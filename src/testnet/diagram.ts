@@ -13,8 +13,8 @@ const QUERY_ID_DIGITS = 4
  */
 export function sequenceDiagram(
   trace: readonly TracedMessage[],
-  types?: readonly string[],
-  protocols: readonly string[] = []
+  types: readonly string[] | undefined,
+  protocols: readonly string[]
 ): string {
   const shown = trace.filter(
     each => protocols.includes(each.protocol) || (types?.includes(each.type) ?? isShownByDefault(each))

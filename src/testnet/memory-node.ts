@@ -7,7 +7,7 @@ import { parseOptions } from '../daemon/core/library-options.ts'
 import type { ParsedOptions } from '../daemon/core/options.ts'
 import { type NodeOptions, startNode } from '../daemon.ts'
 import { type TestNode, testApi } from './test-node.ts'
-import { NodeContext } from './time/node-context.ts'
+import type { NodeContext } from './time/node-context.ts'
 
 export interface StartOptions {
   index: number
@@ -19,8 +19,8 @@ export interface StartOptions {
 /** @param defaults - may include options that `createNode` does not accept */
 export async function startMemoryNode(
   { index, folder, node }: StartOptions,
-  defaults: Partial<ParsedOptions> = {},
-  context = new NodeContext()
+  defaults: Partial<ParsedOptions>,
+  context: NodeContext
 ): Promise<TestNode> {
   const options = parseOptions({
     data: join(folder, 'data'),

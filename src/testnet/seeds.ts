@@ -1,7 +1,7 @@
 /**
  * The seed of a test network, and the bytes that it determines.
  */
-import { createCipheriv, createHash } from 'node:crypto'
+import { createCipheriv, hash } from 'node:crypto'
 import { inspect } from 'node:util'
 
 /** A number, or its digits, as from a command line or the environment. */
@@ -23,8 +23,6 @@ export function checkSeed(seed: Seed): void {
  * @param label - a name or the number of a call; the name '1' and the number 1 give different bytes
  */
 export function seededBytes(seed: Seed, label: string | number, size: number): Buffer {
-  const key = createHash('sha256')
-    .update(`p2pnode testnet bytes ${seed} ${JSON.stringify(label)}`)
-    .digest()
+  const key = hash('sha256', `p2pnode testnet bytes ${seed} ${JSON.stringify(label)}`, 'buffer')
   return createCipheriv('aes-256-ctr', key, Buffer.alloc(COUNTER_BYTES)).update(Buffer.alloc(size))
 }

@@ -43,7 +43,7 @@ export class Links implements Disposable {
    *
    * @param killed - resets the node's connections, and discards what it has not sent yet
    */
-  transport(index: number, killed: AbortSignal, node = new NodeContext()): ReturnType<typeof memory> {
+  transport(index: number, killed: AbortSignal, node: NodeContext): ReturnType<typeof memory> {
     const open = new Set<MultiaddrConnection>()
     killed.addEventListener('abort', () => {
       for (const to of this.#indexes.values())
