@@ -203,7 +203,7 @@ describe(`the web UI for group folders${chromium === undefined ? ' [skipped: no 
       await press(page, `${w.folders.move}: ${ALBUM}`)
       await waitForFile(cy, `${person.name}/map.txt`, person.name)
     }
-    assert.equal(await ana.page.getByText(en.follow.title).count(), 0)
+    assert.equal(await ana.page.getByText(en.follow.following).count(), 0)
 
     // Ana removes Cy. The files stay.
     await visit(ana.page, en.group.named(GROUP))

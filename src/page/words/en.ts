@@ -313,7 +313,6 @@ export const en = {
     paused: 'Updates paused',
     resume: 'Resume updates',
     started: (name: string) => `${name} will be kept up to date. It is listed in Transfers.`,
-    title: 'Kept up to date',
     none: 'Choose “Keep up to date” on a folder to receive its new files, changes and deletions automatically.',
     existingSure: (name: string) =>
       `You have already downloaded files into a folder called ${name}. If it is a copy of this folder, it may be updated: files that the author deletes go to its trash, and files that differ become conflicts. Keep this folder up to date?`,

@@ -310,7 +310,6 @@ export const es: UiStrings = {
     paused: 'Actualizaciones en pausa',
     resume: 'Reanudar las actualizaciones',
     started: name => `${name} se mantendrá al día. Aparece en Transferencias.`,
-    title: 'Carpetas que se mantienen al día',
     none: 'Elige «Mantener al día» en una carpeta para recibir automáticamente sus archivos nuevos, cambios y eliminaciones.',
     existingSure: name =>
       `Ya descargaste archivos en una carpeta llamada ${name}. Si es una copia de esta carpeta, puede que se actualice: los archivos que el autor elimine irán a su papelera y los que difieran serán conflictos. ¿Mantener esta carpeta al día?`,
