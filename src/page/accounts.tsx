@@ -8,6 +8,7 @@ import type { Role, User } from '../node/api/account-shapes.ts'
 import { callApi } from './api/client.ts'
 import { latestResponseSetter } from './api/latest-response.ts'
 import { ifAgreed } from './ui/ask.tsx'
+import { ErrorMessage } from './ui/async-value.tsx'
 import { useErrorCapture } from './ui/attempt.ts'
 import { MessageList } from './ui/lines.tsx'
 import { Option, Options } from './ui/option.tsx'
@@ -108,11 +109,7 @@ export function Accounts() {
         )}
         <button type="submit">{isKnown ? w.accounts.setPassword : w.accounts.add}</button>
         {notice !== '' && <p role="status">{notice}</p>}
-        {problem !== '' && (
-          <p class="trouble" role="alert">
-            {problem}
-          </p>
-        )}
+        <ErrorMessage text={problem} />
       </form>
     </Options>
   )

@@ -4,6 +4,7 @@
 
 import { useEffect, useState } from 'preact/hooks'
 import { ApiError, absoluteUrl, isLocalhost, logIn } from './api/client.ts'
+import { ErrorMessage } from './ui/async-value.tsx'
 import { type ErrorText, explainError } from './ui/attempt.ts'
 import { uiStrings } from './words/ui-strings.ts'
 
@@ -72,11 +73,7 @@ function LogIn() {
       <button type="submit" class="main">
         {w.logIn}
       </button>
-      {problem !== '' && (
-        <p class="trouble" role="alert">
-          {problem}
-        </p>
-      )}
+      <ErrorMessage text={problem} />
     </form>
   )
 }

@@ -4,6 +4,7 @@
  */
 
 import { batch, computed, effect, signal } from '@preact/signals'
+import { setMostRecent } from '../../base/set-most-recent.ts'
 import type {
   Batch,
   BatchItem,
@@ -126,12 +127,8 @@ effect(() => rememberNames([...members.value.flatMap(member => member.devices), 
 export function rememberNames(
   named: ReadonlyArray<{ peerId: string; nickname?: string | null | undefined }>
 ): void {
-  for (const { peerId, nickname } of named) {
-    if (!nickname) continue
-    lastNames.delete(peerId)
-    lastNames.set(peerId, nickname)
-  }
-  for (const peerId of lastNames.keys()) if (lastNames.size > MAX_NAMES) lastNames.delete(peerId)
+  for (const { peerId, nickname } of named)
+    if (nickname) setMostRecent(lastNames, peerId, nickname, MAX_NAMES)
 }
 
 // Reloads the members whenever the status is replaced, which happens when the group or the peers have

@@ -6,7 +6,7 @@
 import { useEffect, useState } from 'preact/hooks'
 import type { Listing, ListingItem, ListingRequest } from '../../node/api/listing-shapes.ts'
 import { callApi } from '../api/client.ts'
-import { indexInListing, type LocatedItem, locateItems, type Pager } from '../files/pager.ts'
+import { type LocatedItem, locateItems, type Pager } from '../files/pager.ts'
 import { type RowSelection, type SelectedRows, useSelection } from '../list/selection.ts'
 
 /** The number of items fetched on each side of the viewed file. */
@@ -100,9 +100,11 @@ async function relocate(
   const wanted = index < old.offset ? [] : old.items.slice(index - old.offset)
   let page = await pageAround(index)
   const positionOf = ({ path }: ListingItem): number => page.items.findIndex(item => item.path === path)
-  const moved =
-    wanted[0] && positionOf(wanted[0]) < 0 ? await indexInListing(query, wanted[0].path, signal) : undefined
-  if (moved !== undefined) page = await pageAround(moved)
+  const [current] = wanted
+  if (current && positionOf(current) < 0) {
+    const moved = (await locateItems(query, new Set([current.path]), signal)).get(current.path)
+    if (moved !== undefined) page = await pageAround(moved.index)
+  }
   const position = wanted.map(positionOf).find(each => each >= 0)
   return { page, index: nearestFile(page, position === undefined ? index : page.offset + position) }
 }

@@ -145,15 +145,6 @@ export async function* itemsOf(query: ListingRequest, signal: AbortSignal): Asyn
   }
 }
 
-/** Returns the position of a file in a listing, or undefined if the file is no longer listed. */
-export async function indexInListing(
-  query: ListingRequest,
-  path: string,
-  signal?: AbortSignal
-): Promise<number | undefined> {
-  return (await locateItems(query, new Set([path]), signal)).get(path)?.index
-}
-
 export interface LocatedItem {
   item: ListingItem
   index: number

@@ -47,6 +47,4 @@ const es: typeof en = {
   restored: n => `Has recuperado ${uiStrings.value.files(n)}.`
 }
 
-const LANGUAGES: Readonly<Record<string, typeof en>> = { en, es }
-
-export const albumStrings = computed(() => LANGUAGES[language.value] ?? en)
+export const albumStrings = computed(() => (language.value === 'es' ? es : en))

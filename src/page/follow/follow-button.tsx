@@ -37,11 +37,9 @@ interface FollowButtonProps {
   name: string
   followed?: string | undefined
   only?: string[] | undefined
-  disabled?: boolean
-  class?: string
 }
 
-export function FollowButton({ target, name, followed, only, ...rest }: FollowButtonProps) {
+export function FollowButton({ target, name, followed, only }: FollowButtonProps) {
   const w = uiStrings.value.follow
   const [isBusy, setBusy] = useState(false)
   if (!isAdmin.value) return null
@@ -74,7 +72,6 @@ export function FollowButton({ target, name, followed, only, ...rest }: FollowBu
       {stateLink}
       <button
         type="button"
-        {...rest}
         title={w.help}
         aria-label={`${action}: ${name}`}
         aria-disabled={isBusy}

@@ -34,7 +34,7 @@ interface Props {
   order: SortOrder
   onSortChange(next: SortOrder): void
   /** The words to highlight in names. */
-  marked?: string
+  marked: string
   hrefOf?(folder: FileListRow): string
   /** Called when a file is opened. Returns false to leave it to this list's viewer. */
   onOpen?(line: VisibleRow): boolean
@@ -42,7 +42,7 @@ interface Props {
 }
 
 export function FileList(props: Props) {
-  const { label, rows, kind, selection, marked = '', onOpen, onRendered } = props
+  const { label, rows, kind, selection, marked, onOpen, onRendered } = props
   const { hrefOf = ({ place, path }) => pathToFolder(place, path) } = props
 
   const [lines, toggle] = useExpandedFolders(rows)

@@ -8,6 +8,7 @@ import { useEffect, useRef, useState } from 'preact/hooks'
 import type { Folder } from '../../node/api/file-shapes.ts'
 import { callApi } from '../api/client.ts'
 import { peerDisplayName } from '../api/live.ts'
+import { ErrorMessage } from '../ui/async-value.tsx'
 import { type ErrorText, explainError } from '../ui/attempt.ts'
 import { GroupChip } from '../ui/current-group.tsx'
 import { iconKindOf, Kind } from '../ui/kind-icon.tsx'
@@ -172,11 +173,7 @@ export function PathPicker({
           </label>
         </form>
       )}
-      {problem !== '' && (
-        <p class="trouble" role="alert">
-          {problem}
-        </p>
-      )}
+      <ErrorMessage text={problem} />
       <ul class="files" ref={list}>
         {listing?.parent != null && (
           <li>

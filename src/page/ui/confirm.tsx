@@ -1,5 +1,6 @@
 import type { ComponentChildren } from 'preact'
 import { uiStrings } from '../words/ui-strings.ts'
+import { ErrorMessage } from './async-value.tsx'
 import { useAction } from './attempt.ts'
 import { ActivityIndicator, Dialog } from './parts.tsx'
 
@@ -31,11 +32,7 @@ export function Confirm({ title, action, run, alternative, onClose, children }: 
       </h2>
       <form onSubmit={submit}>
         {children}
-        {problem !== '' && (
-          <p class="trouble" role="alert">
-            <bdi>{problem}</bdi>
-          </p>
-        )}
+        <ErrorMessage text={problem} />
         <div class="acts">
           <button type="button" aria-disabled={isBusy} onClick={() => isBusy || onClose()}>
             {uiStrings.value.cancel}

@@ -49,7 +49,7 @@ export function HopRingChart({
   ringLabels = [],
   lastReachedRing,
   own = '',
-  holes = [],
+  holes,
   lines,
   children
 }: {
@@ -67,7 +67,7 @@ export function HopRingChart({
    * The positions of texts that the map draws in place of node dots. Like labels, they mask the lines behind
    * them.
    */
-  holes?: readonly (Point & { width: number })[]
+  holes: readonly (Point & { width: number })[]
   lines: ComponentChildren
   children: ComponentChildren
 }) {

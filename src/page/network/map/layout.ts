@@ -125,10 +125,7 @@ function depthOf(hops: number, deepest: number): number {
 }
 
 function nearestDistance(mark: NodeMarker, marks: readonly NodeMarker[]): number {
-  return Math.min(
-    Number.POSITIVE_INFINITY,
-    ...marks.map(other => (other === mark ? Number.POSITIVE_INFINITY : distance(mark, other)))
-  )
+  return Math.min(...marks.filter(other => other !== mark).map(other => distance(mark, other)))
 }
 
 export function distance(a: Point, b: Point): number {

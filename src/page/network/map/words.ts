@@ -126,6 +126,4 @@ const es: typeof en = {
   noValue: 'De aquí no llegó respuesta'
 }
 
-const LANGUAGES: Readonly<Record<string, typeof en>> = { en, es }
-
-export const mapStrings = computed(() => ({ ...uiStrings.value, map: LANGUAGES[language.value] ?? en }))
+export const mapStrings = computed(() => ({ ...uiStrings.value, map: language.value === 'es' ? es : en }))
