@@ -5,6 +5,7 @@
  * The caller verifies signatures. A head is accepted only if its `seq` exceeds that of every earlier head of
  * its provider, so a replay cannot restore withdrawn entries. Rules: ../wire/SPEC.md, "Head".
  */
+import { adjustCount } from '../base/adjust-count.ts'
 import type { PeerKey } from '../base/ports.ts'
 import { SeenTable } from '../base/seen-table.ts'
 import type { SignedHead } from '../wire/head.ts'
@@ -160,7 +161,7 @@ export class KnownHeads {
         if (evicted == null) return { kind: 'refused', reason: 'full' }
         this.drop(evicted, now)
       }
-      this.#countIntroduced(from, 1)
+      adjustCount(this.#introduced, from, 1)
     }
     this.#storeHead(received, known, now)
     return { kind: 'learned', isNew: known == null, evicted }
@@ -175,7 +176,7 @@ export class KnownHeads {
     if (known == null) return
     this.#tombstones.set(provider, known.signed.head.seq - (mayReturn ? 1 : 0), now)
     this.#heads.delete(provider)
-    this.#countIntroduced(known.introducedBy, -1)
+    adjustCount(this.#introduced, known.introducedBy, -1)
   }
 
   /** Providers whose catalog head was not renewed in time. */
@@ -284,11 +285,5 @@ export class KnownHeads {
     let farthest: [PeerKey, KnownHead] | undefined
     for (const item of this.#heads) if (item[1].hops > (farthest?.[1].hops ?? distance)) farthest = item
     return farthest?.[0]
-  }
-
-  #countIntroduced(by: PeerKey, change: number): void {
-    const count = (this.#introduced.get(by) ?? 0) + change
-    if (count > 0) this.#introduced.set(by, count)
-    else this.#introduced.delete(by)
   }
 }

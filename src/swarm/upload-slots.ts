@@ -5,6 +5,7 @@
  * next free slot. While peers are waiting, a slot is released when its time slice ends or when its peer has
  * no outstanding requests, so neither a long download nor a finished one delays a short one.
  */
+import { adjustCount } from '../base/adjust-count.ts'
 import type { PeerKey } from '../base/ports.ts'
 import {
   MAX_UPLOAD_QUEUE,
@@ -75,9 +76,7 @@ export class UploadSlots {
 
   /** Records that one of the peer's streams has started or finished sending blocks. */
   onStreamActivity(peer: PeerKey, change: 'begins' | 'ends', now: number): void {
-    const streams = (this.#sendingStreams.get(peer) ?? 0) + (change === 'begins' ? 1 : -1)
-    if (streams > 0) this.#sendingStreams.set(peer, streams)
-    else this.#sendingStreams.delete(peer)
+    adjustCount(this.#sendingStreams, peer, change === 'begins' ? 1 : -1)
     this.touch(peer, now)
   }
 

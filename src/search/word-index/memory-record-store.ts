@@ -1,6 +1,7 @@
 /**
  * An in-memory store for other peers' index records, by key.
  */
+import { adjustCount } from '../../base/adjust-count.ts'
 import type { ParsedQuery } from '../../catalog/index.ts'
 import { MAX_PROVIDERS_PER_CID } from './constants.ts'
 import type { FoundItem, IndexRecord } from './ports.ts'
@@ -77,7 +78,7 @@ export class MemoryRecordStore<Peer extends string | number, Key, Item> {
     }
     this.#byKey.set(key, keyRecords)
     keyRecords.records.set(name, record)
-    bump(keyRecords.providers, this.#rules.cidOf(item), 1)
+    adjustCount(keyRecords.providers, this.#rules.cidOf(item), 1)
     const providerRecords: ProviderRecords<Key> = this.#providers.get(provider) ?? {
       count: 0,
       names: new Map()
@@ -139,7 +140,7 @@ export class MemoryRecordStore<Peer extends string | number, Key, Item> {
     const record = keyRecords?.records.get(name)
     if (keyRecords === undefined || record === undefined) return
     keyRecords.records.delete(name)
-    bump(keyRecords.providers, this.#rules.cidOf(record.item), -1)
+    adjustCount(keyRecords.providers, this.#rules.cidOf(record.item), -1)
     if (keyRecords.records.size === 0) this.#byKey.delete(key)
     this.#removeFromProviderIndex(record.provider, key, name)
     this.#count--
@@ -163,10 +164,4 @@ export class MemoryRecordStore<Peer extends string | number, Key, Item> {
   #recordBytes(item: Item): number {
     return this.#rules.sizeOf(item) + RECORD_OVERHEAD_BYTES
   }
-}
-
-function bump<Name>(counts: Map<Name, number>, name: Name, by: number): void {
-  const count = (counts.get(name) ?? 0) + by
-  if (count > 0) counts.set(name, count)
-  else counts.delete(name)
 }

@@ -6,6 +6,7 @@
  * back. A refresh reuses the previous index servers, because a new lookup costs more than the store requests.
  */
 
+import { adjustCount } from '../../base/adjust-count.ts'
 import { backoffMs } from '../../base/backoff.ts'
 import type { Random } from '../../base/ports.ts'
 import { setMostRecent } from '../../base/set-most-recent.ts'
@@ -99,9 +100,9 @@ export class IndexPublisher<Peer extends string | number, Key, Item> {
       now
     )
     const words = fresh.map(item => [...new Set(this.#options.wordsOf(item))])
-    for (const list of words) for (const word of list) this.#counts.set(word, this.#wordCountOf(word) + 1)
+    for (const list of words) for (const word of list) adjustCount(this.#counts, word, 1)
     const chosen = words.map(list =>
-      rarestFirst(list, word => this.#wordCountOf(word)).slice(0, MAX_WORDS_PER_ENTRY)
+      rarestFirst(list, word => this.#counts.get(word) ?? 0).slice(0, MAX_WORDS_PER_ENTRY)
     )
     // Add the rarest word of every file first, because the limit may not allow all words of all files.
     for (let rank = 0; rank < MAX_WORDS_PER_ENTRY; rank++) {
@@ -237,9 +238,7 @@ export class IndexPublisher<Peer extends string | number, Key, Item> {
 
   #onRequestFinished(publication: Publication<Peer, Key, Item>, from: Peer, now: number): void {
     const { waiting, verdicts } = publication
-    const left = (waiting.get(from) ?? 1) - 1
-    if (left > 0) waiting.set(from, left)
-    else waiting.delete(from)
+    adjustCount(waiting, from, -1)
     if (waiting.size > 0) return
     if (publication.holders.length === 0) {
       this.#schedule(publication, now + this.#nextDelayMs(publication, this.#refreshMs))
@@ -349,7 +348,7 @@ export class IndexPublisher<Peer extends string | number, Key, Item> {
     const chosen = this.#chosen.get(id)?.words
     if (chosen === undefined) return
     this.#chosen.delete(id)
-    for (const word of new Set(this.#options.wordsOf(item))) this.#decrementWordCount(word)
+    for (const word of new Set(this.#options.wordsOf(item))) adjustCount(this.#counts, word, -1)
     for (const [i, word] of chosen.entries()) {
       this.#removeFrom([word], id, now)
       for (const other of chosen.slice(i + 1)) this.#removeFrom([word, other].sort(), id, now)
@@ -375,16 +374,6 @@ export class IndexPublisher<Peer extends string | number, Key, Item> {
     this.#publications.delete(key)
     if (words.length > 1) this.#pairs--
     else this.#words--
-  }
-
-  #wordCountOf(word: string): number {
-    return this.#counts.get(word) ?? 0
-  }
-
-  #decrementWordCount(word: string): void {
-    const count = this.#wordCountOf(word) - 1
-    if (count > 0) this.#counts.set(word, count)
-    else this.#counts.delete(word)
   }
 }
 

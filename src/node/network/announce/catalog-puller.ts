@@ -4,6 +4,7 @@
  * most one pull, and several run concurrently.
  */
 
+import { adjustCount } from '../../../base/adjust-count.ts'
 import { backoffMs } from '../../../base/backoff.ts'
 import { Counters } from '../../../base/counters.ts'
 import type { Clock, PeerKey } from '../../../base/ports.ts'
@@ -242,14 +243,14 @@ export class CatalogPuller {
       if (this.#isOutdated(want)) return 'outdated'
       if (this.#signal.aborted) return 'failed'
       if (this.#isBusy(source)) continue
-      this.#inFlight.set(source, (this.#inFlight.get(source) ?? 0) + 1)
+      adjustCount(this.#inFlight, source, 1)
       try {
         const outcome = await this.#pullFrom(source, want, limit.signal)
         if (outcome !== 'failed') return outcome
       } catch {
         // Disconnects, stalls and protocol violations are routine: count the failure and try the next source.
       } finally {
-        this.#releaseSlot(source)
+        adjustCount(this.#inFlight, source, -1)
       }
       this.counts.add('teller-failed')
     }
@@ -319,12 +320,6 @@ export class CatalogPuller {
 
   #isBusy(source: PeerKey): boolean {
     return (this.#inFlight.get(source) ?? 0) >= MAX_PULLS_PER_SOURCE
-  }
-
-  #releaseSlot(source: PeerKey): void {
-    const left = (this.#inFlight.get(source) ?? 1) - 1
-    if (left > 0) this.#inFlight.set(source, left)
-    else this.#inFlight.delete(source)
   }
 
   #isOutdated({ provider, seq }: PendingPull): boolean {

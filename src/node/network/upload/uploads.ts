@@ -3,6 +3,7 @@
  * peer.
  */
 
+import { adjustCount } from '../../../base/adjust-count.ts'
 import { PeerRateLimiters } from '../../../base/peer-token-buckets.ts'
 import type { Clock, PeerKey } from '../../../base/ports.ts'
 import { setMostRecent } from '../../../base/set-most-recent.ts'
@@ -132,20 +133,16 @@ export class Uploads {
    * the number of streams.
    */
   onStreamOpened(peer: PeerKey): void {
-    this.#streams.set(peer, (this.#streams.get(peer) ?? 0) + 1)
+    adjustCount(this.#streams, peer, 1)
   }
 
   onStreamClosed(peer: PeerKey): void {
-    const remaining = (this.#streams.get(peer) ?? 1) - 1
-    if (remaining > 0) this.#streams.set(peer, remaining)
-    else {
-      this.#streams.delete(peer)
-      this.#slots.release(peer)
-      this.#waiting.delete(peer)
-      this.#fetching.delete(peer)
-      this.#firstCopies.endSession(peer)
-      this.#options.log?.(peer, 'last stream closed')
-    }
+    if (adjustCount(this.#streams, peer, -1) > 0) return
+    this.#slots.release(peer)
+    this.#waiting.delete(peer)
+    this.#fetching.delete(peer)
+    this.#firstCopies.endSession(peer)
+    this.#options.log?.(peer, 'last stream closed')
   }
 
   /** Records a request for content that this node lacks, or that the peer may not read. */
