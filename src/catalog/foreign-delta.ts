@@ -2,13 +2,15 @@
  * Applies an announced delta to a provider's cached pages. The result is used only if it matches the new
  * head.
  */
+
 import type { PeerKey } from '../base/ports.ts'
+import { tryOrUndefined } from '../base/try-or-undefined.ts'
 import type { Announcement } from '../wire/announcement.ts'
 import type { Entry } from '../wire/entry.ts'
 import { WireError } from '../wire/errors.ts'
 import type { Head } from '../wire/head.ts'
 import { MAX_PAGE_ENTRIES } from '../wire/limits.ts'
-import { type KeyedChange, keyedChanges, PageTree, type TreeChange } from './page-tree.ts'
+import { keyedChanges, PageTree, type TreeChange } from './page-tree.ts'
 import type { EntryStore } from './ports.ts'
 
 /**
@@ -47,7 +49,7 @@ export function applyDeltaToPages(
   const touched = tree.pagesTouchedBy(changes)
   if (touched > MAX_DELTA_PAGES) return { kind: 'too-wide' }
   if (!charge(Math.min(touched * MAX_PAGE_ENTRIES, tree.entryCount))) return { kind: 'over-rate' }
-  const change = tryApply(tree, changes)
+  const change = tryOrUndefined(WireError, () => tree.apply(changes))
   if (change == null || Buffer.compare(tree.root(), pagesRoot) !== 0) return { kind: 'misfit' }
   return { kind: 'fits', put: change.put, hashes: tree.hashes() }
 }
@@ -66,13 +68,4 @@ function treeOf(store: EntryStore, provider: PeerKey, hashes: readonly string[])
       ...(firstKey && { firstKey })
     }))
   )
-}
-
-function tryApply(tree: PageTree, changes: readonly KeyedChange[]): TreeChange | undefined {
-  try {
-    return tree.apply(changes)
-  } catch (error) {
-    if (error instanceof WireError) return undefined
-    throw error
-  }
 }

@@ -8,7 +8,9 @@
  *
  * The old pages stay until the new set is complete, so entries do not disappear during an update.
  */
+
 import type { PeerKey } from '../base/ports.ts'
+import { tryOrUndefined } from '../base/try-or-undefined.ts'
 import { EMPTY_BASE_SEQ } from '../wire/announcement.ts'
 import type { Entry } from '../wire/entry.ts'
 import { WireError } from '../wire/errors.ts'
@@ -195,7 +197,7 @@ export class RemotePageCache {
     const content = this.#contents.get(provider)
     const hash = pageHash(bytes)
     if (content?.list == null || !content.missing.has(hash)) return { kind: 'reject', reason: 'unasked' }
-    const entries = tryDecodePage(bytes)
+    const entries = tryOrUndefined(WireError, () => decodePage(bytes))
     // The hash is in the signed catalog page list, so the provider itself created the undecodable page.
     if (entries == null) return this.#uncache(content, 'malformed')
     const refusal = this.#checkPages(content, content.list, new Map([[hash, entries]]))
@@ -348,15 +350,6 @@ function sizeOf({ head, entryBytes, earlier }: ProviderCache): CacheUsage {
 
 function pageSize(entries: readonly Entry[]): CacheUsage {
   return { entries: entries.length, bytes: estimateEntryBytes(entries) }
-}
-
-function tryDecodePage(bytes: Uint8Array): Entry[] | undefined {
-  try {
-    return decodePage(bytes)
-  } catch (error) {
-    if (error instanceof WireError) return undefined
-    throw error
-  }
 }
 
 function equal(a: Uint8Array, b: Uint8Array): boolean {

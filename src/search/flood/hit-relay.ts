@@ -6,6 +6,7 @@
  * are buffered until all sources have responded, and then taken round-robin, so that a child with many hits
  * cannot crowd out the others.
  */
+import { roundRobin } from '../../base/round-robin.ts'
 import { MAX_QUERY_HIT_BYTES, MAX_QUERY_HITS } from '../../wire/limits.ts'
 import type { WireHit } from '../../wire/search-message.ts'
 import { MAX_BUFFERED_HIT_BYTES, MAX_BUFFERED_HITS, MAX_HIT_DEDUP_KEYS } from '../constants.ts'
@@ -27,11 +28,10 @@ export interface HitRelayResult {
 export class HitRelay<Source> {
   #forwardedHits = 0
   #forwardedBytes = 0
-  #heldHits = 0
   #heldBytes = 0
   #released: boolean
   readonly #bySource = new Map<Source, { hits: number; bytes: number }>()
-  readonly #held = new Map<Source, SizedHit[]>()
+  readonly #held: Array<{ source: Source; sized: SizedHit }> = []
   readonly #known = new Set<string>()
 
   readonly #merges: boolean
@@ -98,21 +98,14 @@ export class HitRelay<Source> {
    */
   flush(): HitRelayResult {
     const result: HitRelayResult = { pass: [], repeated: 0, dropped: 0 }
-    const queues = [...this.#held.values()]
-    for (let index = 0; queues.some(queue => index < queue.length); index++) {
-      for (const queue of queues) {
-        const sized = queue[index]
-        if (sized === undefined) continue
-        if (this.#fitsHitLimits(sized)) this.#forward(sized, result.pass)
-        else result.dropped++
-      }
+    for (const { sized } of roundRobin(this.#held.splice(0), ({ source }) => source)) {
+      if (this.#fitsHitLimits(sized)) this.#forward(sized, result.pass)
+      else result.dropped++
     }
     // The query stays in memory for minutes, so keep only the counts. Late hits are forwarded without being
     // buffered.
     this.#released = true
-    this.#held.clear()
     this.#known.clear()
-    this.#heldHits = 0
     this.#heldBytes = 0
     return result
   }
@@ -139,13 +132,10 @@ export class HitRelay<Source> {
   }
 
   #bufferHit(source: Source, sized: SizedHit, remaining: number): boolean {
-    if (this.#heldHits >= MAX_BUFFERED_HITS || this.#heldBytes + sized.bytes > MAX_BUFFERED_HIT_BYTES)
+    if (this.#held.length >= MAX_BUFFERED_HITS || this.#heldBytes + sized.bytes > MAX_BUFFERED_HIT_BYTES)
       return false
     if (sized.bytes > remaining) return false
-    const queue = this.#held.get(source)
-    if (queue === undefined) this.#held.set(source, [sized])
-    else queue.push(sized)
-    this.#heldHits++
+    this.#held.push({ source, sized })
     this.#heldBytes += sized.bytes
     return true
   }

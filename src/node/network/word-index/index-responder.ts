@@ -4,6 +4,7 @@
 import { Counters } from '../../../base/counters.ts'
 import type { Clock, PeerKey } from '../../../base/ports.ts'
 import {
+  entryId,
   type FoundEntries,
   matches,
   type ParsedQuery,
@@ -67,8 +68,8 @@ export class IndexResponder implements IndexServer {
   constructor(options: IndexResponderOptions) {
     this.#options = options
     this.#holder = new IndexHolder({
-      store: new MemoryRecordStore({
-        idOf: entry => `${entry.cid} ${entry.path}`,
+      store: new MemoryRecordStore<PeerKey, WordKey, Entry>({
+        idOf: entryId,
         cidOf: entry => entry.cid,
         sizeOf: entry => encodedPartSizes.entry(entry),
         matches

@@ -4,7 +4,7 @@
  */
 
 import type { Clock, PeerKey, Random } from '../../../base/ports.ts'
-import { type EntryStore, matchingEntries, parseQuery } from '../../../catalog/index.ts'
+import { type EntryStore, entryId, MATCH_ALL_QUERY, matchingEntries } from '../../../catalog/index.ts'
 import {
   HOLDERS_PER_KEY,
   IndexPublisher,
@@ -140,11 +140,11 @@ export class WordIndex {
       ownEntries: (query, limit) => options.store.search(query, { limit, provider: self })
     })
 
-    this.#publisher = new IndexPublisher(
+    this.#publisher = new IndexPublisher<PeerKey, WordKey, Entry>(
       {
         keyOf: wordKey,
         wordsOf: entry => indexWords(entry.path),
-        idOf,
+        idOf: entryId,
         modifiedTimeOf: entry => entry.modified,
         sizeOf: encodedPartSizes.entry,
         space,
@@ -331,12 +331,12 @@ export class WordIndex {
    */
   #readEntries(): void {
     const { self, store } = this.#options
-    const { matches } = matchingEntries(store, parseQuery('size:>=0', this.#now()), {
+    const { matches } = matchingEntries(store, MATCH_ALL_QUERY, {
       limit: MAX_PUBLISHED_ITEMS,
       provider: self
     })
     const before = this.#entries
-    this.#entries = new Map(matches.map(({ entry }) => [idOf(entry), entry]))
+    this.#entries = new Map(matches.map(({ entry }) => [entryId(entry), entry]))
     this.#areEntriesStale = false
     const onlyIn = (some: Map<string, Entry>, others: Map<string, Entry>): Entry[] =>
       [...some].flatMap(([id, entry]) => (others.has(id) ? [] : entry))
@@ -398,8 +398,4 @@ export class WordIndex {
   #now(): number {
     return this.#options.clock.now()
   }
-}
-
-function idOf({ cid, path }: Entry): string {
-  return `${cid} ${path}`
 }
