@@ -26,8 +26,8 @@ export class QueryError extends Error {
   override readonly name = 'QueryError'
   readonly fault: QueryFault
 
-  constructor(fault: QueryFault, options?: ErrorOptions) {
-    super(describe(fault), options)
+  constructor(fault: QueryFault) {
+    super(describe(fault))
     this.fault = fault
   }
 }

@@ -63,7 +63,6 @@ function treeOf(store: EntryStore, provider: PeerKey, hashes: readonly string[])
     pages.map(({ hash, count, firstKey }) => ({
       hash,
       count,
-      bytes: 0,
       entries: () => entries(hash),
       ...(firstKey && { firstKey })
     }))

@@ -130,19 +130,12 @@ export class MemberCatalogs {
   }
 
   /** Yields a pending pull for each incomplete member catalog that fits within the limits. */
-  *pendingPulls(
-    skip: (provider: PeerKey, senders: readonly PeerKey[]) => boolean = () => false
-  ): Generator<PendingPull> {
+  *pendingPulls(): Generator<PendingPull> {
     for (const [provider, member] of [...this.#members]) {
       const senders = [...member.senders].reverse()
       if (member.kept === undefined || member.isMalformed || this.hasAllPagesOf(provider)) continue
-      if (
-        !this.#init.isMember(provider) ||
-        !this.#hasCapacityFor(member.kept.head) ||
-        skip(provider, senders)
-      )
-        continue
-      yield { provider, seq: member.kept.head.seq, pages: this.#listMissingPages(member), senders }
+      if (!this.#init.isMember(provider) || !this.#hasCapacityFor(member.kept.head)) continue
+      yield { provider, seq: member.kept.head.seq, senders }
     }
   }
 
@@ -161,7 +154,7 @@ export class MemberCatalogs {
       member.hashes = [...hashes]
       this.#onChanged(member)
     }
-    const missing = this.#listMissingPages(member) ?? []
+    const missing = member.hashes.filter(hash => !this.#store.hasPage(provider, hash))
     if (missing.length > 0) return { kind: 'pull', missing }
     return this.hasAllPagesOf(provider) ? { kind: 'complete' } : this.#onMalformed(member)
   }
@@ -298,10 +291,6 @@ export class MemberCatalogs {
       .pageSummaries(provider)
       .sort((a, b) => comparePageKeys(a.firstKey as Uint8Array, b.firstKey as Uint8Array))
       .map(({ hash }) => hash)
-  }
-
-  #listMissingPages({ newest, hashes }: Member): string[] | undefined {
-    return hashes?.filter(hash => !this.#store.hasPage(newest.head.provider, hash))
   }
 
   /**

@@ -15,8 +15,6 @@ import { comparePageKeys, encodePage, pageHash, pageKey, pagesRoot } from '../wi
 export interface PageRef {
   hash: string
   count: number
-  /** The total size of the page's files, in bytes. */
-  bytes: number
   entries(): readonly Entry[]
   /** The key of the page's first entry, if known. */
   firstKey?: Uint8Array
@@ -116,10 +114,6 @@ export class PageTree {
   /** Number of entries. */
   get entryCount(): number {
     return this.#pages.reduce((sum, page) => sum + page.count, 0)
-  }
-
-  *entries(): Generator<Entry> {
-    for (const page of this.#pages) yield* page.entries()
   }
 }
 
@@ -243,7 +237,6 @@ function pageOf(items: readonly Item[], entries: readonly Entry[]): PageRef {
   return {
     hash,
     count: entries.length,
-    bytes: entries.reduce((sum, entry) => sum + entry.size, 0),
     entries: () => entries,
     firstKey: keys[0] as Uint8Array
   }

@@ -143,15 +143,6 @@ export class RemotePageCache {
     return this.#incomplete.has(provider) ? undefined : this.#contents.get(provider)?.base?.stamp
   }
 
-  /**
-   * Returns the uncached pages of the newest catalog head, in page order. Undefined until its page list has
-   * been received.
-   */
-  missingPagesOf(provider: PeerKey): string[] | undefined {
-    const content = this.#contents.get(provider)
-    return content?.list == null ? undefined : [...content.missing]
-  }
-
   /** Applies a delta to the pages of its base, if the result matches the newest catalog head. */
   onDelta(provider: PeerKey, delta: Delta, charge: ChargeWorkBudget): DeltaVerdict {
     const content = this.#contents.get(provider)

@@ -115,8 +115,6 @@ const FORGET_AFTER_REPAIRS = 7 * 24
 export interface RepairPlan {
   /** Whether this node is responsible for finding new replica holders. */
   isResponsible: boolean
-  /** The number of replicas that are complete or being fetched, not counting the author's original. */
-  alive: number
   missing: number
   /** The holders whose replicas are needed: complete replicas first, each set in placement order. */
   needed: ReadonlySet<PeerKey>
@@ -147,7 +145,6 @@ export function repairPlanOf(
   const needed = [...complete, ...all.filter(({ hasAll }) => !hasAll)].slice(0, order.copies)
   return {
     isResponsible,
-    alive: all.length,
     missing: Math.max(0, order.copies - all.length),
     needed: new Set(needed.map(({ peer }) => peer))
   }

@@ -36,10 +36,6 @@ export class UploadSlots {
     this.#slots = slots
   }
 
-  get queueLength(): number {
-    return this.#queue.size
-  }
-
   /** Returns the waiting peers in queue order. */
   queue(now: number): PeerKey[] {
     this.#expire(now)

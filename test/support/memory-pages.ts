@@ -17,7 +17,7 @@ export class MemoryPages implements OwnCatalogPages {
   }
 
   entries(): Entry[] {
-    return [...this.#tree.entries()]
+    return this.#tree.pages.flatMap(page => page.entries())
   }
 
   count(): number {
@@ -31,8 +31,9 @@ export class MemoryPages implements OwnCatalogPages {
   async rebuildPages(keep: string[]): Promise<PageSet> {
     const before = this.#bytes
     this.#bytes = new Map([...before].filter(([hash]) => keep.includes(hash)))
-    return this.#tree.pages.map(({ hash, count, bytes, entries }) => {
+    return this.#tree.pages.map(({ hash, count, entries }) => {
       this.#bytes.set(hash, before.get(hash) ?? encodePage(entries()))
+      const bytes = entries().reduce((sum, { size }) => sum + size, 0)
       return { hash, files: count, bytes, folders: entries().filter(isFolder).length }
     })
   }

@@ -86,8 +86,8 @@ export class SearchStageTracker {
   }
 
   /** Returns the report of a stage, or undefined if it never began. */
-  reportOf(stage: SearchStage | undefined): StageReport | undefined {
-    return stage === undefined ? undefined : this.#costs.get(stage)
+  reportOf(stage: SearchStage): StageReport | undefined {
+    return this.#costs.get(stage)
   }
 
   /** Returns the start time of a stage, or 0 if it never began. */
@@ -103,7 +103,7 @@ export class SearchStageTracker {
     this.#startedAt.set(stage, now)
   }
 
-  addCost(stage: SearchStage | undefined, messages: number, bytes: number): void {
+  addCost(stage: SearchStage, messages: number, bytes: number): void {
     const cost = this.reportOf(stage)
     if (cost === undefined) return
     cost.messages += messages
@@ -111,17 +111,17 @@ export class SearchStageTracker {
   }
 
   /** Adds `peers`, which may be negative, to the number of neighbours that received the query. */
-  addRecipients(stage: SearchStage | undefined, peers: number): void {
+  addRecipients(stage: SearchStage, peers: number): void {
     const cost = this.reportOf(stage)
     if (cost !== undefined) cost.peersByHop = [Math.max(0, (cost.peersByHop?.[0] ?? 0) + peers)]
   }
 
-  countDroppedHits(stage: SearchStage | undefined, reason: HitDropReason, count: number): void {
+  countDroppedHits(stage: SearchStage, reason: HitDropReason, count: number): void {
     const cost = this.reportOf(stage)
     if (cost !== undefined && count > 0) cost.droppedHits = addDropCount(cost.droppedHits, reason, count)
   }
 
-  countDroppedQueries(stage: SearchStage | undefined, reason: QueryDropReason, count: number): void {
+  countDroppedQueries(stage: SearchStage, reason: QueryDropReason, count: number): void {
     const cost = this.reportOf(stage)
     if (cost !== undefined && count > 0) cost.droppedCopies = addDropCount(cost.droppedCopies, reason, count)
   }

@@ -143,12 +143,7 @@ export class IndexHolder<Peer extends string | number, Key, Item> {
    * were refused.
    */
   find(
-    {
-      from,
-      key,
-      query,
-      limit = MAX_RESPONSE_HITS
-    }: { from: Peer; key: Key; query?: ParsedQuery | undefined; limit?: number },
+    { from, key, query }: { from: Peer; key: Key; query?: ParsedQuery | undefined },
     now: number
   ): { hits: FoundItem<Peer, Item>[]; full: boolean } | 'over-rate' {
     const { finds, manyFinds } = this.#rates.forPeer(from, now)
@@ -157,8 +152,8 @@ export class IndexHolder<Peer extends string | number, Key, Item> {
       this.drops.add('find-over-rate')
       return 'over-rate'
     }
-    const hits = query === undefined ? [] : this.findLocal(key, query, limit)
-    return { hits, full: this.#full.has(key) || hits.length >= limit }
+    const hits = query === undefined ? [] : this.findLocal(key, query, MAX_RESPONSE_HITS)
+    return { hits, full: this.#full.has(key) || hits.length >= MAX_RESPONSE_HITS }
   }
 
   /** Returns the matching items for a search by this node, without a rate limit. */

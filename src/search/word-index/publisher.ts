@@ -35,7 +35,7 @@ import { rarestFirst } from './words.ts'
 
 export type PublishCommand<Peer, Key, Item> =
   /** Find the servers nearest to the key, then call `onServersLocated`. */
-  | { kind: 'locate'; key: Key; words: KeyWords; known: readonly Peer[] }
+  | { kind: 'locate'; key: Key; words: KeyWords }
   /** Send records to an index server, then call `onStored` or `onFailed`. */
   | { kind: 'store'; to: Peer; key: Key; words: KeyWords; items: Item[]; lifeMs: number }
   /** Withdraw records from an index server. No response is awaited. */
@@ -192,7 +192,7 @@ export class IndexPublisher<Peer extends string | number, Key, Item> {
     const { key, words, holders, mustLocate } = publication
     if (!mustLocate && holders.length > 0 && this.#isIndexed) return this.#store(publication)
     publication.state = 'locating'
-    return [{ kind: 'locate', key, words, known: holders }]
+    return [{ kind: 'locate', key, words }]
   }
 
   #store(publication: Publication<Peer, Key, Item>): PublishCommand<Peer, Key, Item>[] {

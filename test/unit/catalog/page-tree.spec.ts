@@ -30,7 +30,7 @@ function overPages(pages: Map<string, readonly Entry[]>, hashes: string[]): Page
   return PageTree.fromPages(
     hashes.map((hash): PageRef => {
       const entries = pages.get(hash) as readonly Entry[]
-      return { hash, count: entries.length, bytes: 0, entries: () => entries }
+      return { hash, count: entries.length, entries: () => entries }
     })
   )
 }
@@ -82,7 +82,10 @@ describe('PageTree, which splits a catalog into pages,', () => {
   it('keeps the newer of two entries with the same cid and path', () => {
     const tree = treeOf([entry('a', { size: 1 })])
     tree.apply(keyedChanges([entry('a', { size: 2 })], [entry('a')]))
-    assert.deepEqual([...tree.entries()], [entry('a', { size: 2 })])
+    assert.deepEqual(
+      tree.pages.flatMap(page => page.entries()),
+      [entry('a', { size: 2 })]
+    )
     assert.equal(tree.entryCount, 1)
   })
 

@@ -24,7 +24,7 @@ describe('RemoteCatalogs, which caches the catalog pages and signed summaries (h
     assert.equal(catalogue.onHead(signed, 0, peer('ana'), NOW).kind, 'learned')
     assert.deepEqual(
       [...catalogue.pendingPulls()],
-      [{ provider: peer('ana'), seq: NOW, pages: undefined, senders: [peer('ana')] }]
+      [{ provider: peer('ana'), seq: NOW, senders: [peer('ana')] }]
     )
     assert.equal(catalogue.isComplete(), false)
     assert.ok(pull(catalogue, ana) > 1)

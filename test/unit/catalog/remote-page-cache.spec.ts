@@ -94,7 +94,8 @@ describe('RemotePageCache', () => {
     assert.deepEqual(pages.onHead(headOf('ana', 2, [few, more])), { changed: true })
     assert.deepEqual([store.count(), pages.providersToPull()], [0, []])
     deliver(pages, headOf('ana', 3, [few]), [few], [])
-    assert.deepEqual([pages.isComplete(ANA), pages.missingPagesOf(ANA)], [false, hashesOf([few])])
+    assert.equal(pages.isComplete(ANA), false)
+    assert.deepEqual(pages.onPageList(ANA, 3, hashesOf([few])), { kind: 'pull', missing: hashesOf([few]) })
   })
 
   describe('with a catalog head (signed summary) that misstates its file count', () => {

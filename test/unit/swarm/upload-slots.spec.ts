@@ -83,6 +83,6 @@ describe('UploadSlots', () => {
     const slots = new UploadSlots(1)
     for (let i = 0; i <= MAX_UPLOAD_QUEUE; i++) slots.request(`peer-${i}`, 0)
     assert.deepEqual(slots.request('one-more', 0), { kind: 'busy', position: undefined })
-    assert.equal(slots.queueLength, MAX_UPLOAD_QUEUE)
+    assert.equal(slots.queue(0).length, MAX_UPLOAD_QUEUE)
   })
 })

@@ -52,7 +52,7 @@ async function servedCatalog(count: number) {
 
 function browsing(links: CatalogLinks): AsyncGenerator<{ path: string }> {
   const opener = new HeadVerifier(fakeSigner(SELF))
-  return browse(ANA, { links, opener, clock: completeClock({ now: () => NOW }) }, AbortSignal.timeout(30_000))
+  return browse(ANA, { links, opener }, AbortSignal.timeout(30_000))
 }
 
 const paths = (count: number): string[] => entries(count, 'ana').map(({ path }) => path)
@@ -123,12 +123,7 @@ describe('browse', () => {
 
 describe('readPages', () => {
   const read = (links: CatalogLinks, reader: PageReader) =>
-    readPages(
-      ANA,
-      reader,
-      { links, opener: new HeadVerifier(fakeSigner(SELF)), clock: completeClock({ now: () => NOW }) },
-      AbortSignal.timeout(30_000)
-    )
+    readPages(ANA, reader, { links, opener: new HeadVerifier(fakeSigner(SELF)) }, AbortSignal.timeout(30_000))
 
   it('reads from a peer only the catalog pages that the selectPages callback returns', async () => {
     const { links, own } = await servedCatalog(600)
