@@ -76,10 +76,16 @@ export function badInputError(field: string, message: string, why?: Reason | Err
 }
 
 export const badContentError = errorWith('bad-content')
+export const busyError = errorWith('busy')
 export const conflictError = errorWith('conflict')
 export const forbiddenError = errorWith('forbidden')
 export const notFoundError = errorWith('not-found')
 export const unreachableError = errorWith('unreachable')
+
+/** Creates the error for a risky request that the user can repeat with `force`. */
+export function needsForceError(message: string): NodeError {
+  return new NodeError({ code: 'conflict', field: 'force', message })
+}
 
 /** The error of a request for which only the unreachable owner could supply a version. */
 export function noNewerVersionError(path: string): NodeError {

@@ -9,7 +9,13 @@ import { dirname, join } from 'node:path'
 import { gunzipSync, gzipSync } from 'node:zlib'
 import * as z from 'zod'
 import { blockSchema } from '../../../node/api/access-shapes.ts'
-import { badInputError, conflictError, NodeError, notFoundError } from '../../../node/api/errors.ts'
+import {
+  badInputError,
+  conflictError,
+  type NodeError,
+  needsForceError,
+  notFoundError
+} from '../../../node/api/errors.ts'
 import { syncFolder } from '../../os/atomic-write.ts'
 import { renameFile } from '../../os/rename.ts'
 import { diskError, isMissing } from './disk-error.ts'
@@ -94,7 +100,7 @@ export async function writeBackup(path: string, backup: Backup, replace: boolean
       )
     if (error.code !== 'EEXIST') throw diskError(error, 'write', path)
     const message = `${path} already exists; choose another name, or replace it with --force`
-    throw new NodeError({ code: 'conflict', field: 'force', message })
+    throw needsForceError(message)
   })
   try {
     try {

@@ -6,7 +6,7 @@
 import { basename, dirname, join } from 'node:path'
 import { setMostRecent } from '../../../base/set-most-recent.ts'
 import { numberedName } from '../../../content/safe-name.ts'
-import { NodeError } from '../../../node/api/errors.ts'
+import { conflictError } from '../../../node/api/errors.ts'
 import { lstat, open, readdir } from '../../os/user-fs.ts'
 import { errorCode } from '../common/disk-error.ts'
 import { createNewFolder, syncFolder } from '../common/sync-folder.ts'
@@ -55,7 +55,7 @@ export class UploadFolders {
       if (stats.isDirectory() && (!isTop || this.#created.get(path) === identity)) return path
     }
     const message = `${join(parent, name)} already exists, and so do ${MAX_NUMBER} numbered copies`
-    throw new NodeError({ code: 'conflict', message })
+    throw conflictError(message)
   }
 }
 

@@ -5,7 +5,7 @@
 import { randomBytes } from 'node:crypto'
 import { setMostRecent } from '../../../base/set-most-recent.ts'
 import type { Content, GuestApi } from '../../../node/api/api.ts'
-import { NodeError } from '../../../node/api/errors.ts'
+import { badContentError, notFoundError } from '../../../node/api/errors.ts'
 import type { SelectedFile, Selection } from '../../../node/api/listing-shapes.ts'
 import type { WebSendItem } from '../../../node/features/send/send-ports.ts'
 import { BLOCK_BYTES } from '../../../wire/limits.ts'
@@ -33,8 +33,7 @@ export class ZipSelections {
   async open(target: string, node: GuestApi, signal: AbortSignal): Promise<Content | undefined> {
     if (!target.startsWith(PREFIX)) return undefined
     const selection = this.#selections.get(target)
-    if (selection === undefined)
-      throw new NodeError({ code: 'not-found', message: 'this archive has expired; select the files again' })
+    if (selection === undefined) throw notFoundError('this archive has expired; select the files again')
     const items = (await node.selectFiles(selection, { signal })).map(file => itemOf(file, node, signal))
     const { path = '', names = [] } = selection
     const download = node.downloads({ all: true }).find(({ id }) => selection.place === `download:${id}`)
@@ -57,11 +56,7 @@ function itemOf(
   async function* read(range?: { start?: number; end?: number }): AsyncGenerator<Uint8Array> {
     const content = await node.openContent({ target, preview: true }, { signal })
     try {
-      if (content.size !== size)
-        throw new NodeError({
-          code: 'bad-content',
-          message: `${path} does not match its listed size`
-        })
+      if (content.size !== size) throw badContentError(`${path} does not match its listed size`)
       yield* content.read(range)
     } finally {
       content.close()

@@ -8,7 +8,7 @@ import type { PeerKey } from '../../../base/ports.ts'
 import { setMostRecent } from '../../../base/set-most-recent.ts'
 import type { FolderId, FolderIdWithAuthor, VersionResponse } from '../../../wire/follow-message.ts'
 import { MAX_FOLLOWED_PATH_BYTES, MAX_UPSTREAM_FOLDERS } from '../../../wire/limits.ts'
-import { NodeError } from '../../api/errors.ts'
+import { conflictError, type NodeError } from '../../api/errors.ts'
 import type { Shares } from '../../files/share/shares.ts'
 import type { VersionClient } from '../../files/versions/ports.ts'
 import { isInside } from '../../paths.ts'
@@ -52,7 +52,7 @@ export type LoopTrace = 'loop' | 'none' | 'incomplete' | 'unreachable'
 
 export function followLoopError(name: string): NodeError {
   const message = `following ${name} here forms a loop: its author gets files from this folder too, so copies would multiply. Unfollow one of the folders, or follow into a folder that you do not share. To exchange files in both directions, use a group folder; create one with: p2pnode group folder create NAME`
-  return new NodeError({ code: 'conflict', reason: 'follow-loop', message })
+  return conflictError(message, 'follow-loop')
 }
 
 export class LoopDetector {

@@ -7,7 +7,7 @@ import { isAbsolute, relative, sep } from 'node:path'
 import type { Clock } from '../../../base/ports.ts'
 import { problemOf } from '../../../base/reasons.ts'
 import type { ReceiveEvent, ReceiveRequest } from '../../api/api.ts'
-import { badInputError, NodeError, stoppingError } from '../../api/errors.ts'
+import { badInputError, busyError, forbiddenError, stoppingError } from '../../api/errors.ts'
 import type { GroupFolder } from '../../api/group-folder-shapes.ts'
 import { receiveBodySchema } from '../../api/receive-shapes.ts'
 import type { PhoneUrls } from '../../api/shapes.ts'
@@ -97,10 +97,7 @@ export class WebInboxes {
     const folder = await this.#prepare(request.folder ?? this.#ports.downloads)
     signal.throwIfAborted()
     if (this.#open.size >= MAX_INBOXES)
-      throw new NodeError({
-        code: 'busy',
-        message: `${MAX_INBOXES} upload pages are open, which is the limit; close one first`
-      })
+      throw busyError(`${MAX_INBOXES} upload pages are open, which is the limit; close one first`)
     const expiresAt = expiresInMs && this.#ports.clock.now() + expiresInMs
     const inbox = new Inbox(this.#ports, folder, signal, expiresAt)
     this.#open.add(inbox)
@@ -223,10 +220,9 @@ class Inbox {
   async #save(file: UploadedFile, bytes: UploadBytes): Promise<SavedUpload> {
     this.#signal.throwIfAborted()
     if (this.#saving.size - this.#uploads.pausedUploads().length >= MAX_CONCURRENT_UPLOADS)
-      throw new NodeError({
-        code: 'busy',
-        message: `${MAX_CONCURRENT_UPLOADS} uploads are in progress, which is the limit; try again when one has finished`
-      })
+      throw busyError(
+        `${MAX_CONCURRENT_UPLOADS} uploads are in progress, which is the limit; try again when one has finished`
+      )
     this.#abandonOverdue()
     const upload = this.#write(file, bytes, Math.min(this.#count++, MAX_UPLOADS))
     this.#saving.add(upload)
@@ -248,7 +244,7 @@ class Inbox {
     try {
       if (number === MAX_UPLOADS) {
         const message = `an upload page accepts at most ${MAX_UPLOADS} files; open a new page`
-        throw new NodeError({ code: 'forbidden', message })
+        throw forbiddenError(message)
       }
       const saved = await incoming.savePrivate({
         folder: this.#folder,

@@ -1,5 +1,5 @@
 /** The errors with which an outgoing transfer ends before it has delivered all its files. */
-import { formatPathList, NodeError } from '../../api/errors.ts'
+import { conflictError, formatPathList, NodeError } from '../../api/errors.ts'
 
 /** Files were modified, deleted or became unreadable after they were selected. */
 export class FilesChangedError extends NodeError {
@@ -23,7 +23,7 @@ export function senderStoppedError(): NodeError {
 
 export function invitationCodeError(): NodeError {
   const message = 'this code carries an invitation to a group; use it with: p2pnode group join CODE'
-  return new NodeError({ code: 'conflict', reason: 'invitation-code', message })
+  return conflictError(message, 'invitation-code')
 }
 
 export function fileCodeError(): NodeError {

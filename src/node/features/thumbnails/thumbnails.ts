@@ -10,7 +10,7 @@ import { BLOCK_BYTES } from '../../../wire/limits.ts'
 import type { FolderPage } from '../../../wire/list-message.ts'
 import { THUMBNAIL_LIMITS, type ThumbnailRequest } from '../../../wire/thumbnail-message.ts'
 import type { AskOptions, Content } from '../../api/api.ts'
-import { badContentError, badInputError, NodeError } from '../../api/errors.ts'
+import { badContentError, badInputError, busyError } from '../../api/errors.ts'
 import type { ThumbnailQuery, ThumbnailResult } from '../../api/listing-shapes.ts'
 import { type DownloadedFiles, parseLocalTarget } from '../../files/listings/downloaded-files.ts'
 import { cleanPath, type Listings } from '../../files/listings/listings.ts'
@@ -63,10 +63,7 @@ export class Thumbnails {
   /** @throws NodeError `bad-input`, `not-found`, `unreachable`, `bad-content` or `busy` */
   async thumbnail(query: ThumbnailQuery, options: AskOptions): Promise<ThumbnailResult> {
     if (this.#localRequestCount >= MAX_OPEN)
-      throw new NodeError({
-        code: 'busy',
-        message: `at most ${MAX_OPEN} thumbnails can be requested at once`
-      })
+      throw busyError(`at most ${MAX_OPEN} thumbnails can be requested at once`)
     this.#localRequestCount++
     try {
       return (await this.#find(query, options)) ?? { isUnsupported: true }

@@ -7,7 +7,7 @@ import { type Manifest, ManifestVerifier, verifyBlock } from '../../../content/i
 import type { BlockSource, ServedFile } from '../../../swarm/index.ts'
 import { BLOCK_BYTES } from '../../../wire/limits.ts'
 import type { Content, ContentRequest } from '../../api/api.ts'
-import { NodeError, notAFileError } from '../../api/errors.ts'
+import { conflictError, notAFileError } from '../../api/errors.ts'
 import type { DownloadTarget } from './download-record.ts'
 
 /** Supplies the blocks of one file, whether it is local or still downloading. */
@@ -111,7 +111,7 @@ async function* bytesOf(
     onRead?.()
     const bytes = await reader.read(block, signal)
     if (!verifyBlock(manifest, block, bytes)) {
-      throw new NodeError({ code: 'conflict', message: `${reader.name} changed while it was being read` })
+      throw conflictError(`${reader.name} changed while it was being read`)
     }
 
     const from = Math.max(0, start - block * BLOCK_BYTES)

@@ -3,7 +3,7 @@
  */
 
 import type { OnExists } from '../../api/api.ts'
-import { NodeError } from '../../api/errors.ts'
+import { conflictError } from '../../api/errors.ts'
 import type { PartFiles, TargetStats } from '../saving/ports.ts'
 import type { DownloadsOptions } from './download-ports.ts'
 import type { Destination, DownloadRequest } from './download-record.ts'
@@ -52,7 +52,7 @@ export async function fileToSkip(
 
   const existing = await files.stat(target)
   if (existing === undefined) return undefined
-  if (onExists === 'fail') throw new NodeError({ code: 'conflict', message: `${target} already exists` })
+  if (onExists === 'fail') throw conflictError(`${target} already exists`)
 
   // In an existing folder, files are skipped individually and the missing ones are fetched.
   return existing.isFolder ? undefined : existing

@@ -3,7 +3,7 @@
  */
 import { join } from 'node:path'
 import type { UpdateReport } from '../../api/api.ts'
-import { conflictError, NodeError, notFoundError } from '../../api/errors.ts'
+import { busyError, conflictError, notFoundError } from '../../api/errors.ts'
 import type { ResolveConflictRequest } from '../../api/follow-shapes.ts'
 import { pathInside } from '../../paths.ts'
 import { type DownloadedFileRow, type LocalCopy, newRow } from '../downloaded-files/downloaded-file-index.ts'
@@ -49,8 +49,7 @@ export async function resolveDownloadConflict(
   if (kept !== null && savedAs !== null && (await files.lstat(kept)) === undefined)
     throw conflictError(`${kept} no longer exists; update ${name} again`, 'path-missing')
 
-  if (destinations.isWriting(copy.id))
-    throw new NodeError({ code: 'busy', message: `${name} is being updated` })
+  if (destinations.isWriting(copy.id)) throw busyError(`${name} is being updated`)
 
   const row = rowOf(copy, conflict, ports)
   if (row === undefined) throw conflictError(`${path} has changed since its update; update ${name} again`)

@@ -5,7 +5,7 @@
 import type { Clock } from '../../../base/ports.ts'
 import { buildManifest, type Manifest } from '../../../content/index.ts'
 import type { ReaderId } from '../../../swarm/index.ts'
-import { NodeError, notAFileError } from '../../api/errors.ts'
+import { busyError, conflictError, NodeError, notAFileError } from '../../api/errors.ts'
 import { timeLimit } from '../../timing/time-limit.ts'
 import type { PartFiles } from '../saving/ports.ts'
 import { type BlockReader, manifestOfServedFile, type ReadOptions } from './content-reader.ts'
@@ -161,7 +161,7 @@ export class DownloadReader implements BlockReader {
       })
 
     const message = `${record.name} is queued behind files that are being streamed; retry when one of the streams ends`
-    return new NodeError({ code: 'busy', message })
+    return busyError(message)
   }
 
   /**
@@ -210,7 +210,7 @@ async function finishedManifest(
     (await files.manifestOf(path, record.size ?? 0, stopped))
   if (manifest?.root === record.cid) return manifest
 
-  throw new NodeError({ code: 'conflict', message: `${path} has changed since it was downloaded` })
+  throw conflictError(`${path} has changed since it was downloaded`)
 }
 
 function isQueued({ waitStatus }: DownloadItem): boolean {
@@ -228,6 +228,5 @@ function isActive({ job }: DownloadItem): boolean {
 function throwIfStopped(item: DownloadItem): void {
   if (item.state.status === 'failed') throw failureOf(item)
   if (item.isWaitingForDisk) throw diskErrorOf(item)
-  if (item.record.state === 'paused')
-    throw new NodeError({ code: 'conflict', message: `download ${item.record.id} was paused` })
+  if (item.record.state === 'paused') throw conflictError(`download ${item.record.id} was paused`)
 }

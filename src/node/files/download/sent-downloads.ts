@@ -5,7 +5,7 @@ import { dirname, resolve } from 'node:path'
 import type { PeerKey } from '../../../base/ports.ts'
 import { parseCid } from '../../../content/index.ts'
 import { isInternetCode } from '../../../typed/code-text.ts'
-import { NodeError } from '../../api/errors.ts'
+import { conflictError } from '../../api/errors.ts'
 import { timeLimit } from '../../timing/time-limit.ts'
 import { chooseDirectory, firstUsable } from '../placement/chooser.ts'
 import type { DirectoryFacts } from '../placement/directory-facts.ts'
@@ -83,7 +83,7 @@ export async function forSentFolder(
   // The sender of an Internet code has a new PeerId each time.
   if (!isInternetCode(code) || received.every(({ path }) => path === plain)) return named
   const message = `cannot tell which folder to update with ${named.name}, because an Internet code does not identify its sender; name the folder with -o`
-  throw new NodeError({ code: 'conflict', reason: 'ambiguous-name', message })
+  throw conflictError(message, 'ambiguous-name')
 }
 
 /**

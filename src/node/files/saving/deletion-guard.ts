@@ -3,7 +3,7 @@
  * and steps that depend on either.
  */
 import { formatBytes } from '../../../base/format-bytes.ts'
-import { NodeError } from '../../api/errors.ts'
+import { conflictError, NodeError } from '../../api/errors.ts'
 import {
   type DownloadedFileIndex,
   isSpareVersion,
@@ -45,7 +45,7 @@ export class NeedsConfirmationError extends NodeError {
 
 export function unconfirmedVersionError({ root }: LocalCopy, files: number): NodeError {
   const message = `the owner has not confirmed this version, which may be older than your copy; the update would change ${files === 1 ? '1 file' : `${files} files`} in ${root}`
-  return new NodeError({ code: 'conflict', reason: 'unconfirmed-version', message })
+  return conflictError(message, 'unconfirmed-version')
 }
 
 /**

@@ -16,7 +16,8 @@ import {
   forbiddenError,
   formatPathList,
   hasErrorCode,
-  NodeError
+  NodeError,
+  needsForceError
 } from '../../api/errors.ts'
 import {
   type Group,
@@ -364,11 +365,9 @@ export class GroupRequests implements GroupApi {
       }))
       const stranded = puts.filter(({ cid }) => !this.#ports.hasContent(cid))
       if (stranded.length > 0 && !member.isRemoved && force !== true)
-        throw new NodeError({
-          code: 'conflict',
-          field: 'force',
-          message: `removing ${label} would make the last copy of a file unreachable: no other node is known to have your ${this.#formatPutsWithAdvice(stranded)}; to proceed anyway, use --force`
-        })
+        throw needsForceError(
+          `removing ${label} would make the last copy of a file unreachable: no other node is known to have your ${this.#formatPutsWithAdvice(stranded)}; to proceed anyway, use --force`
+        )
       const ids = new Set([...membership.removedInvitations, member.id])
       await membership.mergeRemovalLists([await this.#ports.statements.signRemovalList(secret, ids)])
       await membership.save()
@@ -528,11 +527,9 @@ export class GroupRequests implements GroupApi {
       held && `this node may hold the last copy of ${held} (hand it over with: p2pnode leave)`
     ].filter(Boolean)
     if (reasons.length > 0)
-      throw new NodeError({
-        code: 'conflict',
-        field: 'force',
-        message: `switching networks would make the last copy of a file unreachable: ${reasons.join('; ')}; to proceed anyway, use --force`
-      })
+      throw needsForceError(
+        `switching networks would make the last copy of a file unreachable: ${reasons.join('; ')}; to proceed anyway, use --force`
+      )
   }
 }
 

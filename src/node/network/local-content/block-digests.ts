@@ -6,7 +6,7 @@
 import { abortable } from '../../../base/abort.ts'
 import type { Clock } from '../../../base/ports.ts'
 import { setMostRecent } from '../../../base/set-most-recent.ts'
-import { NodeError, stoppingError } from '../../api/errors.ts'
+import { busyError, stoppingError } from '../../api/errors.ts'
 import { timeLimit } from '../../timing/time-limit.ts'
 import { fileStampOf } from './file-stamp.ts'
 import type { FileMetadata } from './ports.ts'
@@ -76,7 +76,7 @@ export class BlockDigests {
       return await abortable(hashing, limit.signal)
     } catch (error) {
       if (!limit.signal.aborted) throw error
-      throw new NodeError({ code: 'busy', message: 'the file is being hashed; try again later' })
+      throw busyError('the file is being hashed; try again later')
     }
   }
 }
