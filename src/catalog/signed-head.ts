@@ -4,6 +4,8 @@
  */
 import { hash } from 'node:crypto'
 import type { PeerKey } from '../base/ports.ts'
+import { tryOrUndefined } from '../base/try-or-undefined.ts'
+import { WireError } from '../wire/errors.ts'
 import { decodeHead, encodeHead, type Head, type SignedHead } from '../wire/head.ts'
 import { MAX_HEADS } from './known-heads.ts'
 import type { HeadSigner } from './ports.ts'
@@ -50,7 +52,7 @@ export class HeadVerifier {
 
     const opened = await this.#signer.open(envelope)
     if (opened == null) return { kind: 'bad', reason: 'bad-signature' }
-    const head = readHead(opened.payload)
+    const head = tryOrUndefined(WireError, () => decodeHead(opened.payload))
     if (head == null) return { kind: 'bad', reason: 'bad-head' }
     if (head.provider !== opened.signer) return { kind: 'bad', reason: 'not-the-provider' }
 
@@ -73,14 +75,5 @@ export class HeadVerifier {
     ]
     this.#hashesByProvider.delete(oldestProvider)
     for (const old of oldestIds) this.#verified.delete(old)
-  }
-}
-
-function readHead(payload: Uint8Array): Head | undefined {
-  try {
-    return decodeHead(payload)
-  } catch {
-    // The codec throws only WireError, and the caller does not need to know which field was invalid.
-    return undefined
   }
 }

@@ -46,9 +46,7 @@ export const DOWNLOADS: Migration = {
       if (have !== undefined) await store.saveData(record.id, 'have', have)
     }
 
-    using opened = new DisposableStack()
-    const placed = new SqliteDownloadedFileIndex(dataPath(data, 'placed.db'), onCorrupt)
-    opened.defer(() => placed.close())
+    using placed = new SqliteDownloadedFileIndex(dataPath(data, 'placed.db'), onCorrupt)
 
     let lastPosition = 0
     for (const { record, stored } of [...own, ...adopted].sort(

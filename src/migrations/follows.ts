@@ -28,9 +28,7 @@ export const FOLLOWS: Migration = {
     const updates = downloads.map(({ record }) => record).filter(({ update }) => update !== undefined)
     updates.sort((a, b) => a.createdAt - b.createdAt)
 
-    using opened = new DisposableStack()
-    const placed = new SqliteDownloadedFileIndex(dataPath(data, 'placed.db'), onCorrupt)
-    opened.defer(() => placed.close())
+    using placed = new SqliteDownloadedFileIndex(dataPath(data, 'placed.db'), onCorrupt)
 
     for (const follow of follows.filter(({ isNew }) => !isNew)) {
       const signed = await openEnvelope(Buffer.from(follow.version ?? '', 'base64'), FOLDER_VERSION_ENVELOPE)

@@ -66,7 +66,7 @@ export interface UpgradeOptions extends Pick<MigrationContext, 'onError'> {
 export async function openAndUpgrade(path: string, options: UpgradeOptions): Promise<DataFolder> {
   const { folder, stored } = await lockAnyDataFolder(path, options.isGroupNode)
   await using opening = new AsyncDisposableStack()
-  opening.defer(() => folder.close())
+  opening.use(folder)
 
   await upgrade(folder, stored, options).catch(cause => {
     throw upgradeError(path, cause)

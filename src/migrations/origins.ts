@@ -27,9 +27,7 @@ export const ORIGINS: Migration = {
       if (identity !== undefined) await downloads.save({ ...rest, owned: ownedFolderIn(identity) })
     }
 
-    using opened = new DisposableStack()
-    const placed = new SqliteDownloadedFileIndex(dataPath(data, 'placed.db'), onCorrupt)
-    opened.defer(() => placed.close())
+    using placed = new SqliteDownloadedFileIndex(dataPath(data, 'placed.db'), onCorrupt)
 
     const copies: OldCopy[] = placed.copies()
     if (copies.length === 0) return

@@ -82,9 +82,7 @@ async function networkOf(data: string): Promise<string> {
 async function upgradeReshares(reshares: OldShare[], context: MigrationContext): Promise<void> {
   if (reshares.length === 0) return
 
-  await using opened = new AsyncDisposableStack()
-  const placed = new SqliteDownloadedFileIndex(dataPath(context.data, 'placed.db'), context.onCorrupt)
-  opened.defer(() => placed.close())
+  using placed = new SqliteDownloadedFileIndex(dataPath(context.data, 'placed.db'), context.onCorrupt)
 
   // A current reshare has no `cids` either, but it has a network.
   for (const share of reshares.filter(({ cids, network }) => (cids ? cids.length > 0 : !network)))

@@ -5,6 +5,7 @@
 import { type BigIntStats, readFileSync, type Stats } from 'node:fs'
 import { readlink } from 'node:fs/promises'
 import { basename, dirname, join, parse, resolve } from 'node:path'
+import { getOrInsert } from '../../base/get-or-insert.ts'
 import { DiskGate } from './disk-gate.ts'
 
 const MOUNT_TABLE = '/proc/self/mountinfo'
@@ -202,7 +203,5 @@ function deviceNumber(text: string): number {
 }
 
 function gateFor(key: string, mount: string): DiskGate {
-  const gate = gates.get(key) ?? new DiskGate(mount)
-  gates.set(key, gate)
-  return gate
+  return getOrInsert(gates, key, () => new DiskGate(mount))
 }

@@ -124,6 +124,10 @@ export class SqliteDownloadedFileIndex implements DownloadedFileIndex, Placement
     this.#open = undefined
   }
 
+  [Symbol.dispose](): void {
+    this.close()
+  }
+
   localCopy(id: string): LocalCopy | undefined {
     return this.#openIfExists()?.copies.get(id)?.copy
   }

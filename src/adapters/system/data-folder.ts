@@ -30,7 +30,7 @@ const NO_LOCKS = /No locks available|Function not implemented|Operation not supp
 
 const debug = debuglog('p2pnode')
 
-export interface DataFolder {
+export interface DataFolder extends AsyncDisposable {
   path: string
   datastore: LevelDatastore
   /** The store behind `datastore`. */
@@ -67,11 +67,13 @@ export async function openDataFolder(path: string): Promise<DataFolder> {
   const folderGuard = new DataFolderGuard(path, [dataPath(path, 'format.json'), dataPath(path, 'key')], () =>
     folderLostError(path)
   )
+  const close = (): Promise<void> => store.close().finally(() => folderGuard[Symbol.dispose]())
   return {
     path,
     ...store.contents,
     folderLostError: () => (folderGuard.isFolderLost() ? folderLostError(path) : undefined),
-    close: () => store.close().finally(() => folderGuard[Symbol.dispose]())
+    close,
+    [Symbol.asyncDispose]: close
   }
 }
 

@@ -23,6 +23,7 @@ import {
 import { join } from 'node:path'
 import type { DatabaseSync } from 'node:sqlite'
 import { debuglog } from 'node:util'
+import { tryOrUndefined } from '../../base/try-or-undefined.ts'
 
 /** SQLite busy timeout, so that one of two simultaneous openers gets the lock. */
 const BUSY_MS = 50
@@ -121,7 +122,7 @@ function supportsLocks(path: string): boolean {
 }
 
 function ownerIn(file: string): number | undefined {
-  const pid = Number(orUndefined(() => readFileSync(file, 'utf8')))
+  const pid = Number(tryOrUndefined(Error, () => readFileSync(file, 'utf8')))
   return Number.isSafeInteger(pid) && pid > 0 ? pid : undefined
 }
 
@@ -134,15 +135,6 @@ function hasOpen(pid: number, path: string): boolean {
   if (process.platform !== 'linux') return false
   // The pid of an exited process may have been reused for one of our threads, which share our descriptors.
   if (existsSync(`/proc/self/task/${pid}`)) return false
-  const descriptors = orUndefined(() => readdirSync(`/proc/${pid}/fd`)) ?? []
-  return descriptors.some(fd => orUndefined(() => readlinkSync(`/proc/${pid}/fd/${fd}`)) === path)
-}
-
-/** Returns undefined if `read` throws, e.g. because a file was deleted or belongs to another user. */
-function orUndefined<T>(read: () => T): T | undefined {
-  try {
-    return read()
-  } catch {
-    return undefined
-  }
+  const descriptors = tryOrUndefined(Error, () => readdirSync(`/proc/${pid}/fd`)) ?? []
+  return descriptors.some(fd => tryOrUndefined(Error, () => readlinkSync(`/proc/${pid}/fd/${fd}`)) === path)
 }

@@ -190,18 +190,14 @@ export class GroupStorage {
    * reused in the open network.
    */
   #keepDownloadedFilesPrivate({ onCorrupt }: Required<StateFileOptions>): void {
-    const downloadedFiles = new SqliteDownloadedFileIndex(this.#pathOf('placed.db'), onCorrupt)
-    try {
-      for (const { id } of downloadedFiles.copies()) {
-        const rows = [...downloadedFiles.rows(id)].map(row => ({
-          ...row,
-          origin: 'local' as const,
-          placing: null
-        }))
-        downloadedFiles.write(id, { copy: { origin: 'local' }, rows, isDurable: true })
-      }
-    } finally {
-      downloadedFiles.close()
+    using downloadedFiles = new SqliteDownloadedFileIndex(this.#pathOf('placed.db'), onCorrupt)
+    for (const { id } of downloadedFiles.copies()) {
+      const rows = [...downloadedFiles.rows(id)].map(row => ({
+        ...row,
+        origin: 'local' as const,
+        placing: null
+      }))
+      downloadedFiles.write(id, { copy: { origin: 'local' }, rows, isDurable: true })
     }
   }
 

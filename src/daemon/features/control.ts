@@ -1,5 +1,6 @@
 import { localDoctorChecks } from '../../adapters/system/machine-check.ts'
 import { packageVersion } from '../../adapters/system/version.ts'
+import { getOrInsert } from '../../base/get-or-insert.ts'
 import type { GuestApi, NodeApi, ReplicasApi, Served } from '../../node/api/api.ts'
 import { pickApiMethods } from '../../node/api/methods.ts'
 import type { SettingsApi, SettingView } from '../../node/api/setting-shapes.ts'
@@ -98,9 +99,7 @@ export function createGuestAccessFeature(
 
   const guests = new Map<string, GuestApi>()
   const asGuest = (account: string): GuestApi => {
-    const guest = guests.get(account) ?? new GuestNode(account, node(), ports)
-    guests.set(account, guest)
-    return guest
+    return getOrInsert(guests, account, () => new GuestNode(account, node(), ports))
   }
 
   return { api: { asGuest }, services: {} }

@@ -7,10 +7,9 @@ import { ApiError } from '../api/client.ts'
 import { refreshState, status } from '../api/live.ts'
 import { clear as clearSearch } from '../search/search.ts'
 import { Confirm, type ConfirmProps } from '../ui/confirm.tsx'
+import { ExpandableList } from '../ui/lines.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
 import { LastReplicaActions } from './last-replica-actions.tsx'
-
-const MAX_SHOWN = 10
 
 interface SwitchProps extends Omit<ConfirmProps, 'run'> {
   run(force: boolean): Promise<void>
@@ -99,22 +98,15 @@ export function ExposedContent({
 }
 
 function TruncatedList({ lines }: { lines: readonly string[] }) {
-  const [isAll, setAll] = useState(false)
   if (lines.length === 0) return null
+  const items = lines.map((line, i) => (
+    <li key={i}>
+      <bdi>{line}</bdi>
+    </li>
+  ))
   return (
     <ul class="bullets">
-      {(isAll ? lines : lines.slice(0, MAX_SHOWN)).map((line, i) => (
-        <li key={i}>
-          <bdi>{line}</bdi>
-        </li>
-      ))}
-      {lines.length > MAX_SHOWN && (
-        <li>
-          <button type="button" class="link" aria-expanded={isAll} onClick={() => setAll(!isAll)}>
-            {uiStrings.value.group.showAll(lines.length)}
-          </button>
-        </li>
-      )}
+      <ExpandableList items={items} Row="li" />
     </ul>
   )
 }

@@ -8,17 +8,17 @@ import type { ErrorText } from './attempt.ts'
 
 const COLLAPSED_ITEMS = 10
 
-export function ExpandableList({ items }: { items: readonly ComponentChild[] }) {
+export function ExpandableList({ items, Row = 'p' }: { items: readonly ComponentChild[]; Row?: 'p' | 'li' }) {
   const [isAll, setAll] = useState(false)
   return (
     <>
       {isAll ? items : items.slice(0, COLLAPSED_ITEMS)}
       {items.length > COLLAPSED_ITEMS && (
-        <p>
+        <Row>
           <button type="button" class="link" aria-expanded={isAll} onClick={() => setAll(!isAll)}>
             {uiStrings.value.group.showAll(items.length)}
           </button>
-        </p>
+        </Row>
       )}
     </>
   )

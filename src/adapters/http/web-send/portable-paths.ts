@@ -2,6 +2,8 @@
  * Gives archive entries the same portable names as a folder download would, so that no platform loses a file
  * on extraction.
  */
+
+import { getOrInsert } from '../../../base/get-or-insert.ts'
 import { numberedName, safeName } from '../../../content/safe-name.ts'
 import type { WebSendItem } from '../../../node/features/send/send-ports.ts'
 import { withLocalNames } from '../../../node/files/download/jobs/folder-listing.ts'
@@ -46,9 +48,7 @@ export function* withPortablePaths(items: readonly WebSendItem[]): Generator<voi
 
 function subfolder(parent: Branch, name: string): Branch {
   parent.folders ??= new Map()
-  const folder = parent.folders.get(name) ?? addChild(parent, name)
-  parent.folders.set(name, folder)
-  return folder
+  return getOrInsert(parent.folders, name, () => addChild(parent, name))
 }
 
 function addChild(parent: Branch, name: string): Branch {

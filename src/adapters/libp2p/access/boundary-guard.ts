@@ -6,6 +6,7 @@
 import { isIPv4 } from 'node:net'
 import type { Connection, IdentifyResult, Stream, StreamMiddleware } from '@libp2p/interface'
 import type { Multiaddr } from '@multiformats/multiaddr'
+import { getOrInsert } from '../../../base/get-or-insert.ts'
 import type { PeerKey } from '../../../base/ports.ts'
 import type { Boundary } from '../../../node/api/access-shapes.ts'
 import { type AccessPolicy, isOpenToStrangers } from '../../../node/network/peers/access.ts'
@@ -316,9 +317,7 @@ export class BoundaryGuard extends HostService<BoundaryGuardOptions> {
   }
 
   #identifyingOf(connection: Connection): PromiseWithResolvers<void> {
-    const identifying = this.#identifying.get(connection) ?? Promise.withResolvers<void>()
-    this.#identifying.set(connection, identifying)
-    return identifying
+    return getOrInsert(this.#identifying, connection, () => Promise.withResolvers<void>())
   }
 
   /** Returns the addresses on which a peer listens at the IP that it connects from, or on the same LAN. */

@@ -3,6 +3,7 @@
  * is a new folder.
  */
 import type { DatabaseSync, StatementSync } from 'node:sqlite'
+import { getOrInsert } from '../../../base/get-or-insert.ts'
 import { albumOf, albumOfExtrasFolder, isAudio } from '../../../base/hit-folders.ts'
 import { mediaKindOf } from '../../../content/index.ts'
 
@@ -64,9 +65,7 @@ export function summariseFolder(database: Statements, id: number): void {
 export function summariseAllFolders(connection: DatabaseSync): void {
   const prepared = new Map<string, StatementSync>()
   const sql = (text: string): StatementSync => {
-    const statement = prepared.get(text) ?? connection.prepare(text)
-    prepared.set(text, statement)
-    return statement
+    return getOrInsert(prepared, text, () => connection.prepare(text))
   }
 
   const folders = sql(

@@ -4,6 +4,7 @@
  */
 
 import { dirname } from 'node:path'
+import { getOrInsert } from '../../../base/get-or-insert.ts'
 import type { PeerKey } from '../../../base/ports.ts'
 import { setMostRecent } from '../../../base/set-most-recent.ts'
 import { shellSafeName } from '../../../base/shell-safe-name.ts'
@@ -238,9 +239,7 @@ export class ShareRecoveries {
   }
 
   #stateOf(share: string): ShareState {
-    const state = this.#states.get(share) ?? { saved: { share, settled: {} }, keepers: new Map() }
-    this.#states.set(share, state)
-    return state
+    return getOrInsert(this.#states, share, () => ({ saved: { share, settled: {} }, keepers: new Map() }))
   }
 
   #save(): Promise<void> {

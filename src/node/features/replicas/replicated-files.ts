@@ -2,6 +2,8 @@
  * The files that this node has replicated with `put`, stores for other nodes, or refuses to store again. This
  * module stores and reports every change to them.
  */
+
+import { getOrInsert } from '../../../base/get-or-insert.ts'
 import type { Clock, PeerKey } from '../../../base/ports.ts'
 import {
   type OwnReplica,
@@ -142,9 +144,7 @@ export class ReplicatedFiles {
   }
 
   changeSignalOf(file: ReplicatedFile): ChangeSignal {
-    const changes = this.#signals.get(file) ?? new ChangeSignal()
-    this.#signals.set(file, changes)
-    return changes
+    return getOrInsert(this.#signals, file, () => new ChangeSignal())
   }
 
   /** Stores all changes so far. Concurrent calls share one write. @throws NodeError `disk` */

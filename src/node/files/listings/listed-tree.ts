@@ -1,6 +1,8 @@
 /**
  * A flat list of files as a tree of folders, sorted on demand. Pure.
  */
+
+import { getOrInsert } from '../../../base/get-or-insert.ts'
 import { isAudio } from '../../../base/hit-folders.ts'
 import { itemComparator } from '../../../base/item-comparator.ts'
 import { foldText } from '../../../catalog/index.ts'
@@ -152,8 +154,10 @@ export class TreeFolder {
   }
 
   #ensureSubfolder(name: string): TreeFolder {
-    const folder = this.#folders.get(name) ?? new TreeFolder(this.path === '' ? name : `${this.path}/${name}`)
-    this.#folders.set(name, folder)
-    return folder
+    return getOrInsert(
+      this.#folders,
+      name,
+      () => new TreeFolder(this.path === '' ? name : `${this.path}/${name}`)
+    )
   }
 }

@@ -5,6 +5,8 @@
  * device counts as online for as long as a chain of connections leads to it. No clocks are compared, and an
  * idle group sends nothing.
  */
+
+import { getOrInsert } from '../../../base/get-or-insert.ts'
 import type { PeerKey } from '../../../base/ports.ts'
 import {
   type DeviceRecord,
@@ -210,8 +212,10 @@ export class Roster {
   }
 
   #ensureNeighbour(peer: PeerKey): Neighbour {
-    const neighbour = this.#neighbours.get(peer) ?? { hops: new Map(), sent: new Map(), wanted: new Set() }
-    this.#neighbours.set(peer, neighbour)
-    return neighbour
+    return getOrInsert(this.#neighbours, peer, () => ({
+      hops: new Map(),
+      sent: new Map(),
+      wanted: new Set()
+    }))
   }
 }

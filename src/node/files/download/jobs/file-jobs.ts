@@ -4,6 +4,7 @@
  */
 
 import { Bitset } from '../../../../base/bitset.ts'
+import { getOrInsert } from '../../../../base/get-or-insert.ts'
 import type { PeerKey } from '../../../../base/ports.ts'
 import { blockCount, type Manifest } from '../../../../content/index.ts'
 import type { ReaderId } from '../../../../swarm/index.ts'
@@ -146,9 +147,7 @@ export class FileJobs {
   }
 
   pieceLogOf(wanted: FileToFetch): PieceLog {
-    const log = this.#logs.get(wanted) ?? new PieceLog(blockCount(wanted.size))
-    this.#logs.set(wanted, log)
-    return log
+    return getOrInsert(this.#logs, wanted, () => new PieceLog(blockCount(wanted.size)))
   }
 
   closeLogs(files: Iterable<FileToFetch> = this.#logs.keys()): void {

@@ -2,6 +2,8 @@
  * Paces the block requests of all downloads with `mayRequest`: tracks each source's load, and wakes the
  * requesters that had to wait. A requester fetches one file, or the small files of one folder.
  */
+
+import { getOrInsert } from '../../../../base/get-or-insert.ts'
 import type { Clock, PeerKey } from '../../../../base/ports.ts'
 import type { PlannedBlockRequest } from '../../../../swarm/index.ts'
 import { mayRequest, type SourceLoad } from './request-order.ts'
@@ -230,8 +232,6 @@ export class RequestGate {
   }
 
   #queueOf(peer: PeerKey): SourceQueue {
-    const queue = this.#queues.get(peer) ?? new SourceQueue()
-    this.#queues.set(peer, queue)
-    return queue
+    return getOrInsert(this.#queues, peer, () => new SourceQueue())
   }
 }
