@@ -2,9 +2,10 @@
  * The node's group folders, recently arrived files and transfer offers. All are empty for roles other than
  * admin.
  */
-import { computed, effect, type Signal, signal } from '@preact/signals'
+import { computed, effect, signal } from '@preact/signals'
 import type { Arrival, Follow, OfferList } from '../../node/api/api.ts'
 import type { GroupFolder } from '../../node/api/group-folder-shapes.ts'
+import { changeReader } from './change-reader.ts'
 import { callApi, isAdmin } from './client.ts'
 import { latestResponseSetter } from './latest-response.ts'
 import {
@@ -17,9 +18,6 @@ import {
   shares,
   status
 } from './live.ts'
-
-/** Shortest interval between two fetches of the same list from the node, ms. */
-const REFRESH_MS = 500
 
 export const groupFolders = signal<readonly GroupFolder[]>([])
 /** The recently arrived files. Undefined until the list has been fetched from the node. */
@@ -84,25 +82,6 @@ async function refreshOffers(): Promise<void> {
   offerList.value = await callApi('GET /offers')
 }
 
-function readAfter(changes: Signal<number>, read: () => Promise<void>): void {
-  let seen = 0
-  let isReading = false
-  const catchUp = async (): Promise<void> => {
-    isReading = true
-    while (seen !== changes.peek()) {
-      seen = changes.peek()
-      // Errors are only logged, because a lost connection is shown elsewhere, and reconnecting triggers
-      // another read.
-      await read().catch(error => console.debug('a list could not be read', error))
-      await new Promise(resolve => setTimeout(resolve, REFRESH_MS))
-    }
-    isReading = false
-  }
-  effect(() => {
-    if (changes.value !== seen && isAdmin.value && !isReading) void catchUp()
-  })
-}
-
 // No event reports an inbox's handed-in or withdrawn files, which change with its shares and follows.
 effect(() => {
   const isActive = shares.value.length + follows.value.length > 0
@@ -110,6 +89,9 @@ effect(() => {
   if (isActive && hasInbox) foldersRevision.value = foldersRevision.peek() + 1
 })
 
-readAfter(foldersRevision, refreshFolders)
-readAfter(arrivalsRevision, refreshArrivals)
-readAfter(sendsRevision, refreshOffers)
+for (const readChanges of [
+  changeReader(foldersRevision, refreshFolders, 0),
+  changeReader(arrivalsRevision, refreshArrivals, 0),
+  changeReader(sendsRevision, refreshOffers, 0)
+])
+  effect(() => void (isAdmin.value && readChanges()))

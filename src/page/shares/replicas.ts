@@ -3,12 +3,10 @@
  */
 import { effect, signal } from '@preact/signals'
 import type { LeftOut, Replicas } from '../../node/api/api.ts'
+import { changeReader } from '../api/change-reader.ts'
 import { callApi, streamEvents } from '../api/client.ts'
 import { latestResponseSetter } from '../api/latest-response.ts'
 import { replicasRevision } from '../api/live.ts'
-
-/** The minimum interval between two reloads of the replica list, in ms. */
-const REFRESH_MS = 500
 
 export const replicas = signal<Replicas>({ replicas: [], pledge: null })
 /** The files that were excluded from the replica orders made in this browser tab, by cid. */
@@ -16,8 +14,7 @@ export const excludedFilesByCid = signal<Readonly<Record<string, readonly LeftOu
 /** The warnings about those replica orders, by cid. */
 export const warningsByCid = signal<Readonly<Record<string, readonly string[] | undefined>>>({})
 
-let changesRead: number | undefined
-let isReading = false
+const readChanges = changeReader(replicasRevision, refresh)
 
 async function refresh(): Promise<void> {
   const set = latestResponseSetter()
@@ -26,21 +23,7 @@ async function refresh(): Promise<void> {
 
 /** Reads the replica list now and after each change, until the returned function is called. */
 export function watchReplicas(): () => void {
-  return effect(() => {
-    if (replicasRevision.value !== changesRead) void catchUp()
-  })
-}
-
-async function catchUp(): Promise<void> {
-  if (isReading) return
-  isReading = true
-  while (changesRead !== replicasRevision.peek()) {
-    changesRead = replicasRevision.peek()
-    // A lost connection is reported elsewhere, and reconnecting triggers a reload.
-    await refresh().catch(error => console.debug('the copies could not be read', error))
-    await new Promise(resolve => setTimeout(resolve, REFRESH_MS))
-  }
-  isReading = false
+  return effect(readChanges)
 }
 
 /**
