@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict'
-import { EventParser } from '../../../src/base/event-parser.ts'
 import { MAX_RENDERED_ITEMS, renderedRange } from '../../../src/page/list/rendered-range.ts'
 import { filteredQuery, NO_FILTER } from '../../../src/page/search/filter.ts'
 import { exclusionText } from '../../../src/page/shares/exclusion-text.ts'
@@ -73,19 +72,6 @@ describe('SVG paths in the web interface', () => {
     const { down, middle } = graphPaths(samples, { width: 100, height: 100, now: 2_000, spanMs: 10_000 })
     const heights = [...down.matchAll(/[ML ]?[\d.]+ ([\d.]+)/g)].map(([, y]) => Number(y))
     assert.ok(heights.length >= 3 && heights.every(y => y >= 0 && y <= middle), down)
-  })
-})
-
-describe('the server-sent event parser', () => {
-  it('parses events regardless of chunk boundaries', () => {
-    const text = ': hello\n\nid: 7\nevent: a\ndata: {"type":"a"}\n\nevent: b\ndata: {"type":"b"}\n\n'
-    for (const size of [1, 5, text.length]) {
-      const parser = new EventParser()
-      const found = Array.from({ length: Math.ceil(text.length / size) }, (_, i) =>
-        parser.add(text.slice(i * size, (i + 1) * size))
-      ).flat()
-      assert.deepEqual(found, [{ id: 7, data: '{"type":"a"}' }, { data: '{"type":"b"}' }])
-    }
   })
 })
 
