@@ -61,8 +61,7 @@ export function stableAttributesOf({
   if (!devices.has(device)) tableReadAt = -Infinity
   networkMounts()
   // A Btrfs subvolume has a device number that is not in the mount table.
-  const stable = devices.get(device) ?? ALL_STABLE
-  devices.set(device, stable)
+  const stable = getOrInsert(devices, device, () => ALL_STABLE)
   return birthtimeMs ? stable : { ...stable, inode: false }
 }
 
@@ -181,8 +180,7 @@ function networkMounts(): typeof mounts {
     if (device === undefined || path === '/') continue
     // Bind mounts of one disk share a gate. The key includes the path, because a later disk may reuse the
     // device number.
-    const gate = inUse.get(device) ?? gateFor(`${device} ${path}`, path)
-    inUse.set(device, gate)
+    const gate = getOrInsert(inUse, device, () => gateFor(`${device} ${path}`, path))
     mounts.push({ prefix: `${path}/`, gate })
   }
   return mounts.sort((a, b) => b.prefix.length - a.prefix.length)

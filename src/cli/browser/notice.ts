@@ -5,10 +5,10 @@
 import { once } from 'node:events'
 import type { AddressInfo } from 'node:net'
 import { untilAborted } from '../../base/abort.ts'
+import { escapeMarkup } from '../../base/markup.ts'
 import { errorReport } from '../../client/errors.ts'
 import { withoutInvitations } from '../../typed/invitation-text.ts'
 import type { Context } from '../context.ts'
-import { escapeMarkup } from '../markup.ts'
 import { showInBrowser } from './opener.ts'
 
 const SHOW_WITHIN_MS = 60_000

@@ -3,6 +3,7 @@
  * duplicates.
  */
 import { type FloodLayout, layOutFlood, type NodePosition } from '../../base/flood-layout.ts'
+import { escapeMarkup } from '../../base/markup.ts'
 import type { Visit } from '../../node/api/api.ts'
 import { peerName } from '../../typed/peer-name.ts'
 import { displayWidth, escapeForTerminal, shorten } from './safe-text.ts'
@@ -50,10 +51,10 @@ export function floodSvg(
   )
   return `<svg xmlns="http://www.w3.org/2000/svg" viewBox="${box}">
 <style>${STYLE}</style>
-<title>${escaped(`${escapeForTerminal(text)}: ${summary(plan, visits)}`)}</title>
+<title>${escapeMarkup(`${escapeForTerminal(text)}: ${summary(plan, visits)}`)}</title>
 ${[...circles, ...linesOf(plan, visits), ...dotsOf(plan), ...labelsOf(plan, nicknames)].join('\n')}
 <g class="foot" transform="translate(${num((-CAPTION.width / 2) * scale)} ${num(half)}) scale(${num(scale)})">
-<text class="words" x="10" y="14">${escaped(shorten(escapeForTerminal(text), CAPTION.columns))}</text>
+<text class="words" x="10" y="14">${escapeMarkup(shorten(escapeForTerminal(text), CAPTION.columns))}</text>
 <text x="10" y="36">${summary(plan, visits)}</text>
 ${LEGEND}
 </g>
@@ -120,7 +121,7 @@ function dotsOf({ positions }: FloodLayout): string[] {
   return [...positions].map(([peer, { x, y, hops, hits }]) => {
     const kind = hops === 0 ? 'asker' : hits > 0 ? 'hit' : 'node'
     const title = hops === 0 ? peer : `${peer}, ${formatCount(hops, 'hop')} away, ${formatCount(hits, 'hit')}`
-    return `<circle class="${kind}" cx="${num(x)}" cy="${num(y)}" r="${DOT}"><title>${escaped(title)}</title></circle>`
+    return `<circle class="${kind}" cx="${num(x)}" cy="${num(y)}" r="${DOT}"><title>${escapeMarkup(title)}</title></circle>`
   })
 }
 
@@ -149,7 +150,7 @@ function labelsOf({ positions }: FloodLayout, nicknames: ReadonlyMap<string, str
         const box = boxAround(x + dx, y + dy, widthPx, LETTER.height)
         if (taken.some(other => overlap(box, other))) continue
         taken.push(box)
-        return `<text class="name" text-anchor="middle" x="${num(x + dx)}" y="${num(y + dy + 4)}">${escaped(name)}</text>`
+        return `<text class="name" text-anchor="middle" x="${num(x + dx)}" y="${num(y + dy + 4)}">${escapeMarkup(name)}</text>`
       }
     }
     return []
@@ -166,12 +167,4 @@ function overlap(a: Box, b: Box): boolean {
 
 function num(value: number): string {
   return String(Math.round(value * 10) / 10)
-}
-
-function escaped(text: string): string {
-  return text
-    .replaceAll('&', '&amp;')
-    .replaceAll('<', '&lt;')
-    .replaceAll('>', '&gt;')
-    .replaceAll('"', '&quot;')
 }

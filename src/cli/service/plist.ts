@@ -1,7 +1,7 @@
 /**
  * The subset of XML property lists that p2pnode writes: plist(5).
  */
-import { escapeMarkup, unescapeMarkup } from '../markup.ts'
+import { escapeMarkup, unescapeMarkup } from '../../base/markup.ts'
 
 type Value = string | boolean | readonly Value[] | { readonly [key: string]: Value }
 

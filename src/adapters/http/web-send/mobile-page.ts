@@ -3,6 +3,7 @@
  * security policy.
  */
 import { createHash } from 'node:crypto'
+import { escapeMarkup } from '../../../base/markup.ts'
 
 export type PageLanguage = 'en' | 'es'
 
@@ -50,7 +51,7 @@ export function renderMobilePage(page: {
 <html lang="${page.language}">
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width, initial-scale=1">
-<title>${escapeHtml(page.title)}</title>
+<title>${escapeMarkup(page.title)}</title>
 <style>${page.style}</style>
 <main>
 ${page.body}
@@ -58,8 +59,4 @@ ${page.body}
 </main>
 </html>
 `
-}
-
-export function escapeHtml(text: string): string {
-  return text.replace(/[&<>"']/g, letter => `&#${letter.charCodeAt(0)};`)
 }

@@ -2,16 +2,11 @@
  * The page that the QR code of `receive` opens: a file picker, a text field, and the progress of each upload.
  */
 
+import { escapeMarkup } from '../../../base/markup.ts'
 import { UPLOAD_STRINGS } from '../../../node/api/upload-strings.ts'
 import { EXPIRY_GRACE_MS, type UploadAudience } from '../../../node/features/receive/receive-ports.ts'
 import { readWebUiFile } from '../page/page-files.ts'
-import {
-  BASE_STYLE,
-  contentSecurityPolicy,
-  escapeHtml,
-  type PageLanguage,
-  renderMobilePage
-} from './mobile-page.ts'
+import { BASE_STYLE, contentSecurityPolicy, type PageLanguage, renderMobilePage } from './mobile-page.ts'
 
 const STYLE = `${BASE_STYLE}
 body { padding: 24px }
@@ -47,8 +42,8 @@ export async function uploadPage(
   const words = UPLOAD_STRINGS[language]
   const folder = audience?.kind === 'share' ? undefined : audience
   const [action, name] = folder ? [words.addTo, folder.name] : [words.title, nickname]
-  const recipient = `<bdi>${escapeHtml(folder?.recipient ?? '')}</bdi>`
-  const body = `<h1>${action} <bdi>${escapeHtml(name)}</bdi></h1>
+  const recipient = `<bdi>${escapeMarkup(folder?.recipient ?? '')}</bdi>`
+  const body = `<h1>${action} <bdi>${escapeMarkup(name)}</bdi></h1>
 ${audience ? `<p><b>${words.audience[audience.kind].replace('{name}', () => recipient)}</b></p>` : ''}
 <noscript><p>${words.needsScript}</p></noscript>
 <input id="picker" type="file" multiple hidden>
@@ -58,7 +53,7 @@ ${audience ? `<p><b>${words.audience[audience.kind].replace('{name}', () => reci
 <p><small>${words.converted}</small></p>
 <div id="status"><p id="summary" role="status" tabindex="-1"></p><p id="notice" role="alert"></p></div>
 <button id="retry-all" hidden>${words.retryAll}</button>
-<ul id="uploads" data-grace="${EXPIRY_GRACE_MS}" data-remaining="${remainingMs}" data-words="${escapeHtml(JSON.stringify(words))}"></ul>
+<ul id="uploads" data-grace="${EXPIRY_GRACE_MS}" data-remaining="${remainingMs}" data-words="${escapeMarkup(JSON.stringify(words))}"></ul>
 <form>
 <label for="text">${words.text}</label>
 <textarea id="text" rows="3" required></textarea>

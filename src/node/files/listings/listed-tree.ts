@@ -127,8 +127,7 @@ export class TreeFolder {
       album
         ? [this.#filesOf(kind, true).filter(({ mime }) => /^(image|video)\//.test(mime))]
         : [kind === undefined ? [...this.#folders.values()] : [], this.#filesOf(kind)]
-    const sorted = this.#sorted.get(key) ?? unsorted().flatMap(items => items.sort(compare))
-    this.#sorted.set(key, sorted)
+    const sorted = getOrInsert(this.#sorted, key, () => unsorted().flatMap(items => items.sort(compare)))
     const words = foldText(filter).split(/\s+/).filter(Boolean)
     const isMatch = (name: string): boolean => words.every(word => name.includes(word))
     return words.length === 0 ? sorted : sorted.filter(({ name }) => isMatch(foldText(name)))

@@ -3,7 +3,7 @@
  */
 
 export function escapeMarkup(text: string): string {
-  return text.replace(/[&<>"\r]/g, char => `&#${char.charCodeAt(0)};`)
+  return text.replace(/[&<>"'\r]/g, char => `&#${char.charCodeAt(0)};`)
 }
 
 export function unescapeMarkup(text: string): string {
