@@ -5,7 +5,6 @@
 import { type BigIntStats, readFileSync, type Stats } from 'node:fs'
 import { readlink } from 'node:fs/promises'
 import { basename, dirname, join, parse, resolve } from 'node:path'
-import { getOrInsert } from '../../base/get-or-insert.ts'
 import { DiskGate } from './disk-gate.ts'
 
 const MOUNT_TABLE = '/proc/self/mountinfo'
@@ -61,7 +60,8 @@ export function stableAttributesOf({
   if (!devices.has(device)) tableReadAt = -Infinity
   networkMounts()
   // A Btrfs subvolume has a device number that is not in the mount table.
-  const stable = getOrInsert(devices, device, () => ALL_STABLE)
+  const stable = devices.get(device) ?? ALL_STABLE
+  devices.set(device, stable)
   return birthtimeMs ? stable : { ...stable, inode: false }
 }
 
@@ -180,7 +180,8 @@ function networkMounts(): typeof mounts {
     if (device === undefined || path === '/') continue
     // Bind mounts of one disk share a gate. The key includes the path, because a later disk may reuse the
     // device number.
-    const gate = getOrInsert(inUse, device, () => gateFor(`${device} ${path}`, path))
+    const gate = inUse.get(device) ?? gateFor(`${device} ${path}`, path)
+    inUse.set(device, gate)
     mounts.push({ prefix: `${path}/`, gate })
   }
   return mounts.sort((a, b) => b.prefix.length - a.prefix.length)
@@ -201,5 +202,7 @@ function deviceNumber(text: string): number {
 }
 
 function gateFor(key: string, mount: string): DiskGate {
-  return getOrInsert(gates, key, () => new DiskGate(mount))
+  const gate = gates.get(key) ?? new DiskGate(mount)
+  gates.set(key, gate)
+  return gate
 }
