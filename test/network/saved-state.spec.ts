@@ -226,6 +226,43 @@ describe('The state of a saved folder', function () {
     assert.deepEqual(await named(), ['quiz.txt'])
   })
 
+  for (const [changed, deleted] of [
+    [{ 'plan.txt': 'a new plan', 'quiz.txt': 'quiz' }, []],
+    [{ 'plan.txt': 'PLAN' }, ['old.txt']],
+    [{}, []]
+  ] as const)
+    it(`is outdated, not edited or incomplete, after an interrupted update of ${['film.bin', ...Object.keys(changed)]}`, async () => {
+      const c = await start()
+      await c.publish({ ...changed, 'film.bin': 'x'.repeat(8_000_000) }, ...deleted)
+      await c.ben.kill()
+      c.ben = await c.net.join('ben', { downloadRate: 100_000 })
+
+      const update = c.update().catch(() => undefined)
+      for (const [name, text] of Object.entries(changed))
+        await eventually(async () => assert.equal(await readFile(join(c.path, name), 'utf8'), text), {
+          within: 60_000
+        })
+      await sleep(systemClock, 5_000)
+
+      const expected = { state: 'outdated', edited: 0, missing: 0 }
+      assert.partialDeepStrictEqual(await c.state(), expected)
+
+      await c.ana.kill()
+      await c.restart()
+      await update
+      assert.partialDeepStrictEqual(await c.state(), expected)
+
+      for (const { id } of c.ben.api.downloads()) await c.ben.cancel(id)
+      assert.partialDeepStrictEqual(await c.state(), expected)
+    })
+
+  it('has no update after one that takes over the files of an earlier download', async () => {
+    await checkHistory([
+      ['withdraw', 'old.txt'],
+      ['get', '']
+    ])
+  })
+
   it('follows a folder that was moved and updated', async () => {
     const c = await start()
     await rename(c.path, `${c.path} of mine`)

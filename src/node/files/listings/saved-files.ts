@@ -99,6 +99,10 @@ export class SavedFiles {
     findsEdits: boolean
   ): Promise<{ files: SavedFile[]; cid: string | undefined }> {
     const entries = await runInSlices(this.#bySource(parts, at))
+    const all = [...entries.values()].flat()
+    const unfinished = new Set(
+      all.flatMap(({ row, part }) => (isFolderRow(row) && row.state === 'pending' ? part : []))
+    )
     const ofFiles = entries.values().filter(same => !isFolderRow((same[0] as Entry).row))
 
     const files: SavedFile[] = []
@@ -108,19 +112,22 @@ export class SavedFiles {
       const onDisk = new Map(stats.flatMap((each, i) => (each?.kind === 'file' ? [[paths[i], each]] : [])))
 
       for (const same of batch) {
+        for (const entry of same)
+          if (unfinished.has(entry.part)) entry.row = asFarAsSaved(entry, onDisk.get(entry.savedPath))
+
         const file = await this.#currentOf(same, parts, onDisk, findsEdits)
         if (file !== undefined) files.push(file)
       }
       this.#ports.stopped.throwIfAborted()
     }
 
-    return { files, cid: await runInSlices(cidOfFiles(files, [...entries.values()].flat(), at)) }
+    return { files, cid: await runInSlices(cidOfFiles(files, all, at)) }
   }
 
   *#bySource(parts: readonly Part[], at: string): Generator<void, Map<string, Entry[]>> {
     const bySource = new Map<string, Entry[]>()
     for (const entry of this.#entriesAt(parts, at))
-      if (entry.row.wanted !== null || entry.row.state === 'orphan')
+      if (entry.row.wanted !== null || entry.row.state === 'orphan' || entry.row.state === 'pending')
         yield void bySource.set(entry.source, [entry, ...(bySource.get(entry.source) ?? [])])
     return bySource
   }
@@ -184,6 +191,21 @@ export class SavedFiles {
       setMostRecent(this.#hashes, key, found.content.cid, MAX_CACHED_HASHES)
     return cidOf(found) === written.cid
   }
+}
+
+/**
+ * Returns a row as far as an unfinished download has applied it. The index has the new version from the start
+ * of a download, but the written files only from its end.
+ */
+function asFarAsSaved({ row, part }: Entry, stats: TargetStats | undefined): DownloadedFileRow {
+  const { state, wanted, written, placing } = row
+  if (state !== 'pending') return row
+  if (wanted === null) return stats ? { ...row, wanted: written } : row
+
+  if (placing === wanted.cid && stats?.size === wanted.size && stats.stamp !== written?.stamp)
+    return { ...row, written: { ...wanted, stamp: stats.stamp, digests: null } }
+
+  return part.isWhole && part.copy.hasFinished ? { ...row, wanted: written } : row
 }
 
 /** Whether a source path is at or below another. */
