@@ -226,6 +226,31 @@ describe('The state of a saved folder', function () {
     assert.deepEqual(await named(), ['quiz.txt'])
   })
 
+  it('is incomplete in every view while its owner withholds a subfolder, also without its downloads', async () => {
+    const c = await start()
+    const views = async () => [
+      (await c.state()).state === 'incomplete',
+      (await c.home())?.saved?.isIncomplete === true,
+      (await c.ben.api.list({ place: c.ana.peerId, path: 'History' }, never)).saved?.isIncomplete === true
+    ]
+
+    await c.net.write('History/Rome/.p2pignore', Uint8Array.of(0xe9, 0x0a))
+    await c.publish({})
+    await c.update()
+    assert.deepEqual(await views(), [true, true, true])
+
+    await c.restart()
+    assert.deepEqual(await views(), [true, true, true])
+
+    for (const { id } of c.ben.api.downloads()) await c.ben.cancel(id)
+    await c.restart()
+    assert.deepEqual(await views(), [true, true, true])
+
+    await c.publish({}, 'Rome/.p2pignore')
+    await c.update()
+    assert.deepEqual(await views(), [false, false, false])
+  })
+
   for (const [changed, deleted] of [
     [{ 'plan.txt': 'a new plan', 'quiz.txt': 'quiz' }, []],
     [{ 'plan.txt': 'PLAN' }, ['old.txt']],

@@ -2,7 +2,7 @@
  * Home, search, Transfers and a folder's page say the same about a saved folder.
  */
 import assert from 'node:assert/strict'
-import { readdir, readFile, rm } from 'node:fs/promises'
+import { readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import type { Page } from 'playwright-core'
 import { eventually, type ProcessNode } from '../../src/testnet/index.ts'
 import { findChromium, searchFor } from '../support/chromium.ts'
@@ -100,6 +100,18 @@ describe(`a saved folder in the page${chromium === undefined ? ' [skipped: no ch
     await page.locator('.saved-state').getByText('You have it').waitFor()
     await page.getByText('plan (2).txt', { exact: true }).waitFor({ state: 'detached' })
     await expectText('History/plan.txt', 'mine')
+  })
+
+  it('is incomplete on Home and in Transfers if its owner withholds a subfolder', async () => {
+    await save('Biology', { 'plan.txt': 'plan', 'Cells/wall.txt': 'wall' })
+    await writeFile(pages.path(ANA, 'Biology/Cells/.p2pignore'), Uint8Array.of(0xe9, 0x0a))
+    await node(ANA).scan()
+    await node(BEN).get({ target: saved('Biology'), update: true })
+
+    for (const view of ['transfers', '']) {
+      await visit(view)
+      await listRow(page, 'Biology').getByText('Incomplete').waitFor()
+    }
   })
 
   it("is updated from a classmate's page while its owner is offline @long", async () => {

@@ -84,9 +84,9 @@ export function copyText({ copyOf, isCopy }: Pick<FileResult, 'copyOf' | 'isCopy
 }
 
 /** Returns nothing for a folder that has changed since it was saved, because its row reports that instead. */
-export function haveText({ have, holders, copyOf, owner, update }: ShownResult): string {
+export function haveText({ have, holders, copyOf, owner, update, saved }: ShownResult): string {
   if (have === undefined || copyOf || update || (!owner && holders.every(({ isOwn }) => isOwn))) return ''
-  return have === 'all' ? t`you have it` : t`you have some`
+  return have === 'all' && !saved?.isIncomplete ? t`you have it` : t`you have some`
 }
 
 /** Explains that part of a folder is offline. Returns an empty string otherwise. */

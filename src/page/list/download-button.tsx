@@ -124,9 +124,9 @@ export function LocalCopyLink({
     <a
       class="chip-link"
       href={inSaved || downloaded || shared || undefined}
-      title={saved?.conflicts ? undefined : uiStrings.value.youHaveIt}
+      title={saved?.conflicts || saved?.isIncomplete ? undefined : uiStrings.value.youHaveIt}
     >
-      <SavedChip conflicts={saved?.conflicts} />
+      <SavedChip state={saved?.isIncomplete ? 'incomplete' : 'complete'} conflicts={saved?.conflicts} />
     </a>
   )
 }

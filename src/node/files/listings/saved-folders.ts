@@ -25,6 +25,7 @@ import type { ForwardedVersions } from '../versions/forwarded-versions.ts'
 import type { ForwardedVersion, SignedVersion } from '../versions/version-rules.ts'
 import { pinnedPathOf } from './folder-groups.ts'
 import { isWithin, type Part, versionOf } from './saved-files.ts'
+import { lacksFiles } from './saved-groups.ts'
 import type { SavedStates, SavedStatesPorts } from './saved-states.ts'
 
 /** The check of a folder with more files is reused for a multiple of its duration, because Home polls. */
@@ -60,6 +61,7 @@ export interface SavedVersion {
   path: string
   /** The cid with which it was last requested. */
   requested: string | undefined
+  isIncomplete: boolean
 }
 
 interface Check {
@@ -138,7 +140,7 @@ export class SavedFolders {
     let [isCurrent, outdated] = [false, undefined as SavedVersion | undefined]
 
     for (const saved of folder.cid ? this.savedVersionsOf(folder) : []) {
-      const { root, path, source } = saved
+      const { root, path, source, isIncomplete } = saved
       if ((await files.stat(path))?.isFolder !== !folder.isFile) continue
 
       const { cid, hasAllFiles, conflicts } = await this.#check(saved, folder.cid, hasContent)
@@ -148,7 +150,8 @@ export class SavedFolders {
       isCurrent = cid === folder.cid
       outdated = isCurrent ? undefined : saved
       const inside = folder.isFile ? source : path.slice(root.path.length + 1).replaceAll('\\', '/')
-      if (root.kind !== 'file') state.saved = { id: root.copy, path: root.path, inside, conflicts }
+      if (root.kind !== 'file')
+        state.saved = { id: root.copy, path: root.path, inside, conflicts, isIncomplete }
     }
     if (outdated === undefined) return state
 
@@ -189,7 +192,8 @@ export class SavedFolders {
         if (source === prefix) return { path: join(copy.root, row?.path ?? ''), requested: copy.cid }
         return row?.written ? { path: join(copy.root, row.path), requested: row.wanted?.cid } : []
       })
-      return found.slice(-1).map(each => ({ root, parts, source, ...each }))
+      const isIncomplete = source === '' && lacksFiles(group)
+      return found.slice(-1).map(each => ({ root, parts, source, isIncomplete, ...each }))
     })
   }
 

@@ -33,6 +33,11 @@ export function groupPlacements(
   return Array.from(Map.groupBy(placements, rootOf), ([root, members]) => ({ root, members }))
 }
 
+/** Whether the latest download of a saved folder as a whole has left files out. */
+export function lacksFiles({ root, members }: SavedGroup): boolean {
+  return members.findLast(({ path }) => path === root.path)?.lacksFiles === true
+}
+
 function belongsTo(inner: Placement, outer: Placement): boolean {
   if (inner === outer) return true
   if (outer.isGone && !inner.isGone) return false

@@ -23,8 +23,8 @@ import {
   type OwnedFolder,
   type SignedVersion
 } from '../versions/version-rules.ts'
-import type { SavedFile, SavedFiles } from './saved-files.ts'
-import { groupPlacements, type SavedGroup } from './saved-groups.ts'
+import type { Part, SavedFile, SavedFiles } from './saved-files.ts'
+import { groupPlacements, lacksFiles, type SavedGroup } from './saved-groups.ts'
 
 const CONCURRENT_FOLDERS = 64
 
@@ -179,10 +179,7 @@ export class SavedStates {
 
     const cid = parts.findLast(({ prefix }) => prefix === '')?.copy.cid
     const isWhole = parts.some(part => part.isWhole && part.prefix === '')
-    const lacksFiles = Boolean(
-      latest?.skipped?.length || latest?.waitingFiles || latest?.updated?.isOwnerUnavailable
-    )
-    const facts = await this.#checkDisk(group, { cid, isWhole, lacksFiles }).catch(error => {
+    const facts = await this.#checkDisk(group, parts, { cid, isWhole }).catch(error => {
       onError(error)
       return withoutFiles('unreadable')
     })
@@ -210,11 +207,11 @@ export class SavedStates {
 
   async #checkDisk(
     group: SavedGroup,
-    requested: { cid: string | undefined; isWhole: boolean; lacksFiles: boolean }
+    parts: readonly Part[],
+    requested: { cid: string | undefined; isWhole: boolean }
   ): Promise<DiskFacts> {
     const { savedFiles, placements } = this.#ports
     const { root } = group
-    const parts = savedFiles.partsOf(group)
     const isStarting = !root.isGone && !parts.some(({ copy }) => copy.hasFinished)
     if (isStarting && (placements.isPending(root) || !placements.get(root.copy)))
       return withoutFiles('downloading')
@@ -231,7 +228,7 @@ export class SavedStates {
       requested.isWhole && (root.statedFolder !== undefined || cid !== (newest?.root ?? requested.cid))
     const states = {
       conflict: conflicts.length > 0,
-      incomplete: missing > 0 || requested.lacksFiles || parts.length === 0 || isStarting,
+      incomplete: missing > 0 || lacksFiles(group) || parts.length === 0 || isStarting,
       outdated: isOutdated,
       partial: !requested.isWhole
     }
