@@ -10,7 +10,6 @@ import {
   type DownloadedFileRow,
   isFolderRow,
   type LocalCopy,
-  savedPathOf,
   unescapeSourcePath
 } from '../downloaded-files/downloaded-file-index.ts'
 import { remotePathBetween } from '../placement/origin.ts'
@@ -81,7 +80,8 @@ export class SavedFiles {
         ? downloadedFiles.rows(copy.id, inside)
         : [downloadedFiles.row(copy.id, inside) ?? []].flat()
       for (const row of rows) {
-        const [path, savedPath] = [join(copy.root, row.path), join(copy.root, savedPathOf(row))]
+        const path = join(copy.root, row.path)
+        const savedPath = row.savedAs === null ? path : join(copy.root, row.savedAs)
         yield { part, row, source: copy.isFolder ? prefix + row.source : prefix, path, savedPath }
       }
     }

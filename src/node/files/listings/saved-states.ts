@@ -2,6 +2,7 @@
  * Computes the one state of each saved folder, from the index and the disk.
  */
 import { isAbsolute, resolve } from 'node:path'
+import { setImmediate as yieldToOthers } from 'node:timers/promises'
 import type { PeerKey } from '../../../base/ports.ts'
 import type { Download, Follow, NodeEvent } from '../../api/api.ts'
 import { badInputError, notFoundError } from '../../api/errors.ts'
@@ -72,6 +73,9 @@ export class SavedStates {
 
     const folders = new Array<SavedFolder>(groups.length)
     await forEachLimit([...groups.entries()], CONCURRENT_FOLDERS, async ([i, group]) => {
+      // The disk answers faster than this thread reads the index, so waiting for it lets no other request in.
+      await yieldToOthers()
+
       const own = group.members.flatMap(({ copy }) => byCopy.get(copy) ?? [])
       own.sort((a, b) => a.createdAt - b.createdAt)
       folders[i] = await this.#describe(group, own, follows.get(group.root.path)?.id)
