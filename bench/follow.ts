@@ -1,10 +1,10 @@
 /**
  * Compares p2pnode with Syncthing, with one author and five followers in network namespaces: the time of the
- * first sync, and the time until every follower has applied a change. Needs Linux, root, and Debian's
- * iproute2 and syncthing.
+ * first sync, and the time until every follower has applied a change. A second table is for a folder that
+ * changes all the time. Needs Linux, root, and Debian's iproute2 and syncthing.
  *
  *   npm run bench -- follow [--programs p2pnode,restricted,syncthing] [--files 10000] [--followers 5]
- *     [--runs 3] [--against CHECKOUT]
+ *     [--runs 3] [--only quiet,busy] [--against CHECKOUT]
  */
 import { randomBytes } from 'node:crypto'
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
@@ -12,6 +12,7 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
 import { eventually, Lan, type ProcessNode } from '../src/testnet/index.ts'
+import { ACTIVITIES, measureBusyFolder, type Start } from './follow-busy.ts'
 import { interfaceBytes, linkOf, printTable, runOn, scratch, startNodes, timed } from './lines/lab.ts'
 import { describeMachine } from './machine.ts'
 import { programs } from './programs.ts'
@@ -27,11 +28,6 @@ const FILE_BYTES = 4_000
 const SETTLE_MS = 8_000
 const QUIET_BYTES = 20_000
 
-/**
- * Starts the author and resolves when it is ready.
- * @returns a function that starts the followers and returns their folders
- */
-type Start = (...args: Parameters<typeof startSyncthing>) => Promise<() => Promise<string[]>>
 /** Changes the folder, and returns a function that checks whether a local copy has that change. */
 type Change = (folder: string) => (copy: string) => boolean
 
@@ -64,6 +60,7 @@ export async function main(args: string[]): Promise<void> {
       files: { type: 'string', default: '10000' },
       followers: { type: 'string', default: '5' },
       runs: { type: 'string', default: '3' },
+      only: { type: 'string', default: 'quiet,busy' },
       against: { type: 'string' }
     }
   })
@@ -73,12 +70,27 @@ export async function main(args: string[]): Promise<void> {
     restricted: startP2pnode(true),
     syncthing: async (...args) => (await startSyncthing(...args)).startOthers
   }
-  console.log(`${describeMachine()}\nChanges: median (longest) time, and the largest traffic per follower.\n`)
-  const row = printTable(['program', 'first sync', 'next change', ...Object.keys(CHANGES)])
-  for (const name of [...values.programs.split(','), ...versions.slice(1).map(([commit]) => commit)]) {
+  const chosen = [...values.programs.split(','), ...versions.slice(1).map(([commit]) => commit)].map(name => {
     const start = starts[name]
     if (start === undefined) throw new Error(`no program ${name}; choose from ${Object.keys(starts)}`)
-    row(name, ...(await measure(start, Number(values.files), Number(values.followers), Number(values.runs))))
+    return { name, start }
+  })
+  console.log(describeMachine())
+
+  if (values.only.includes('quiet')) {
+    console.log('\nChanges: median (longest) time, and the largest traffic per follower.\n')
+    const row = printTable(['program', 'first sync', 'next change', ...Object.keys(CHANGES)])
+    for (const { name, start } of chosen)
+      row(
+        name,
+        ...(await measure(start, Number(values.files), Number(values.followers), Number(values.runs)))
+      )
+  }
+
+  if (values.only.includes('busy')) {
+    console.log('\n100 changes in 20 s: how many have arrived after 10 s and 20 s; the time for the rest.\n')
+    const row = printTable(['program', ...Object.keys(ACTIVITIES)])
+    for (const { name, start } of chosen) row(name, ...(await measureBusyFolder(start)))
   }
 }
 

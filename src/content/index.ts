@@ -41,5 +41,12 @@ export {
 export { ManifestVerifier } from './manifest-verifier.ts'
 export { commonFolderOf, isCollectionFile, type MediaKind, mediaKindOf } from './media-folder.ts'
 export { formatPlainLink, parsePastedLink } from './pasted-link.ts'
-export { editShards, rootSlotOf, type ShardStore, shardAt, shardPath } from './stored-shards.ts'
+export {
+  editShards,
+  rootSlotOf,
+  type ShardStore,
+  shardAt,
+  shardPath,
+  shardsLeadingTo
+} from './stored-shards.ts'
 export { zeroBlocksOf } from './zero-blocks.ts'

@@ -48,6 +48,19 @@ export function shardAt(nodes: readonly Uint8Array[], slots: readonly number[]):
   return node === undefined ? [] : [node]
 }
 
+/** Returns the shards that a change to these names replaces, the root first. */
+export function shardsLeadingTo(
+  names: Iterable<string>,
+  read: (slots: readonly number[]) => Uint8Array | undefined,
+  slots: readonly number[] = []
+): Uint8Array[] {
+  const shard = read(slots)
+  if (shard === undefined) return []
+
+  const bySlot = Map.groupBy(names, name => slotAt(name, slots.length))
+  return [shard, ...[...bySlot].flatMap(([slot, inSlot]) => shardsLeadingTo(inSlot, read, [...slots, slot]))]
+}
+
 /**
  * Applies changes to the shard at `path`. A non-root shard that is left with one name is replaced by that
  * name.

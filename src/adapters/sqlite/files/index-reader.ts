@@ -10,9 +10,11 @@ import {
   commonFolderOf,
   isShardedLegacy,
   shardAt,
-  shardPath
+  shardPath,
+  shardsLeadingTo
 } from '../../../content/index.ts'
 import type {
+  FileIndex,
   FileRow,
   FolderMatch,
   FolderRow,
@@ -302,6 +304,26 @@ export class IndexReader {
     const built = buildDirectory(entries, isLegacy ? isShardedLegacy : undefined)
     if (built.cid !== cid) return undefined
     return slots === undefined ? built.nodes : shardAt(built.nodes, slots)
+  }
+
+  builtNodes(section: string, path: string, names: Iterable<string>): ReturnType<FileIndex['builtNodes']> {
+    const [id, cid, dagSize, isSharded] =
+      this.select<[number, string | null, number, number]>(
+        'select id, cid, dag_size, is_sharded from folder where section = ? and path = ?',
+        this.#getSectionNumber(section),
+        path
+      )[0] ?? []
+    if (id === undefined || !(cid || isSharded)) return { nodes: [], dagSize: undefined }
+
+    const nodes = isSharded
+      ? shardsLeadingTo(names, slots => this.builtShard(section, path, slots))
+      : buildDirectory(this.storage.read([], database => entriesIn(database, id, false))).nodes
+    return { nodes, dagSize: cid ? dagSize : undefined }
+  }
+
+  builtShard(section: string, path: string, slots: readonly number[]): Uint8Array | undefined {
+    const sql = `select bytes from shard where folder = ${FOLDER_ID} and slots = ?`
+    return this.select<[Uint8Array]>(sql, this.#getSectionNumber(section), path, shardPath(slots))[0]?.[0]
   }
 
   /** Clears the cached rows of scanned folders. Must be called after each write. */

@@ -43,6 +43,7 @@ export interface FollowerPorts extends WatchPorts, Pick<LoopGuardPorts, 'loops'>
     Downloads,
     | 'add'
     | 'watch'
+    | 'onSuperseded'
     | 'isStalled'
     | 'isSafeToInterrupt'
     | 'stalledMs'
@@ -421,6 +422,7 @@ export class Follower {
         STALL_CHECK_MS,
         () => {
           const isSuperseded = this.watch.latest?.root !== root
+          if (isSuperseded) downloads.onSuperseded(id)
           if (isSuperseded && (downloads.isStalled(id, STALLED_MS) || downloads.isSafeToInterrupt(id)))
             outdated.abort()
           this.#checkStall(id)

@@ -47,6 +47,7 @@ import {
   writtenContentOf
 } from './on-disk.ts'
 import { mayReuseContent, originOf } from './origins.ts'
+import { OutdatedFileError } from './outdated-file.ts'
 import { type PlanStep, UpdatePlanner } from './plan.ts'
 import type {
   DownloadedFile,
@@ -305,7 +306,7 @@ export class LocalCopyUpdater {
   /** Returns the errors of the steps that have failed so far. */
   failures(): unknown[] {
     return [...this.#wanted.values(), ...this.#deleted].flatMap(({ action, error }) =>
-      action === 'failed' ? [error] : []
+      action === 'failed' && !(error instanceof OutdatedFileError) ? [error] : []
     )
   }
 

@@ -32,8 +32,11 @@ export interface ActiveShare {
   /** Loads the state that earlier runs have stored. */
   load(): Promise<void>
   onDownloadFinished(download: FinishedDownload): Promise<void>
-  /** Reports a change at these paths inside the share, or anywhere in it if `inside` is omitted. */
-  onFilesChanged(inside?: readonly string[]): void
+  /**
+   * Reports a change at these paths inside the share, or anywhere in it if `inside` is omitted.
+   * @param mayWait - lets the folder version that is being prepared come first
+   */
+  onFilesChanged(inside?: readonly string[], mayWait?: boolean): void
   /**
    * Reports that a block of the file at `inside` does not match its digest, although the file appears
    * unchanged.

@@ -137,7 +137,7 @@ export class ShareList {
   recheck(absolute: string, cause?: 'content'): void {
     for (const share of this.all().filter(({ real }) => isInside(real, absolute))) {
       const inside = pathInside(share.real, absolute)
-      if (cause === undefined) share.onFilesChanged([inside])
+      if (cause === undefined) share.onFilesChanged([inside], true)
       else share.onDigestMismatch(inside)
     }
   }

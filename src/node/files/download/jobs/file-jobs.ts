@@ -9,6 +9,7 @@ import type { PeerKey } from '../../../../base/ports.ts'
 import { blockCount, type Manifest } from '../../../../content/index.ts'
 import type { ReaderId } from '../../../../swarm/index.ts'
 import { NodeError } from '../../../api/errors.ts'
+import { OutdatedFileError } from '../../saving/outdated-file.ts'
 import type { DownloadedFile } from '../../saving/ports.ts'
 import { type SourceView, toDownloadSource } from '../../source-state.ts'
 import type { DownloadRecord } from '../download-record.ts'
@@ -128,6 +129,8 @@ export class FileJobs {
   stopLostFiles(): void {
     for (const [wanted, stop] of this.#stops)
       if (this.#ports.isLost(wanted.cid)) stop.abort(lostFileError(wanted))
+      else if (this.#ports.isSuperseded() && this.isRefused(wanted))
+        stop.abort(new OutdatedFileError(wanted.shown))
   }
 
   /** Whether every source has refused the file. The folder's own pool does not see these refusals. */

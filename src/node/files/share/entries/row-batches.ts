@@ -21,6 +21,8 @@ const FULL_BATCH = 2_500
 export interface RowChange {
   /** The new index row, or undefined to remove the row at the path. */
   row: NewRow | undefined
+  /** The real path of the file that the removed row, or its replacement, described. */
+  removedFile?: string | undefined
   /** @param id - the id of the new row; undefined after a failure */
   done?(id: number | undefined, error?: unknown): void
 }
@@ -28,6 +30,8 @@ export interface RowChange {
 export interface RowBatchPorts {
   index: FileIndex
   clock: Clock
+  /** Called before a batch is written. Must not reject. */
+  beforeWrite?: ((changes: ReadonlyMap<string, RowChange>) => Promise<void>) | undefined
   /** Called once per batch, after the `done` callbacks of its changes. */
   onWritten(changes: ReadonlyMap<string, RowChange>, error?: unknown): void
 }
@@ -96,6 +100,8 @@ export class RowBatches {
   }
 
   async #write(changes: Map<string, RowChange>): Promise<void> {
+    if (this.#ports.beforeWrite) await this.#ports.beforeWrite(changes)
+
     const added = [...changes.values()].flatMap(({ row }) => row ?? [])
     const removed = [...changes].flatMap(([path, { row }]) => (row === undefined ? path : []))
     const [result] = await Promise.allSettled([this.#ports.index.write(this.#section, added, removed)])

@@ -19,7 +19,7 @@ import type { FileMetadata, ShareScanner } from '../share-ports.ts'
 import { ALSO_PUBLIC_REMARK } from '../share-summary.ts'
 import { isMusic } from '../tags/share-tags.ts'
 import { FetchedFolders, type FetchedFoldersPorts, type FolderEntry } from './fetched-folders.ts'
-import { RowBatches, type RowChange } from './row-batches.ts'
+import { RowBatches, type RowBatchPorts, type RowChange } from './row-batches.ts'
 import { ShareFolder } from './share-folder.ts'
 import { UnconfirmedRows } from './unconfirmed-rows.ts'
 
@@ -49,6 +49,7 @@ export interface EntriesOwner
     Partial<Pick<ShareState, 'published'>> {
   /** See `UnconfirmedRowsPorts`. */
   privacyRevision(): string | undefined
+  beforeWrite?: RowBatchPorts['beforeWrite']
   /** Called when the share's folder cids have been computed. */
   onAnnounced?(): void
   /** Called when the row at a path has been written or removed, and as soon as it is known to be stale. */
@@ -95,6 +96,7 @@ export class ShareEntries implements ListedContent {
     this.rows = new RowBatches(this.#section, {
       index,
       clock,
+      beforeWrite: share.beforeWrite,
       onWritten: (...all) => this.#onWritten(...all)
     })
     this.oldRows = new UnconfirmedRows(this.#section, {
@@ -281,12 +283,12 @@ export class ShareEntries implements ListedContent {
   /** Removes a pending file, and the index row that it would have replaced. */
   remove(known: ScannedFile): void {
     this.#share.files.delete(known)
-    this.#removeAt(known.path)
+    this.#removeAt(known.path, known.file)
   }
 
   removeRow(row: FileRow): void {
     this.#onRowStale(row)
-    this.#removeAt(row.path)
+    this.#removeAt(row.path, row.file)
   }
 
   /**
@@ -394,9 +396,9 @@ export class ShareEntries implements ListedContent {
     published?.onRemoved(row.path, row.cid)
   }
 
-  #removeAt(path: string): void {
+  #removeAt(path: string, file?: FileMetadata): void {
     this.#outdated.delete(path)
-    this.rows.set(path, { row: undefined })
+    this.rows.set(path, { row: undefined, removedFile: file?.absolute })
   }
 
   #withdrawOutdated(): void {

@@ -5,6 +5,7 @@
 
 import { relative, sep } from 'node:path'
 import { abortable } from '../../../../base/abort.ts'
+import type { Clock } from '../../../../base/ports.ts'
 import { problemOf } from '../../../../base/reasons.ts'
 import type { Share } from '../../../api/api.ts'
 import type { CachedHash, FileRow } from '../../../network/library/ports.ts'
@@ -37,6 +38,7 @@ import type {
 } from '../share-ports.ts'
 import { MissingPaths } from './missing-paths.ts'
 import { NestedMounts } from './nested-mounts.ts'
+import { NoticedChanges } from './noticed-changes.ts'
 import { ShareChangeDetector } from './share-change-detector.ts'
 import { missingRootError, type RootFailure, type RootPorts, ShareRoot } from './share-root.ts'
 
@@ -59,11 +61,14 @@ export interface ScanPorts extends RootPorts {
   ledger: PrivacyLedger
   otherGroups: OtherGroups
   maxFiles?: number
+  clock: Clock
+  onError(error: unknown): void
 }
 
 interface Owner extends ShareState {
   classify(path: string, file: FileMetadata, cid: string): PrivacyVerdict
   onFileFound(path: string): void
+  isPreparingVersion(): boolean
   /** Called with the paths that the watcher reports, before they are scanned. */
   onChangeReported(paths: readonly string[]): void
 }
@@ -76,6 +81,7 @@ export class ShareScan {
   readonly root: ShareRoot
   readonly disks: NestedMounts
   readonly missingPaths: MissingPaths
+  readonly noticed: NoticedChanges
   readonly #watching: ShareChangeDetector
   /** The informational messages about the whole share from its last full scan. */
   #remarks: Array<{ message: string; isAboutRule?: true }> = []
@@ -103,9 +109,10 @@ export class ShareScan {
     this.root = new ShareRoot(share.saved, ports)
     this.disks = new NestedMounts(share.saved, ports)
     this.missingPaths = new MissingPaths(share.saved, ports.onSavedShareChanged)
+    this.noticed = new NoticedChanges(ports.clock, () => this.onFilesChanged([]), ports.onError)
     this.#watching = new ShareChangeDetector(ports.watcher, inside => {
       share.onChangeReported(inside ?? [])
-      this.onFilesChanged(inside)
+      this.onFilesChanged(inside, true)
     })
   }
 
@@ -133,11 +140,19 @@ export class ShareScan {
   }
 
   /** Schedules a scan of these paths inside the share, or a full scan if `inside` is omitted. */
-  onFilesChanged(inside?: readonly string[]): void {
+  onFilesChanged(inside?: readonly string[], mayWait = false): void {
     if (this.#share.signal.aborted) return
-    if (inside == null) this.#allDirty = true
-    else for (const path of inside) this.#dirty.add(path)
+    if (inside !== undefined && mayWait && this.#share.isPreparingVersion())
+      return void this.noticed.add(inside)
+
+    if (inside === undefined) this.#allDirty = true
+    this.#markDirty(inside ?? [])
     this.#running ??= this.#run()
+  }
+
+  /** Every scan includes the changes that wait, so that it sees both names of a renamed file. */
+  #markDirty(paths: readonly string[]): void {
+    for (const path of [...paths, ...this.noticed.take()]) this.#dirty.add(path)
   }
 
   /** See `ActiveShare.onDigestMismatch`. */
@@ -165,6 +180,7 @@ export class ShareScan {
   async close(): Promise<void> {
     await this.#running
     await this.#watching.close()
+    this.noticed.take()
   }
 
   async #run(): Promise<void> {
@@ -178,6 +194,8 @@ export class ShareScan {
       this.#allDirty = false
       try {
         await this.#inspectRootAndScan(paths)
+        // A file that moved during the scan may have been missed at both of its paths.
+        if (scans === 1) this.#markDirty([])
       } catch (error) {
         if (signal.aborted) break
         files.addError({ path: '', ...problemOf(error) })
