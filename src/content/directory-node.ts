@@ -107,7 +107,8 @@ function encode(data: Uint8Array, links: readonly DirectoryLink[]): Uint8Array {
   named.sort((a, b) => Buffer.compare(a.bytes, b.bytes))
   const lengths = named.map(({ bytes, dagSize }) => linkLength(bytes.length, dagSize))
   const size = lengths.reduce((sum, length) => sum + 1 + varint.encodingLength(length) + length, 0)
-  const out = Buffer.allocUnsafe(size + 1 + varint.encodingLength(data.length) + data.length)
+  // Nodes are kept for long, so they must not be views of Node's buffer pool.
+  const out = Buffer.allocUnsafeSlow(size + 1 + varint.encodingLength(data.length) + data.length)
   let at = 0
   named.forEach(({ bytes, codec, digest, dagSize }, i) => {
     out[at++] = 0x12

@@ -4,6 +4,7 @@
 import { readFile, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import * as z from 'zod'
+import { ownBytes } from '../../../base/own-bytes.ts'
 import type { FolderNodes, FolderStore } from '../../../node/network/local-content/ports.ts'
 import { writeAtomically } from '../../os/atomic-write.ts'
 import { diskError, isMissing } from './disk-error.ts'
@@ -35,7 +36,8 @@ export class JsonFolderStore implements FolderStore {
   async load(key: string): Promise<FolderNodes | undefined> {
     try {
       const saved = SAVED.parse(JSON.parse(await readFile(this.#pathOf(key), 'utf8')))
-      return new Map(saved.map(([cid, nodes]) => [cid, nodes.map(node => Buffer.from(node, 'base64'))]))
+      const decode = (node: string): Uint8Array => ownBytes(Buffer.from(node, 'base64'))
+      return new Map(saved.map(([cid, nodes]) => [cid, nodes.map(decode)]))
     } catch (error) {
       if (isMissing(error)) return undefined
       throw diskError(error, 'read', this.#pathOf(key))

@@ -2,6 +2,7 @@
  * Caches the inner DAG nodes of recently requested files. Building them takes 20 ms for a 4 GiB file, and any
  * peer may request them.
  */
+import { ownBytes } from '../../../base/own-bytes.ts'
 import type { ServedFile } from '../../../swarm/index.ts'
 
 /**
@@ -9,6 +10,9 @@ import type { ServedFile } from '../../../swarm/index.ts'
  * its size.
  */
 export const MAX_CACHED_NODE_BYTES = 16 * 1024 * 1024
+
+/** Limits small entries, such as the versions of a folder, whose bookkeeping is larger than their nodes. */
+export const MAX_CACHED_ENTRIES = 4_096
 
 /** A single directory node below this size is cheap to encode again, and is not cached. */
 const MIN_CACHED_SHARD_BYTES = 4 * 1024
@@ -40,7 +44,7 @@ export class InnerNodeCache {
     }
     const building = this.#building.get(file.root)
     if (building !== undefined) return await building
-    const built = this.#last.then(() => file.innerNodes())
+    const built = this.#last.then(async () => (await file.innerNodes()).map(ownBytes))
     this.#building.set(file.root, built)
     this.#last = built.catch(() => undefined)
     try {
@@ -56,7 +60,7 @@ export class InnerNodeCache {
   async directoryNodeAt(folder: ServedFile, slots: readonly number[]): Promise<Uint8Array | undefined> {
     const key = `${folder.root}/${slots.join('/')}`
     const node = this.#nodes.get(key)?.nodes[0] ?? (await folder.directoryNode?.(slots))
-    if (node !== undefined && node.byteLength >= MIN_CACHED_SHARD_BYTES) this.#store(key, [node])
+    if (node !== undefined && node.byteLength >= MIN_CACHED_SHARD_BYTES) this.#store(key, [ownBytes(node)])
     return node
   }
 
@@ -67,7 +71,8 @@ export class InnerNodeCache {
     this.#nodes.set(root, { nodes, bytes })
     this.#bytes += bytes
     for (const [oldest, { bytes }] of this.#nodes) {
-      if (this.#bytes <= this.#maxBytes || oldest === root) return
+      const fits = this.#bytes <= this.#maxBytes && this.#nodes.size <= MAX_CACHED_ENTRIES
+      if (fits || oldest === root) return
       this.#nodes.delete(oldest)
       this.#bytes -= bytes
     }

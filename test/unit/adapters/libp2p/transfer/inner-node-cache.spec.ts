@@ -1,5 +1,8 @@
 import assert from 'node:assert/strict'
-import { InnerNodeCache } from '../../../../../src/adapters/libp2p/transfer/inner-node-cache.ts'
+import {
+  InnerNodeCache,
+  MAX_CACHED_ENTRIES
+} from '../../../../../src/adapters/libp2p/transfer/inner-node-cache.ts'
 import type { ServedFile } from '../../../../../src/swarm/index.ts'
 
 /** Returns a file with one inner node of `bytes` bytes. Each build of its nodes appends `root` to `built`. */
@@ -38,6 +41,27 @@ describe('InnerNodeCache', () => {
     await cache.innerNodesOf(fileOf('huge', 1_000, built))
     await cache.innerNodesOf(fileOf('huge', 1_000, built))
     assert.deepEqual(built, ['a', 'b', 'c', 'b', 'huge'])
+  })
+
+  it('retains no more memory than it counts, if the nodes are views of a larger buffer', async () => {
+    const cache = new InnerNodeCache()
+    const view = new Uint8Array(65_536).subarray(100, 5_100)
+    const file = { ...fileOf('a', 0, []), innerNodes: async () => [view], directoryNode: async () => view }
+    await cache.innerNodesOf(file)
+    await cache.directoryNodeAt(file, [])
+
+    const cached = [...(await cache.innerNodesOf(file)), await cache.directoryNodeAt(file, [])]
+    assert.deepEqual(
+      cached.map(node => node?.buffer.byteLength),
+      [5_000, 5_000]
+    )
+  })
+
+  it('limits the number of small entries', async () => {
+    const [cache, built] = [new InnerNodeCache(), [] as string[]]
+    for (let i = 0; i <= MAX_CACHED_ENTRIES; i++) await cache.innerNodesOf(fileOf(String(i), 1, []))
+    for (const root of ['1', '0']) await cache.innerNodesOf(fileOf(root, 1, built))
+    assert.deepEqual(built, ['0'])
   })
 
   it('does not cache a failure, and continues with other files', async () => {
