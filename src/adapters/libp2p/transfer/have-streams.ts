@@ -49,8 +49,11 @@ export async function reportPieces(
   ports: PieceReportPorts
 ): Promise<void> {
   const bytes = await frames.read({ signal: stopped, timeoutMs: TIMEOUT_MS })
-  const request = bytes && decodeFileMessage(bytes)
-  if (request?.type !== 'watch') throw new WireError({ code: 'unknown-message', field: 'frame' })
+  // A lost connection also ends the stream, which is no protocol violation.
+  if (bytes === undefined) return frames.abort('no request')
+
+  const request = decodeFileMessage(bytes)
+  if (request.type !== 'watch') throw new WireError({ code: 'unknown-message', field: 'frame' })
   const { id, root } = request
   const left = new AbortController()
   // The client sends nothing after its `watch` request, so any outcome of this read stops the piece reports.

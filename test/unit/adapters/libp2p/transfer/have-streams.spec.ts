@@ -55,6 +55,12 @@ describe('the `have` protocol', () => {
     assert.equal(reports, 1)
   })
 
+  it('does not treat a stream that ends before its request as malformed', async () => {
+    const [far, near] = await pair()
+    await far.close()
+    await reportPieces(near, signal, { pieceLogOf: () => undefined, has: async () => false })
+  })
+
   const pieces = (total: number, ...runs: PieceRun[]) =>
     encodeFileMessage({ type: 'pieces', id: 1, total, runs })
   const INVALID_REPORTS: Record<string, Uint8Array[]> = {
