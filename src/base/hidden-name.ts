@@ -8,3 +8,8 @@
 export function isHiddenName(name: string): boolean {
   return name.startsWith('.') && !/^\.{3}[\p{L} ]/u.test(name)
 }
+
+/** Whether a `/`-separated path, or a folder in it, has a hidden name. */
+export function isHiddenPath(path: string): boolean {
+  return (path.startsWith('.') || path.includes('/.')) && path.split('/').some(isHiddenName)
+}

@@ -5,6 +5,7 @@
 import { isHiddenName } from './hidden-name.ts'
 import { STATE_FILES } from './state-files.ts'
 
+export const HIDDEN_REASON = 'hidden'
 export const SYSTEM_REASON = "the system's"
 export const STATE_REASON = "a node's state"
 
@@ -64,6 +65,9 @@ const LITTER = anyOf(
   /\.p2pnode-.*|\.p2pignore(?:\.txt)?|.*\.[0-9a-f]{8,12}_[0-9a-z]+\.part/
 )
 
+/** Hidden files that p2pnode reads or writes itself, and `.git`, which an update never changes. */
+const RESERVED_HIDDEN = anyOf(/\.p2pnode-.*|\.p2pignore(?:\.txt)?|\.git/)
+
 /** The entries of a data folder, including those that only earlier releases wrote. */
 const STATE_NAMES = new Set([
   ...Object.keys(STATE_FILES),
@@ -88,10 +92,20 @@ export function isBinAtDiskTop(folderName: string): boolean {
   return NAMES.diskTopBin.test(`${folderName}/`)
 }
 
-/** Returns why a share leaves out a name, or undefined if it does not. */
-export function unsharedReason(name: string, isFolder: boolean): string | undefined {
+/**
+ * Returns why a share leaves out a name, or undefined if it does not.
+ * @param isNamed - a negated ignore rule names the item, which includes a file that is merely hidden
+ */
+export function unsharedReason(name: string, isFolder: boolean, isNamed = false): string | undefined {
+  const reason = reasonApartFromDot(name, isFolder)
+  if (!isHiddenName(name)) return reason
+
+  const isIncluded = isNamed && !isFolder && reason === undefined && !RESERVED_HIDDEN.test(name)
+  return isIncluded ? undefined : HIDDEN_REASON
+}
+
+function reasonApartFromDot(name: string, isFolder: boolean): string | undefined {
   const tested = isFolder ? `${name}/` : name
-  if (isHiddenName(name)) return 'hidden'
   if (isSystemData(name, isFolder) || NAMES.clutter.test(tested)) return SYSTEM_REASON
   return NAMES.temporary.test(tested) ? 'temporary' : undefined
 }

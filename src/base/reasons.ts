@@ -160,6 +160,32 @@ const SYSTEM_REASONS: ReadonlyMap<unknown, Reason> = new Map([
   ['EFBIG', 'file-too-large']
 ])
 
+/** Plain words for system error codes. */
+export const SYSTEM_ERROR_TEXTS: Readonly<Record<string, string>> = {
+  ENOSPC: 'the disk is full',
+  EDQUOT: 'the disk quota is exceeded',
+  EROFS: 'the disk is read-only',
+  EACCES: 'permission denied',
+  EPERM: 'permission denied',
+  ENOENT: 'it does not exist',
+  ENOTDIR: 'a part of its path is not a folder',
+  // Raised when creating a folder.
+  EEXIST: 'a part of its path is not a folder',
+  EISDIR: 'it is a folder',
+  EMFILE: 'too many open files',
+  ENFILE: 'too many open files on this computer',
+  ENOMEM: 'there is not enough memory',
+  EBUSY: 'it is in use',
+  ENAMETOOLONG: 'its name is too long',
+  EFBIG: 'the file system does not allow files of this size',
+  EIO: 'the disk reported an I/O error'
+}
+
+const TRANSIENT_CODES: ReadonlySet<unknown> = new Set([
+  ...['EMFILE', 'ENFILE', 'ENOMEM', 'ENOBUFS', 'EAGAIN', 'EBUSY', 'EINTR'],
+  ...['EIO', 'ESTALE', 'ETIMEDOUT', 'EHOSTDOWN', 'EHOSTUNREACH', 'ENOTCONN']
+])
+
 /**
  * Returns `value` if it is one of the codes in `REASONS`. Undefined otherwise, e.g. for a code from a newer
  * release.
@@ -191,6 +217,18 @@ export function isDiskFailure(error: unknown): boolean {
 }
 
 /**
+ * Whether a disk error, or its cause, says nothing about the file itself, so that a retry may succeed: the
+ * system is short of a resource, or the disk or its connection is not responding.
+ */
+export function isTransient(thrown: unknown): boolean {
+  const error = unwrapSuppressedError(thrown)
+  if (typeof error !== 'object' || error === null) return false
+
+  const { reason, code, cause } = error as Record<string, unknown>
+  return reason === 'disk-not-responding' || TRANSIENT_CODES.has(code) || isTransient(cause)
+}
+
+/**
  * The `reason` that an error carries, or else the one for its system error code, or else that of its cause.
  */
 export function reasonOf(thrown: unknown): Reason | undefined {
@@ -211,6 +249,16 @@ export function withReason(reason: Reason | undefined): { reason?: Reason } {
 /** The message and reason of a warning or of anything thrown. */
 export function problemOf(thrown: unknown): Problem {
   const source = unwrapSuppressedError(thrown)
-  const message = (source as Partial<Problem> | null | undefined)?.message
+  const message = diskFailureText(source) ?? (source as Partial<Problem> | null | undefined)?.message
   return { message: typeof message === 'string' ? message : String(source), ...withReason(reasonOf(source)) }
+}
+
+/** Rewords Node's own message for a full, read-only or failing disk, such as `ENOSPC: …, write '/path'`. */
+function diskFailureText(error: unknown): string | undefined {
+  if (!isDiskFailure(error)) return undefined
+
+  const [, code = '', path] =
+    /^(E[A-Z]+): [^']*(?:'(.*?)'(?: -> '.*')?)?$/s.exec(String((error as Error).message)) ?? []
+  const text = SYSTEM_ERROR_TEXTS[code]
+  return text && path ? `cannot use ${path}: ${text}` : text
 }

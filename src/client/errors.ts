@@ -1,7 +1,14 @@
 /**
  * Command errors, and the single format in which they are printed.
  */
-import { isDiskFailure, type Reason, reasonOf, unwrapSuppressedError, withReason } from '../base/reasons.ts'
+import {
+  isDiskFailure,
+  problemOf,
+  type Reason,
+  reasonOf,
+  unwrapSuppressedError,
+  withReason
+} from '../base/reasons.ts'
 import { type NameSearch, NodeError } from '../node/api/errors.ts'
 
 export interface ErrorReport {
@@ -44,7 +51,7 @@ const DISK_ERRORS = new Set(['EACCES', 'EPERM', 'ENOSPC', 'EROFS', 'EDQUOT', 'EI
 export function errorReport(thrown: unknown): ErrorReport {
   const error = unwrapSuppressedError(thrown)
   if (error instanceof NodeError) return { type: 'error', ...error.fault }
-  const message = Error.isError(error) ? error.message : String(error)
+  const { message } = problemOf(error)
   const reason = withReason(reasonOf(error))
   if (error instanceof CliError) {
     const { code, field, search } = error

@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict'
 import { closeSync, openSync, readFileSync, utimesSync, writeSync } from 'node:fs'
 import { join } from 'node:path'
+import { diskError } from '../../src/adapters/files/common/disk-error.ts'
 import { diskPartFiles } from '../../src/adapters/files/index.ts'
 import type { Download } from '../../src/node/api/api.ts'
 import type { PartFiles } from '../../src/node/files/saving/ports.ts'
+import { eventually } from '../../src/testnet/index.ts'
 import { SAVES, save } from '../support/saves.ts'
 import { folderOf, servedFolder } from './transfer-folders.ts'
 import { content, served, startGetter, startSeed } from './transfer-hosts.ts'
@@ -75,4 +77,39 @@ describe('A file that the user saves while its download is being updated', () =>
         closeSync(fd)
       }
     }))
+})
+
+describe('An update that cannot open a file', () => {
+  for (const code of ['EMFILE', 'ENOMEM'])
+    it(`pauses after ${code}, and then finishes by itself`, async () => {
+      const [old, next] = [{ a: content(10) }, { a: content(1_500_000) }]
+      await using seed = await startSeed(
+        [old, next].flatMap(files => [servedFolder(folderOf(files)), served(files.a)])
+      )
+      const disk = diskPartFiles()
+      await using _disk = { [Symbol.asyncDispose]: disk.stop }
+      let isFailing = false
+      const open: PartFiles['open'] = async options => {
+        if (isFailing) throw diskError(Object.assign(new Error(code), { code }), 'write', options.target)
+        return await disk.open(options)
+      }
+      await using getter = await startGetter([seed], { files: { ...disk, open } })
+      const update = (files: typeof old): AsyncIterable<Download> =>
+        getter.downloads.get(
+          { target: { cid: folderOf(files).cid, name: 'notes', from: seed.peer }, update: true, yes: true },
+          { signal: AbortSignal.timeout(60_000) }
+        )
+      const latest = (): Download | undefined =>
+        getter.downloads.list().find(({ cid }) => cid === folderOf(next).cid)
+      const { path } = (await Array.fromAsync(update(old))).at(-1)!
+
+      isFailing = true
+      await assert.rejects(Array.fromAsync(update(next)), { code: 'disk' })
+      assert.equal(latest()?.state, 'paused')
+
+      isFailing = false
+      await getter.clock.skip(61_000)
+      await eventually(() => latest()?.state === 'done')
+      assert.ok(readFileSync(join(path, 'a')).equals(next.a.bytes))
+    })
 })

@@ -176,14 +176,6 @@ export function isHungDiskError(error: unknown): boolean {
   return Error.isError(error) && 'reason' in error && error.reason === REASON
 }
 
-/**
- * A `catch` handler for calls whose failure means that the file does not exist. Rethrows the error of a hung
- * disk, because the file may well exist then.
- */
-export function rethrowIfHung(error: unknown): undefined {
-  if (isHungDiskError(error)) throw error
-}
-
 export function onDiskRecovered(listener: (mount: string) => void, signal: AbortSignal): void {
   listeners.add(listener)
   signal.addEventListener('abort', () => listeners.delete(listener))

@@ -150,6 +150,8 @@ export function translateReason(reason: string): string | undefined {
 export function translateShareRemark(remark: string): string {
   if (remark.includes('also shared with everyone')) return 'El mismo contenido también se comparte con todos'
   if (remark.includes('received privately')) return 'Contiene archivos que se recibieron en privado'
+  if (remark.includes(', does not include '))
+    return 'Una regla de .p2pignore nombra un elemento oculto que nunca se comparte'
   if (remark.includes('.p2pignore')) return 'Es posible que una regla de .p2pignore no excluya nada'
   return 'Hay una observación sobre uno de sus archivos'
 }

@@ -1153,7 +1153,8 @@ export const es: UiStrings = {
     containsHelp:
       'Lo compartido no se puede anidar. Deja de compartir antes lo que aparece aquí, o comparte las demás subcarpetas por separado.',
     checking: 'Comprobando la carpeta y sus reglas de exclusión…',
-    ruleHelp: 'Podrían compartirse archivos que querías omitir. Corrige antes el archivo .p2pignore.',
+    ruleHelp:
+      'Es posible que los archivos compartidos no sean los que querías. Corrige antes el archivo .p2pignore.',
     home: 'Contiene toda mi carpeta personal y quiero compartirla entera.',
     share: 'Compartir',
     send: 'Enviar con un código'

@@ -1,26 +1,9 @@
 /**
  * Converts file system errors to human-readable messages.
  */
-import { unwrapSuppressedError } from '../../../base/reasons.ts'
+import { isTransient, SYSTEM_ERROR_TEXTS, unwrapSuppressedError } from '../../../base/reasons.ts'
 import { NodeError } from '../../../node/api/errors.ts'
 import { isHungDiskError } from '../../os/disk-gate.ts'
-
-const DESCRIPTIONS: Readonly<Record<string, string>> = {
-  ENOSPC: 'the disk is full',
-  EDQUOT: 'the disk quota is exceeded',
-  EROFS: 'the disk is read-only',
-  EACCES: 'permission denied',
-  EPERM: 'permission denied',
-  ENOENT: 'it does not exist',
-  ENOTDIR: 'a part of its path is not a folder',
-  // Raised when creating a folder.
-  EEXIST: 'a part of its path is not a folder',
-  EISDIR: 'it is a folder',
-  EMFILE: 'too many open files',
-  ENAMETOOLONG: 'its name is too long',
-  EFBIG: 'the file system does not allow files of this size',
-  EIO: 'the disk reported an I/O error'
-}
 
 /** Error codes that a retry cannot fix: the file's name, size or path is invalid for this disk. */
 const PERMANENT_CODES = new Set(['EFBIG', 'ENAMETOOLONG', 'EISDIR', 'ENOTDIR', 'EEXIST'])
@@ -38,29 +21,18 @@ export function isMissing(error: unknown): boolean {
 }
 
 /**
- * Whether the error is unrelated to the file itself, e.g. too many files are open, or the disk or its
- * connection is not responding.
+ * A `catch` handler for calls whose failure means that the file does not exist. Rethrows a transient error,
+ * because the file may well exist then.
  */
-export function isTransient(error: unknown): boolean {
-  return [
-    'EMFILE',
-    'ENFILE',
-    'ENOMEM',
-    'EAGAIN',
-    'EBUSY',
-    'EIO',
-    'ESTALE',
-    'ETIMEDOUT',
-    'EHOSTDOWN',
-    'ENOTCONN'
-  ].includes(errorCode(error) ?? '')
+export function rethrowIfTransient(error: unknown): undefined {
+  if (isTransient(error)) throw error
 }
 
 /** Describes the error without the path, in plain words if its code is known. */
 export function describeDiskError(thrown: unknown): string {
   const error = unwrapSuppressedError(thrown)
   const code = isHungDiskError(error) ? undefined : errorCode(error)
-  const description = code == null ? undefined : DESCRIPTIONS[code]
+  const description = code == null ? undefined : SYSTEM_ERROR_TEXTS[code]
   return description ?? code ?? (Error.isError(error) ? error.message : String(error))
 }
 

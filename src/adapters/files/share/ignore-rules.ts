@@ -6,11 +6,12 @@
 import { hash } from 'node:crypto'
 import { join, posix } from 'node:path'
 import ignore, { type Ignore } from 'ignore'
+import { isHiddenName } from '../../../base/hidden-name.ts'
 import { isSystemData, SYSTEM_REASON, unsharedReason } from '../../../base/left-behind.ts'
 import { open } from '../../os/user-fs.ts'
 import { describeDiskError, isMissing } from '../common/disk-error.ts'
 import { READ_FLAGS } from '../common/read-flags.ts'
-import { decodeIgnoreLines, type IgnoreLine } from './ignore-text.ts'
+import { decodeIgnoreLines, type IgnoreLine, MAX_FOLDER_LINES } from './ignore-text.ts'
 
 /** The name of an ignore file. It may be in any folder of a share, and uses .gitignore syntax. */
 export const IGNORE_FILE = '.p2pignore'
@@ -18,6 +19,9 @@ export const IGNORE_FILE = '.p2pignore'
 export const IGNORE_FILES = [IGNORE_FILE, `${IGNORE_FILE}.txt`]
 /** The size limit of an ignore file. The value is a guess: thousands of times the size of a typical one. */
 const MAX_IGNORE_BYTES = 1024 ** 2
+/** The limits of all ignore files of a share together, whose compiled rules a scan keeps in memory. */
+const MAX_SHARE_LINES = 20_000
+const MAX_SHARE_CHARS = 2_000_000
 
 /** An ignore file that was read. */
 export interface IgnoreFile {
@@ -25,6 +29,8 @@ export interface IgnoreFile {
   path: string
   lines: IgnoreLine[]
 }
+
+export type RulesReader = (folder: string) => Promise<IgnoreRules>
 
 export function isIgnoreFile(name: string): boolean {
   return IGNORE_FILES.includes(name)
@@ -64,7 +70,7 @@ export function rulesDigest(files: readonly IgnoreFile[]): string | undefined {
  * Returns a function that finds the rules of a folder inside `root`, reading each ignore file only once.
  * @throws as `readIgnoreFiles`
  */
-export function rulesReader(root: string): (folder: string) => Promise<IgnoreRules> {
+export function rulesReader(root: string): RulesReader {
   const known = new Map<string, Promise<IgnoreRules>>()
   const read = async (folder: string): Promise<IgnoreRules> => {
     const above = folder === '' ? new IgnoreRules() : await rulesIn(posix.parse(folder).dir)
@@ -84,34 +90,81 @@ export function createMatcher(): Ignore {
   return ignore({ ignorecase: process.platform !== 'linux', allowRelativePaths: true })
 }
 
+/** The compiled rules of one folder's ignore files. */
+interface RuleSet {
+  all: Ignore
+  /** The negated rules that name a file exactly. */
+  exceptions: Ignore
+  lines: number
+}
+
+/** The amount of rules in a share, in total and by folder, so that reading a folder again counts once. */
+class RuleBudget {
+  readonly #folders = new Map<string, { lines: number; chars: number }>()
+  #lines = 0
+  #chars = 0
+
+  /** @returns false, and counts nothing, if the folder's rules do not fit */
+  take(folder: string, lines: number, chars: number): boolean {
+    const before = this.#folders.get(folder) ?? { lines: 0, chars: 0 }
+    const [allLines, allChars] = [this.#lines - before.lines + lines, this.#chars - before.chars + chars]
+    if (allLines > MAX_SHARE_LINES || allChars > MAX_SHARE_CHARS) return false
+
+    this.#folders.set(folder, { lines, chars })
+    this.#lines = allLines
+    this.#chars = allChars
+    return true
+  }
+}
+
 /**
  * The ignore rules for the contents of one folder. Its own rules follow those of its ancestors, and the last
  * matching rule wins.
  */
 export class IgnoreRules {
+  readonly #sets: readonly RuleSet[]
+  readonly #budget: RuleBudget
   /**
-   * The matcher for the owner's rules. Not created if there are none, because the `ignore` package caches
-   * every path that it has tested.
+   * All of `#sets` in one matcher. It is held weakly, because it copies the list of inherited rules and caches
+   * every path that it has tested, and a watcher keeps its rules for months.
    */
-  readonly #ownerRules: Ignore | undefined
-  /** The negated rules that name a file exactly. */
-  readonly #exceptions: readonly string[] = []
+  #matcher: WeakRef<Ignore> | undefined
 
-  /** @param above - the rules of the parent folder; the rules in `files` are added after them */
+  /**
+   * @param above - the rules of the parent folder; the rules in `files` are added after them
+   * @throws if the folder or the share would have too many rules
+   */
   constructor(above?: IgnoreRules, folder = '', files: readonly IgnoreFile[] = []) {
-    const inherited = above === undefined ? undefined : above.#ownerRules
-    if (inherited === undefined && files.length === 0) return
-    this.#ownerRules = createMatcher()
-    if (inherited !== undefined) this.#ownerRules.add(inherited)
+    this.#budget = above === undefined ? new RuleBudget() : above.#budget
+    const inherited = above === undefined ? [] : above.#sets
+    this.#sets = files.length === 0 ? inherited : [...inherited, this.#compile(folder, files, inherited)]
+  }
 
-    const rules = files.flatMap(({ path, lines }) =>
-      lines.map(({ text }) => ({ pattern: relativeToShare(folder, text).normalize('NFC'), mark: path }))
-    )
-    for (const rule of rules) this.#ownerRules.add(rule)
-    this.#exceptions = [
-      ...(above ? above.#exceptions : []),
-      ...rules.map(({ pattern }) => pattern).filter(isException)
-    ]
+  #compile(folder: string, files: readonly IgnoreFile[], inherited: readonly RuleSet[]): RuleSet {
+    let [lines, chars] = [0, 0]
+    for (const file of files)
+      for (const { text } of file.lines) {
+        if (text === '') continue
+        lines++
+        chars += folder.length + text.length
+      }
+
+    if (inherited.reduce((sum, set) => sum + set.lines, lines) > MAX_FOLDER_LINES)
+      throw tooManyRulesError(`its ignore files and those above it have more than ${MAX_FOLDER_LINES} lines`)
+    if (!this.#budget.take(folder, lines, chars))
+      throw tooManyRulesError(
+        `the ignore files of the share have more than ${MAX_SHARE_LINES} lines or ${MAX_SHARE_CHARS} characters`
+      )
+
+    const [all, exceptions] = [createMatcher(), createMatcher()]
+    for (const file of files)
+      for (const { text } of file.lines) {
+        if (text === '') continue
+        const rule = { pattern: relativeToShare(folder, text).normalize('NFC'), mark: file.path }
+        all.add(rule)
+        if (isException(rule.pattern)) exceptions.add(rule)
+      }
+    return { all, exceptions, lines }
   }
 
   /**
@@ -128,8 +181,11 @@ export class IgnoreRules {
    */
   ignoreReason(path: string, isFolder: boolean, everything = false): string | undefined {
     const names = path.split('/')
+    const reasonOf = everything ? unsentReason : unsharedReason
     for (const [i, name] of names.entries()) {
-      const reason = (everything ? unsentReason : unsharedReason)(name, isFolder || i < names.length - 1)
+      const isFile = !isFolder && i === names.length - 1
+      const isNamed = isFile && !everything && isHiddenName(name) && this.namesFile(path)
+      const reason = reasonOf(name, !isFile, isNamed)
       if (reason != null) return reason
     }
     return this.ignoreFileReason(path, isFolder)
@@ -137,27 +193,46 @@ export class IgnoreRules {
 
   /** Like `ignoreReason`, but considers only the owner's ignore files. */
   ignoreFileReason(path: string, isFolder: boolean): string | undefined {
-    if (this.#ownerRules === undefined) return undefined
-    const { ignored, rule } = this.#ownerRules.test(path.normalize('NFC') + (isFolder ? '/' : ''))
-    return ignored ? `in ${rule?.mark}` : undefined
+    const result = this.#test(path, isFolder)
+    return result?.ignored ? `in ${result.rule?.mark}` : undefined
   }
 
   /** Whether one of the owner's rules, negated or not, matches the path. */
   isMatched(path: string, isFolder: boolean): boolean {
-    const result = this.#ownerRules?.test(path.normalize('NFC') + (isFolder ? '/' : ''))
+    const result = this.#test(path, isFolder)
     return result !== undefined && (result.ignored || result.unignored)
   }
 
-  /** Whether the owner has re-included a visible file by its name, which `!*.csv` does not. */
-  isReincluded(path: string): boolean {
-    const isVisible = !/(?:^|\/)\./.test(path)
-    return isVisible && createMatcher().add(this.#exceptions).test(path.normalize('NFC')).unignored
+  /** Whether a negated rule names a file exactly, which `!*.csv` does not. */
+  namesFile(path: string): boolean {
+    const normalized = path.normalize('NFC')
+    return this.#sets.some(({ exceptions }) => testUncached(exceptions, normalized).unignored)
+  }
+
+  #test(path: string, isFolder: boolean): ReturnType<Ignore['test']> | undefined {
+    if (this.#sets.length === 0) return undefined
+
+    let matcher = this.#matcher?.deref()
+    if (matcher === undefined) {
+      matcher = createMatcher().add(this.#sets.map(({ all }) => all))
+      this.#matcher = new WeakRef(matcher)
+    }
+    return matcher.test(path.normalize('NFC') + (isFolder ? '/' : ''))
   }
 }
 
+/** Tests a path without adding it to the matcher's cache. */
+export function testUncached(matcher: Ignore, path: string): ReturnType<Ignore['test']> {
+  return createMatcher().add(matcher).test(path)
+}
+
 /** Whether a rule is negated, and has no wildcard in its last name. */
-function isException(rule: string): boolean {
-  return rule.startsWith('!') && !/[*?[][^/]*$/.test(rule.replaceAll(/\\./g, ''))
+export function isException(rule: string): boolean {
+  return rule.startsWith('!') && !/[*?[][^/]*\/?$/.test(rule.replaceAll(/\\./g, '_').trimEnd())
+}
+
+function tooManyRulesError(problem: string): Error {
+  return new Error(`nothing in this folder is shared while ${problem}`)
 }
 
 /** Returns the rule that re-includes the files with this name. */

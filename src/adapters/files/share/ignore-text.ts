@@ -12,7 +12,15 @@ export interface IgnoreLine {
   typed: string
 }
 
-/** @throws unless the file is in UTF-8, or in UTF-16 with a byte order mark */
+/**
+ * The maximum number of lines that apply to one folder, in its own ignore files and those above it. Every path
+ * is tested against each of them. A `.gitignore` that combines many templates has about a thousand.
+ */
+export const MAX_FOLDER_LINES = 10_000
+/** The maximum length of a rule, in characters. A rule is compiled to a regular expression. */
+const MAX_RULE_CHARS = 1_024
+
+/** @throws unless the file is in UTF-8, or in UTF-16 with a byte order mark, and within the limits */
 export function decodeIgnoreLines(bytes: Buffer): IgnoreLine[] {
   const encoding = getBOMEncoding(bytes) ?? 'utf-8'
   const text = tryOrUndefined(TypeError, () => new TextDecoder(encoding, { fatal: true }).decode(bytes))
@@ -20,7 +28,14 @@ export function decodeIgnoreLines(bytes: Buffer): IgnoreLine[] {
     throw new Error('it is not valid UTF-8; open it in a text editor and save it with the encoding UTF-8')
 
   // Joining two files can put a byte order mark at the start of any line.
-  return text.split(/(?:\r\n?|\n)\ufeff?/).map(typed => ({ text: anchorDotPath(typed), typed }))
+  const lines = text.split(/(?:\r\n?|\n)\ufeff?/, MAX_FOLDER_LINES + 2)
+  if (lines.length - Number(lines.at(-1) === '') > MAX_FOLDER_LINES)
+    throw new Error(`it has more than ${MAX_FOLDER_LINES} lines`)
+
+  const tooLong = lines.findIndex(line => line.length > MAX_RULE_CHARS && !line.startsWith('#'))
+  if (tooLong >= 0) throw new Error(`its line ${tooLong + 1} is longer than ${MAX_RULE_CHARS} characters`)
+
+  return lines.map(typed => ({ text: anchorDotPath(typed), typed }))
 }
 
 /**
@@ -36,6 +51,8 @@ function hasSingleByteLine(bytes: Buffer, text: string): boolean {
  * backslash that may be an escape, as in `.\*`, is not taken for a Windows path.
  */
 function anchorDotPath(text: string): string {
+  if (text[0] !== '.' && text[1] !== '.') return text
+
   const isWindowsPath = /^!?\.\\[^\\*?[#! ]/.test(text)
   return (isWindowsPath ? text.replaceAll('\\', '/') : text).replace(/^(!?)(?:\.\/)+/, '$1/')
 }

@@ -3,8 +3,8 @@
  */
 
 import { parse, resolve, sep } from 'node:path'
-import { rethrowIfHung } from '../../os/disk-gate.ts'
 import { readlink } from '../../os/user-fs.ts'
+import { rethrowIfTransient } from '../common/disk-error.ts'
 
 /** The number of symlinks that Linux follows before it reports a loop. */
 const MAX_LINKS = 40
@@ -23,7 +23,7 @@ export async function symlinkChain(folder: string, path: string): Promise<string
   while (remaining.length > 0 && paths.length <= MAX_LINKS) {
     const next = resolve(at, remaining.shift() as string)
     // `readlink` fails for anything that is not a symlink.
-    const target = await readlink(next).catch(rethrowIfHung)
+    const target = await readlink(next).catch(rethrowIfTransient)
     if (target === undefined) {
       at = next
       continue

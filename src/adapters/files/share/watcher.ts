@@ -8,10 +8,11 @@
  */
 
 import { basename, dirname, join, sep } from 'node:path'
-import { KEY_FILE } from '../../../base/left-behind.ts'
+import { isHiddenName } from '../../../base/hidden-name.ts'
+import { KEY_FILE, unsharedReason } from '../../../base/left-behind.ts'
+import { isTransient } from '../../../base/reasons.ts'
 import type { ShareWatch, ShareWatcher } from '../../../node/files/share/share-ports.ts'
 import { forEachLimit } from '../../../node/timing/for-each-limit.ts'
-import { isHungDiskError } from '../../os/disk-gate.ts'
 import { diskGateOf } from '../../os/disks.ts'
 import { lstat, readdir, statfs } from '../../os/user-fs.ts'
 import { type FolderWatch, FolderWatches, isOutOfWatches } from './folder-watches.ts'
@@ -110,8 +111,10 @@ class TreeWatch implements ShareWatch {
   #firstAt = 0
   /** Prefixes of the outermost folders that are not watched because the system ran out of watches. */
   readonly #unwatched = new Set<string>()
-  /** Whether folders were skipped because their disk did not respond. */
+  /** Whether folders were skipped because of a transient error. */
   #hasGaps = false
+  /** Whether some ignore files were not read, so that any hidden file may be included by one of their rules. */
+  #hasUnreadRules = WATCHES_TREES
   #closed = false
 
   constructor(
@@ -195,7 +198,7 @@ class TreeWatch implements ShareWatch {
       await this.#folders.waitUntilStarted(folder.watch, folder)
       const entries = await readdir(absolute, { withFileTypes: true })
       if (entries.some(({ name }) => isIgnoreFile(name)))
-        folder.rules = await rulesOf(absolute, prefix, above)
+        folder.rules = await this.#rulesOf(absolute, prefix, above)
       if (WATCHES_TREES) return
       const below = entries.flatMap(entry => (entry.isDirectory() ? prefix + entry.name : []))
       // Only the top levels are walked concurrently, so that the number of concurrent calls does not multiply
@@ -213,8 +216,22 @@ class TreeWatch implements ShareWatch {
     }
   }
 
+  /**
+   * Returns the rules for a folder's contents. An unusable ignore file is skipped here, and reported by the
+   * scanner.
+   */
+  async #rulesOf(absolute: string, prefix: string, above: IgnoreRules): Promise<IgnoreRules> {
+    const path = prefix.slice(0, -1)
+    try {
+      return new IgnoreRules(above, path, await readIgnoreFiles(absolute, path))
+    } catch {
+      this.#hasUnreadRules = true
+      return above
+    }
+  }
+
   #onFailure(error: unknown): undefined {
-    this.#hasGaps ||= isHungDiskError(error)
+    this.#hasGaps ||= isTransient(error)
   }
 
   readonly #onEvent: OnEvent = (prefix, type, name) => {
@@ -237,7 +254,12 @@ class TreeWatch implements ShareWatch {
    */
   #isIgnored(prefix: string, inside: string): boolean {
     const rules = this.#watched.get(prefix)?.rules
-    return rules?.ignores(inside, false) === true && rules.ignores(inside, true)
+    if (rules === undefined || !rules.ignores(inside, true)) return false
+
+    const name = basename(inside)
+    const mayBeNamed = this.#hasUnreadRules && isHiddenName(name) && !unsharedReason(name, false, true)
+    if (!mayBeNamed) return rules.ignores(inside, false)
+    return inside !== name && rules.ignores(dirname(inside), true)
   }
 
   #queueChange(inside: string, replaced: boolean): void {
@@ -309,16 +331,7 @@ class TreeWatch implements ShareWatch {
     if (stats?.isDirectory() !== true || this.#closed) return
     this.#unwatchAll()
     this.#unwatched.clear()
+    this.#hasUnreadRules = WATCHES_TREES
     await this.watchFolder()
   }
-}
-
-/**
- * Returns the rules for a folder's contents. An unreadable ignore file is skipped here, and reported by the
- * scanner.
- */
-async function rulesOf(absolute: string, prefix: string, above: IgnoreRules): Promise<IgnoreRules> {
-  const path = prefix.slice(0, -1)
-  const files = await readIgnoreFiles(absolute, path).catch(() => [])
-  return new IgnoreRules(above, path, files)
 }

@@ -5,7 +5,7 @@
 
 import { basename, join } from 'node:path'
 import { mayHaveCaptureDate, readCaptureDate } from '../../../base/capture-date.ts'
-import { isHiddenName } from '../../../base/hidden-name.ts'
+import { isHiddenName, isHiddenPath } from '../../../base/hidden-name.ts'
 import { setMostRecent } from '../../../base/set-most-recent.ts'
 import { cidText, sha256 } from '../../../content/index.ts'
 import { BLOCK_BYTES } from '../../../wire/limits.ts'
@@ -160,13 +160,16 @@ export class GroupFolderFiles {
   async #filesIn(root: string): Promise<MemberFile[]> {
     const { downloadedFiles, shared, scanner } = this.#ports
     const copies = downloadedFiles.copies().filter(copy => copy.isFolder && copy.root === root)
-    const own = shared.filesAt(root)?.map(({ path, file, cid }) => ({ path, file, content: cid }))
+    const own = shared
+      .filesAt(root)
+      ?.filter(({ path }) => !isHiddenPath(path))
+      .map(({ path, file, cid }) => ({ path, file, content: cid }))
     if (own !== undefined || !copies.some(({ follow }) => follow)) return own ?? (await this.#scan(root))
     const current = copies.findLast(({ follow }) => follow)
     const files = new Map<string, Partial<MemberFile>>()
     for (const copy of copies) {
       const rows = [...downloadedFiles.rows(copy.id)].filter(
-        row => !isFolderRow(row) && !/(^|\/)\./.test(row.path)
+        row => !isFolderRow(row) && !isHiddenPath(row.path)
       )
       await forEachLimit(rows, CONCURRENT_READS, async row => {
         const { state, written, placing } = row
@@ -195,7 +198,7 @@ export class GroupFolderFiles {
     const { scanner, stopped, onError } = this.#ports
     const files: FoundFile[] = []
     for await (const found of scanner.scan(root, { signal: stopped, inside })) {
-      if (found.kind === 'file' && found.path !== '') files.push(found)
+      if (found.kind === 'file' && found.path !== '' && !isHiddenPath(found.path)) files.push(found)
       else if (found.kind === 'error') onError(new Error(found.message))
     }
     return files

@@ -3,9 +3,9 @@
  */
 
 import { basename, join, posix } from 'node:path'
-import { reasonOf } from '../../../../base/reasons.ts'
+import { isTransient, reasonOf } from '../../../../base/reasons.ts'
 import type { UpdateReport } from '../../../api/api.ts'
-import { NodeError } from '../../../api/errors.ts'
+import { isTemporaryDiskError, NodeError } from '../../../api/errors.ts'
 import { unescapeSourcePath } from '../../downloaded-files/downloaded-file-index.ts'
 import type { DownloadedFolder } from '../download-ports.ts'
 import { renamedFilesIn } from '../finished-result.ts'
@@ -66,23 +66,24 @@ function withChangeCounts(
 }
 
 /**
- * Returns the error to report for the run, if any. A full or unavailable disk pauses the download, which then
- * resumes by itself. Any other error in a single file fails the download.
+ * Returns the error to report for the run, if any. A full or unavailable disk, or a transient error, pauses the
+ * download, which then resumes by itself. Any other error in a single file fails the download.
  */
 export function failureOf(plan: FolderPlan): NodeError | undefined {
   const all = plan.updater.failures()
   const { confirmation } = plan.updater
+  const passing = all.find(isUnavailableError) ?? all.find(error => reasonOf(error) === 'disk-full')
   const first =
-    all.find(isUnavailableError) ??
-    all.find(error => reasonOf(error) === 'disk-full') ??
+    passing ??
     confirmation ??
+    all.find(error => isTemporaryDiskError(error) && isTransient(error)) ??
     all.find(error => !isLostFileError(error)) ??
     all[0]
 
   if (first === confirmation) return confirmation
   if (!(first instanceof NodeError)) throw first
 
-  const isLasting = first.fault.code === 'disk' && first.reason !== 'disk-full' && !isUnavailableError(first)
+  const isLasting = first.fault.code === 'disk' && first !== passing && !isTransient(first)
   return multiFileError(
     plan,
     isLasting ? new NodeError({ ...first.fault, isLasting }, { cause: first }) : first,

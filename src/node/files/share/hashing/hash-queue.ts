@@ -3,7 +3,7 @@
  * concurrently, and a file that changes during hashing is queued again.
  */
 import type { Clock } from '../../../../base/ports.ts'
-import { reasonOf } from '../../../../base/reasons.ts'
+import { isTransient } from '../../../../base/reasons.ts'
 import { ContentError } from '../../../../content/index.ts'
 import { KEEP_ALIVE } from '../../../timing/timers.ts'
 import { isSameFileVersion } from '../share-files.ts'
@@ -152,7 +152,7 @@ export class HashQueue {
     try {
       return (await this.#ports.scanner.metadata(file.absolute)) ?? { kind: 'vanished' }
     } catch (error) {
-      if (reasonOf(error) !== 'disk-not-responding') throw error
+      if (!isTransient(error)) throw error
       return { kind: 'failed', error }
     }
   }
