@@ -7,6 +7,7 @@ import { hasZodFastifySchemaValidationErrors } from 'fastify-type-provider-zod'
 import * as z from 'zod'
 import {
   isDiskFailure,
+  problemOf,
   type Reason,
   reasonOf,
   unwrapSuppressedError,
@@ -41,6 +42,15 @@ export const STATUS_BY_CODE: Readonly<Record<ErrorCode, number>> = {
   unreachable: 504,
   disk: 507
 }
+
+/**
+ * The length of a quoted value that is searched for secrets. It exceeds the longest secret, an invitation, so
+ * that one which starts in the quoted part is recognised.
+ */
+const MAX_REDACTED_CHARS = 16 * 1024
+
+/** The maximum length of a validation problem, which may list every unknown field of a request. */
+const MAX_PROBLEM_CHARS = 1_000
 
 const CODE_BY_STATUS: Readonly<Record<number, ErrorCode>> = {
   404: 'not-found',
@@ -137,8 +147,7 @@ function fastifyCode(error: unknown): ErrorCode {
  * errors.
  */
 function messageOf(error: unknown): string {
-  const message = Error.isError(error) ? error.message : String(error)
-  return withoutSecrets(message).replace(/(?<=ticket=)[\w-]+/g, '[hidden]')
+  return withoutSecrets(problemOf(error).message).replace(/(?<=ticket=)[\w-]+/g, '[hidden]')
 }
 
 interface Invalid {
@@ -153,7 +162,7 @@ function invalidInput({ validation, validationContext }: Invalid, request: Fasti
   const received = part === 'querystring' ? request.query : part === 'params' ? request.params : request.body
 
   const field = validation[0]?.instancePath.split('/')[1] ?? ''
-  const problem = validation[0]?.message ?? 'wrong'
+  const problem = (validation[0]?.message ?? 'wrong').slice(0, MAX_PROBLEM_CHARS)
   if (field === '') return { type: 'error', code: 'bad-input', message: `request body: ${problem}` }
   const value = (received as Record<string, unknown> | null | undefined)?.[field]
   const isMissing = value === undefined
@@ -187,6 +196,16 @@ function exampleOf(schema: unknown, field: string): unknown {
 
 function quotedValue(value: unknown): string {
   if (value === undefined) return 'nothing'
-  const text = withoutSecrets(JSON.stringify(value))
+
+  let [values, characters] = [0, 0]
+  const shortened = (_key: string, each: unknown): unknown => {
+    if (++values > MAX_QUOTED_VALUE_CHARS || characters > MAX_REDACTED_CHARS) return undefined
+    if (Array.isArray(each)) return each.slice(0, MAX_QUOTED_VALUE_CHARS)
+    if (typeof each !== 'string') return each
+
+    characters += each.length
+    return each.slice(0, MAX_REDACTED_CHARS)
+  }
+  const text = withoutSecrets(JSON.stringify(value, shortened).slice(0, MAX_REDACTED_CHARS))
   return text.length > MAX_QUOTED_VALUE_CHARS ? `${text.slice(0, MAX_QUOTED_VALUE_CHARS)}…` : text
 }

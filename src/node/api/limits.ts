@@ -5,6 +5,10 @@
 /** The maximum size of a request body, in bytes, unless the operation sets `maxBodyBytes`. */
 export const MAX_BODY_BYTES = 64 * 1024
 /**
+ * The maximum number of JSON values in a request body, at any depth: 25 for each of `MAX_BATCH_ITEMS` items.
+ */
+export const MAX_BODY_VALUES = 500_000
+/**
  * The maximum size of a body with values, in bytes: enough for as many 100-digit numbers as a node can hold.
  */
 export const MAX_VALUES_BODY_BYTES = 1024 * 1024

@@ -20,6 +20,13 @@ describe('error reason codes', () => {
     assert.deepEqual([...documented], REASONS)
   })
 
+  it("come with plain words instead of Node's message for a failing disk, in the API and the terminal", () => {
+    const error = systemError('ENOSPC', 'write')
+    error.message = "ENOSPC: no space left on device, write '/data/groups/x/format.json'"
+    for (const { message } of [problemOf(error), errorBody(error), errorReport(error)])
+      assert.equal(message, 'cannot use /data/groups/x/format.json: the disk is full')
+  })
+
   it('are derived from the code of a system error, never from its message', () => {
     assert.equal(reasonOf(systemError('ENOSPC')), 'disk-full')
     assert.equal(reasonOf(new Error('ENOSPC: the disk is full')), undefined)
