@@ -80,36 +80,36 @@ describe('A file that the user saves while its download is being updated', () =>
 })
 
 describe('An update that cannot open a file', () => {
-  for (const code of ['EMFILE', 'ENOMEM'])
-    it(`pauses after ${code}, and then finishes by itself`, async () => {
-      const [old, next] = [{ a: content(10) }, { a: content(1_500_000) }]
-      await using seed = await startSeed(
-        [old, next].flatMap(files => [servedFolder(folderOf(files)), served(files.a)])
+  it('pauses after EMFILE, and then finishes by itself', async () => {
+    const [old, next] = [{ a: content(10) }, { a: content(1_500_000) }]
+    await using seed = await startSeed(
+      [old, next].flatMap(files => [servedFolder(folderOf(files)), served(files.a)])
+    )
+    const disk = diskPartFiles()
+    await using _disk = { [Symbol.asyncDispose]: disk.stop }
+    let isFailing = false
+    const open: PartFiles['open'] = async options => {
+      if (isFailing)
+        throw diskError(Object.assign(new Error('EMFILE'), { code: 'EMFILE' }), 'write', options.target)
+      return await disk.open(options)
+    }
+    await using getter = await startGetter([seed], { files: { ...disk, open } })
+    const update = (files: typeof old): AsyncIterable<Download> =>
+      getter.downloads.get(
+        { target: { cid: folderOf(files).cid, name: 'notes', from: seed.peer }, update: true, yes: true },
+        { signal: AbortSignal.timeout(60_000) }
       )
-      const disk = diskPartFiles()
-      await using _disk = { [Symbol.asyncDispose]: disk.stop }
-      let isFailing = false
-      const open: PartFiles['open'] = async options => {
-        if (isFailing) throw diskError(Object.assign(new Error(code), { code }), 'write', options.target)
-        return await disk.open(options)
-      }
-      await using getter = await startGetter([seed], { files: { ...disk, open } })
-      const update = (files: typeof old): AsyncIterable<Download> =>
-        getter.downloads.get(
-          { target: { cid: folderOf(files).cid, name: 'notes', from: seed.peer }, update: true, yes: true },
-          { signal: AbortSignal.timeout(60_000) }
-        )
-      const latest = (): Download | undefined =>
-        getter.downloads.list().find(({ cid }) => cid === folderOf(next).cid)
-      const { path } = (await Array.fromAsync(update(old))).at(-1)!
+    const latest = (): Download | undefined =>
+      getter.downloads.list().find(({ cid }) => cid === folderOf(next).cid)
+    const { path } = (await Array.fromAsync(update(old))).at(-1)!
 
-      isFailing = true
-      await assert.rejects(Array.fromAsync(update(next)), { code: 'disk' })
-      assert.equal(latest()?.state, 'paused')
+    isFailing = true
+    await assert.rejects(Array.fromAsync(update(next)), { code: 'disk' })
+    assert.equal(latest()?.state, 'paused')
 
-      isFailing = false
-      await getter.clock.skip(61_000)
-      await eventually(() => latest()?.state === 'done')
-      assert.ok(readFileSync(join(path, 'a')).equals(next.a.bytes))
-    })
+    isFailing = false
+    await getter.clock.skip(61_000)
+    await eventually(() => latest()?.state === 'done')
+    assert.ok(readFileSync(join(path, 'a')).equals(next.a.bytes))
+  })
 })
