@@ -1,21 +1,8 @@
 import assert from 'node:assert/strict'
-import {
-  chmodSync,
-  cpSync,
-  existsSync,
-  mkdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  statSync,
-  symlinkSync,
-  truncateSync
-} from 'node:fs'
+import { chmodSync, cpSync, existsSync, mkdirSync, renameSync, rmSync, statSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
-import { MAX_TRASH_BYTES } from '../../src/node/files/saving/trash-rules.ts'
 import { eventually } from '../../src/testnet/index.ts'
-import { requires } from '../support/platform.ts'
 import { type LocalNode, LocalNodes, WITHIN } from './local-nodes.ts'
 
 const { signal } = new AbortController()
@@ -95,25 +82,6 @@ describe('A node that guards against data loss and exposure', () => {
     assert.equal((await net.read(COPY)).good0, 'edited')
     await run(ben, 'follows', '--confirm', 'Photos')
     await waitForFiles(COPY, [...good, 'bad', ...added, 'last'])
-  })
-
-  it('defers replacing a file if the trash would overflow, but still adds new files', async function () {
-    // The trash is filled with a sparse file.
-    requires(this, 'Linux')
-    await follow(['a', 'b'])
-    remove('Photos/b')
-    await waitForFiles(COPY, ['a'])
-    const trashed = Object.keys(await net.read(COPY)).find(path => path.endsWith('/b'))
-    truncateSync(net.path(`${COPY}/${trashed}`), MAX_TRASH_BYTES)
-    await net.write('Photos/a', 'edited')
-    await write('Photos', ['new'])
-    const textOf = (name: string) => readFileSync(net.path(`${COPY}/${name}`), 'utf8')
-    await eventually(async () => {
-      assert.match((await ben.follows())[0]?.error ?? '', /would fill the trash/)
-      assert.deepEqual([textOf('a'), textOf('new')], ['Photos/a', 'Photos/new'])
-    }, WITHIN)
-    await eventually(() => ben.api.follows.confirm('Photos'), WITHIN)
-    await eventually(() => textOf('a') === 'edited', WITHIN)
   })
 
   it('does not count content that remains under another name as deleted', async () => {

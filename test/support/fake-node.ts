@@ -117,6 +117,7 @@ export class FakeNode implements NodeApi {
     add: async () => aFollow(),
     list: () => [aFollow()],
     remove: async () => aFollow(),
+    wait: async () => aFollow(),
     confirm: async () => aFollow(),
     decline: async () => aFollow(),
     resolve: async () => aFollow()

@@ -25,7 +25,7 @@ const signal = new AbortController().signal
 const REFUSED =
   `add addFile addValues addWant aggregate browse cat connect dial get getBatch watchDownload list news openContent resume resumeHashing scan search
   confirmShares moveShare recoverShare selectFiles thumbnail send inviteRoom setAudience share access.trustLan access.unblock dht.closest dht.providers drops.share follows.add
-  follows.confirm follows.decline follows.resolve resolveConflict resolveSaved compareSaved groupFolders.create groupFolders.join groupFolders.move groupTrash.restore
+  follows.wait follows.confirm follows.decline follows.resolve resolveConflict resolveSaved compareSaved groupFolders.create groupFolders.join groupFolders.move groupTrash.restore
   offers.accept replicas.drop replicas.handOver replicas.put replicas.restore`.split(/\s+/)
 
 function methodsOf(api: object, prefix = ''): Array<[string, (...args: unknown[]) => unknown]> {

@@ -27,6 +27,9 @@ const MAX_SHOWN_PATHS = 10
  */
 const FIRST_UPDATE_MS = 5_000
 const POLL_MS = 100
+/** The interval at which `follow --wait` reports a change of state. */
+const REPORT_MS = 5_000
+const STALLED = 'no peer is sending the remaining files; retrying'
 const MAY_HAVE_NEW_ORIGIN = new Set<Follow['obstacle']>(['author-unreachable', 'not-shared', 'unavailable'])
 const OBSTACLES: Readonly<Record<NonNullable<Follow['obstacle']>, string>> = {
   'author-unreachable': 'the author cannot be reached',
@@ -57,6 +60,12 @@ export function addFollowCommands(program: Command, run: ActionRunner): void {
     .option('--same-folder', SAME_FOLDER_HELP)
     .option('--keep-deleted', 'keep files that the author deletes')
     .option('--no-keep-deleted', 'stop keeping files that the author deletes')
+    .option(
+      '--mirror',
+      "apply large deletions without asking, and keep none of the author's old files in the trash"
+    )
+    .option('--no-mirror', 'ask before large deletions, and use the trash again')
+    .option('--wait', "wait until the copy has the author's current version, and exit as update would")
     .action(run(follow))
   program
     .command('follows')
@@ -86,20 +95,27 @@ export function addFollowCommands(program: Command, run: ActionRunner): void {
 async function follow(
   context: Context,
   words: string[],
-  flags: { output?: string; only?: string[]; keepDeleted?: boolean; sameFolder?: boolean }
+  flags: {
+    output?: string
+    only?: string[]
+    keepDeleted?: boolean
+    mirror?: boolean
+    sameFolder?: boolean
+    wait?: boolean
+  }
 ): Promise<void> {
   const { client, out, proc } = context
   const { readTargetInput } = await import('../input/pasted.ts')
   const target = (await readTargetInput(words, proc, 'link: ')).target.text
   const output = flags.output === undefined ? undefined : parseOutputPath('--output', flags.output, proc)
+  const { only, keepDeleted, mirror, sameFolder } = flags
   const added = await (await client()).request('POST /follows', {
-    body: { target, output, only: flags.only, keepDeleted: flags.keepDeleted, sameFolder: flags.sameFolder }
+    body: { target, output, only, keepDeleted, mirror, sameFolder }
   })
-  out.result(
-    added,
-    () =>
-      `following ${escapeForTerminal(added.name)} from ${escapeForTerminal(peerName(added.author))} in ${escapeForTerminal(added.path)}\n`
-  )
+
+  const summary = `following ${escapeForTerminal(added.name)} from ${escapeForTerminal(peerName(added.author))} in ${escapeForTerminal(added.path)}`
+  if (flags.wait) out.note(summary)
+  else out.result(added, () => `${summary}\n`)
   if (added.forwardedBy)
     out.note(
       t`starting with the author's version that ${escapeForTerminal(peerName(added.forwardedBy))} holds`
@@ -108,15 +124,44 @@ async function follow(
     out.note(
       t`using the existing folder ${escapeForTerminal(added.path)}: files that match the author's are updated from now on, but your own files stay if the author deletes them`
     )
+  if (flags.wait) {
+    const updated = await waitForUpdate(context, added)
+    return out.result({ ...updated, ...(added.adopted && { adopted: true }) }, () => followText(updated))
+  }
+
   await noteRemovals(context, added)
   out.note('updates are one-way: your changes are not sent to the author')
   out.note('the node updates the folder in the background; see: p2pnode follows')
 }
 
+/** Waits for the author's current version, and regularly reports what the follow is doing. */
+async function waitForUpdate({ client, out }: Context, { id }: Follow): Promise<Follow> {
+  const node = await client()
+  const waiting = node.request('POST /follows/:id/wait', { params: { id } })
+  const ended = Promise.allSettled([waiting])
+
+  for (let shown = ''; ; ) {
+    if (await Promise.race([ended, delay(REPORT_MS, undefined, { ref: false })])) return await waiting
+
+    const current = (await node.request('GET /follows')).follows.find(each => each.id === id)
+    const text = current === undefined ? shown : waitText(current)
+    if (text !== shown) out.note(escapeForTerminal(text))
+    shown = text
+  }
+}
+
+function waitText(follow: Follow): string {
+  if (follow.pending?.stalled) return STALLED
+  if (follow.pending !== null) return stateText(follow)
+  return follow.obstacle === null ? t`asking the author, and checking the files` : OBSTACLES[follow.obstacle]
+}
+
 /** Reports what following an existing folder removes, or else warns that it may remove files. */
 async function noteRemovals(context: Context, added: Follow): Promise<void> {
   const { out } = context
-  const mayRemove = added.adopted && !added.keepDeleted
+  if (added.mirror) out.note(mirrorText())
+
+  const mayRemove = added.adopted && !added.keepDeleted && !added.mirror
   const current = mayRemove && !out.json && !out.quiet ? await afterFirstUpdate(context, added) : added
 
   for (const line of removalLines(current)) out.note(escapeForTerminal(line))
@@ -212,9 +257,10 @@ export function followDetails(follow: Follow): string[] {
 
   return [
     stateText(follow),
-    ...(follow.pending?.stalled ? ['no peer is sending the remaining files; retrying'] : []),
+    ...(follow.pending?.stalled ? [STALLED] : []),
     ...(follow.only ? [`only files that match: ${follow.only.join(', ')}`] : []),
     ...(follow.keepDeleted ? ['files that the author deletes are kept'] : []),
+    ...(follow.mirror ? [mirrorText()] : []),
     ...(obstacle === null ? [] : [OBSTACLES[obstacle] + (obstacle === 'blocked' ? ` ${author.peerId}` : '')]),
     ...(obstacle !== null && MAY_HAVE_NEW_ORIGIN.has(obstacle) && follow.groupFolder === undefined
       ? [
@@ -270,6 +316,10 @@ function removalLines({ removed }: Follow): string[] {
     ...shown.map(path => t`removed ${path}`),
     ...(files > shown.length ? [t`and ${files - shown.length} more files`] : [])
   ]
+}
+
+function mirrorText(): string {
+  return t`mirror: files that the author replaces or deletes are not kept in the trash`
 }
 
 function stateText({ id, state, asOf, pending, error, forwardedBy }: Follow): string {

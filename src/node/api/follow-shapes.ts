@@ -20,9 +20,13 @@ export const followSchema = z
     groupFolder: z.string().optional(),
     /** Files that the author deletes are kept. */
     keepDeleted: z.boolean().optional(),
+    /** Large deletions need no confirmation, and the author's unedited files skip the trash. */
+    mirror: z.boolean().optional(),
     /** The directory already had files. Set only in the response that adds the follow. */
     adopted: z.literal(true).optional(),
     state: z.enum(['waiting', 'updating', 'up-to-date', 'needs-confirmation', 'paused', 'failed']),
+    /** The cid of the last folder version that was applied completely. Absent until there is one. */
+    cid: z.string().optional(),
     /**
      * The last time that the local folder version was known to be the author's newest, in ms since the epoch.
      */
@@ -135,6 +139,12 @@ export interface FollowRequest {
   only?: string[] | undefined
   /** Never removes a file. Adding the same follow again with another value changes the setting. */
   keepDeleted?: boolean | undefined
+  /**
+   * Applies large deletions without confirmation, and keeps none of the author's unedited files in the trash.
+   * Refused with `keepDeleted`, and in a group folder. Adding the same follow again with another value changes
+   * the setting.
+   */
+  mirror?: boolean | undefined
   /** States that `output` is a copy of the folder. Replaces an earlier follow at that path. */
   sameFolder?: boolean | undefined
 }
@@ -151,6 +161,12 @@ export interface FollowsApi {
     options?: { terminal?: string | undefined; signal?: AbortSignal }
   ): Promise<Follow>
   list(): Follow[]
+  /**
+   * Asks the author for the current version, and resolves once that version or a newer one is applied.
+   * @throws NodeError as an update does: `unreachable`, `no-source`, `not-found`, `disk`, or `conflict` if the
+   *   follow needs confirmation or is paused
+   */
+  wait(follow: string, options?: { signal?: AbortSignal }): Promise<Follow>
   /** Stops following a folder, and keeps its files. @param follow - the follow's id, name or path */
   remove(follow: string): Promise<Follow>
   /** Allows the pending update to remove most of the folder, or to exceed the trash limit. */

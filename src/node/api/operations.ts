@@ -545,7 +545,7 @@ export const OPERATIONS = {
     call: ['wait, reveals', 'follows.add', 'body', 'options'],
     body: requests.getBodySchema
       .pick({ target: true, output: true, only: true, sameFolder: true })
-      .extend({ keepDeleted: z.boolean().optional() }),
+      .extend({ keepDeleted: z.boolean().optional(), mirror: z.boolean().optional() }),
     status: 201,
     output: followSchema
   },
@@ -553,6 +553,12 @@ export const OPERATIONS = {
     summary: 'resolve a conflict in a followed folder and move the other version to the trash',
     call: ['wait, reveals', 'follows.resolve', 'body'],
     body: resolveConflictBodySchema,
+    output: followSchema
+  },
+  'POST /follows/:id/wait': {
+    summary: "ask a followed folder's author for the current version, and wait until it is applied",
+    call: ['wait, reveals', 'follows.wait', 'params.id', 'options'],
+    params: followParamsSchema,
     output: followSchema
   },
   'POST /follows/:id/decline': {

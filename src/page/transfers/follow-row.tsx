@@ -57,6 +57,7 @@ export function FollowRow({ follow }: { follow: Follow }) {
           w.where(peerDisplayName(author), path),
           w.readOnly,
           ...(follow.keepDeleted ? [w.keepsDeleted] : []),
+          ...(follow.mirror ? [w.mirror] : []),
           ...(only === undefined ? [] : [w.only(only.join(', '))])
         ]}
       />

@@ -346,6 +346,7 @@ export const en = {
     where: (author: string, path: string) => `From ${author}, in ${path}`,
     only: (patterns: string) => `Only ${patterns}`,
     readOnly: 'Updates are one-way: your changes are not sent to the author.',
+    mirror: 'This copy is a mirror: files that the author replaces or deletes are not kept in the trash.',
     keepsDeleted: 'Files that the author deletes are kept.',
     removed: (files: number, since: string, trash: string) =>
       `Files removed since ${since} because the author deleted them: ${files}. They stay for up to 30 days in ${trash}`,

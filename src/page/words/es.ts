@@ -345,6 +345,8 @@ export const es: UiStrings = {
       `Archivos eliminados porque el autor los borró (desde: ${since}): ${files}. Se conservan hasta 30 días en ${trash}`,
     removedFile: path => `Eliminado: ${path}`,
     readOnly: 'Las actualizaciones van en un solo sentido: tus cambios no se envían al autor.',
+    mirror:
+      'Esta copia es un espejo: los archivos que el autor reemplaza o borra no se conservan en la papelera.',
     keepsDeleted: 'Se conservan los archivos que borra el autor.',
     edited: path => `Editado aquí: ${path}`,
     waiting: path => `En espera: ${path}`,

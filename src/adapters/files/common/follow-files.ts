@@ -18,6 +18,7 @@ export const FOLLOW_SCHEMA = z.object({
   path: z.string(),
   only: z.array(z.string()).optional(),
   keepDeleted: z.boolean().optional(),
+  mirror: z.boolean().optional(),
   groupFolder: z.string().optional(),
   adoption: z.enum(['copy', 'original']).optional(),
   isNew: z.literal(true).optional(),

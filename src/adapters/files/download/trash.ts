@@ -3,14 +3,18 @@
  * it out of shares and `p2pnode send` transfers.
  */
 
+import type { Stats } from 'node:fs'
 import { dirname, join, relative, sep } from 'node:path'
 import { conflictError } from '../../../node/api/errors.ts'
-import type { ReplacedFile, Trash } from '../../../node/files/saving/ports.ts'
+import type { DiscardedFile, ReplacedFile, Trash } from '../../../node/files/saving/ports.ts'
 import {
   expiredFiles,
+  filesThatMakeRoom,
   MAX_TRASH_BYTES,
+  spareFiles,
   TRASH_FOLDER,
-  type TrashedFile
+  type TrashedFile,
+  totalOf
 } from '../../../node/files/saving/trash-rules.ts'
 import { exists, lstat, readdir, rmdir, unlink, writeFile } from '../../os/user-fs.ts'
 import { diskError, isMissing } from '../common/disk-error.ts'
@@ -27,6 +31,11 @@ const TIMESTAMP = /^(\d{4}-\d\d-\d\dT\d\d)(\d\d)(\d\d\.\d{3}Z)$/
  */
 const SMALL_TRASH_FILES = 32
 const RELIST_MS = 10 * 60_000
+const IGNORE_FILE = '.p2pignore'
+/** The unit of `Stats.blocks`. */
+const STAT_BLOCK_BYTES = 512
+
+type ListedFile = TrashedFile & { absolute: string }
 
 export class DiskTrash implements Trash {
   /** The time and total size of the last listing of each large trash, by root. */
@@ -69,28 +78,61 @@ export class DiskTrash implements Trash {
     return await this.#thread.applyChange('restore', trashed, path)
   }
 
-  async prune(root: string, now: number, currentAt: number): Promise<number> {
-    const trash = join(root, TRASH_FOLDER)
+  async prune(root: string, now: number, currentAt: number): Promise<void> {
     const { at = -Infinity, bytes = 0 } = this.#listed.get(root) ?? {}
-    // Reuses the cached size only well below the trash's size limit, because near the limit it has to be
+    // Relies on the cached size only well below the trash's size limit, because near the limit it has to be
     // exact.
-    if (Math.abs(now - at) < RELIST_MS && bytes < MAX_TRASH_BYTES / 2) return bytes
+    if (Math.abs(now - at) < RELIST_MS && bytes < MAX_TRASH_BYTES / 2) return
+
     this.#listed.delete(root)
+    const files = await listFiles(root)
+    const old = expiredFiles(files, now, currentAt)
+    await this.#delete(root, old)
+
+    const left = totalOf(files, 'size') - totalOf(old, 'size')
+    if (files.length > SMALL_TRASH_FILES) this.#listed.set(root, { at: now, bytes: left })
+  }
+
+  async makeRoom(root: string, bytes: number): Promise<{ freed: number; spare: number }> {
+    const files = await listFiles(root)
+    const old = filesThatMakeRoom(files, bytes)
+    await this.#delete(root, old)
+
+    const freed = totalOf(old, 'allocated')
+    return { freed, spare: totalOf(spareFiles(files), 'allocated') - freed }
+  }
+
+  async discard(root: string, files: readonly DiscardedFile[]): Promise<void> {
+    const trash = join(root, TRASH_FOLDER)
+    const stats = await this.#thread.lstatAll(files.map(({ trashed }) => trashed))
+    const unedited = files.filter(
+      ({ size, mtimeMs }, i) =>
+        stats[i] === undefined || (stats[i].size === size && stats[i].mtimeMs === mtimeMs)
+    )
+    await this.#delete(
+      root,
+      unedited.map(({ trashed }) => ({ absolute: trashed }))
+    )
+
     try {
-      if (!(await lstat(trash)).isDirectory()) return 0
-      const files = await listFiles(trash)
-      const old = expiredFiles(files, now, currentAt)
-      for (const { absolute } of old) {
-        await unlink(absolute)
-        await removeEmptyFolders(dirname(absolute), trash)
-      }
-      const left = bytesOf(files) - bytesOf(old)
-      if (files.length > SMALL_TRASH_FILES) this.#listed.set(root, { at: now, bytes: left })
-      return left
+      if ((await readdir(trash)).some(name => name !== IGNORE_FILE)) return
+      await unlink(join(trash, IGNORE_FILE))
+      await rmdir(trash)
     } catch (error) {
-      if (isMissing(error)) return 0
-      throw diskError(error, 'delete', trash)
+      if (!isMissing(error)) throw diskError(error, 'delete', trash)
     }
+  }
+
+  async #delete(root: string, files: ReadonlyArray<{ absolute: string }>): Promise<void> {
+    const trash = join(root, TRASH_FOLDER)
+    const onError = (error: unknown): void => {
+      if (!isMissing(error)) throw diskError(error, 'delete', trash)
+    }
+
+    for (const { absolute } of files) await unlink(absolute).catch(onError)
+    for (const folder of new Set(files.map(({ absolute }) => dirname(absolute))))
+      await removeEmptyFolders(folder, trash).catch(onError)
+    if (files.length > 0) this.#measured.delete(root)
   }
 
   async measure(root: string, now: number): Promise<{ files: number; bytes: number }> {
@@ -101,8 +143,8 @@ export class DiskTrash implements Trash {
       if (known?.mtimeMs === stats.mtimeMs && Math.abs(now - known.at) < RELIST_MS)
         return { files: known.files, bytes: known.bytes }
 
-      const files = stats.isDirectory() ? await listFiles(trash) : []
-      const usage = { files: files.length, bytes: bytesOf(files) }
+      const files = await listFiles(root)
+      const usage = { files: files.length, bytes: totalOf(files, 'size') }
       if (usage.files > SMALL_TRASH_FILES)
         this.#measured.set(root, { at: now, mtimeMs: stats.mtimeMs, ...usage })
       return usage
@@ -120,7 +162,7 @@ async function create(trash: string): Promise<void> {
       `${trash} is not a folder; move or rename it so that p2pnode can create its trash folder there`,
       'not-a-folder'
     )
-  await writeFile(join(trash, '.p2pignore'), '*\n')
+  await writeFile(join(trash, IGNORE_FILE), '*\n')
 }
 
 /** Removes `folder` and its ancestors while they are empty, up to but excluding `root`. */
@@ -133,18 +175,35 @@ async function removeEmptyFolders(folder: string, root: string): Promise<void> {
  * Lists the trashed files. Skips files outside a timestamp folder, because a folder update did not put them
  * there.
  */
-async function listFiles(trash: string): Promise<Array<TrashedFile & { absolute: string }>> {
-  const files: Array<TrashedFile & { absolute: string }> = []
-  for (const entry of await readdir(trash, { recursive: true, withFileTypes: true })) {
-    const absolute = join(entry.parentPath, entry.name)
-    const [stamp = '', ...names] = relative(trash, absolute).split(sep)
-    const at = TIMESTAMP.test(stamp) ? Date.parse(stamp.replace(TIMESTAMP, '$1:$2:$3')) : Number.NaN
-    if (entry.isFile() && at > 0)
-      files.push({ absolute, path: names.join(sep), at, size: (await lstat(absolute)).size })
+async function listFiles(root: string): Promise<ListedFile[]> {
+  const trash = join(root, TRASH_FOLDER)
+  const files: ListedFile[] = []
+  const isFileAt = new Map<string, boolean>()
+
+  try {
+    if (!(await lstat(trash)).isDirectory()) return []
+
+    for (const entry of await readdir(trash, { recursive: true, withFileTypes: true })) {
+      const absolute = join(entry.parentPath, entry.name)
+      const [stamp = '', ...names] = relative(trash, absolute).split(sep)
+      const at = TIMESTAMP.test(stamp) ? Date.parse(stamp.replace(TIMESTAMP, '$1:$2:$3')) : Number.NaN
+      const stats = entry.isFile() && at > 0 ? await statsIfPresent(absolute) : undefined
+      if (stats === undefined) continue
+
+      const path = names.join(sep)
+      const isEarlierVersion =
+        isFileAt.get(path) ?? (await statsIfPresent(join(root, path)))?.isFile() === true
+      isFileAt.set(path, isEarlierVersion)
+      const allocated = stats.nlink > 1 ? 0 : stats.blocks * STAT_BLOCK_BYTES
+      files.push({ absolute, path, at, size: stats.size, allocated, isEarlierVersion })
+    }
+    return files
+  } catch (error) {
+    if (isMissing(error)) return []
+    throw diskError(error, 'read', trash)
   }
-  return files
 }
 
-function bytesOf(files: readonly TrashedFile[]): number {
-  return files.reduce((sum, { size }) => sum + size, 0)
+function statsIfPresent(path: string): Promise<Stats | undefined> {
+  return lstat(path).catch(error => (isMissing(error) ? undefined : Promise.reject(error)))
 }

@@ -1,7 +1,12 @@
 /**
  * Renders the node's state in the Prometheus text format, version 0.0.4.
  */
-import type { Download, NodeApi } from '../../../node/api/api.ts'
+import { dirname } from 'node:path'
+import { setTimeout as delay } from 'node:timers/promises'
+import type { Download, Follow, NodeApi, Status } from '../../../node/api/api.ts'
+import { followSchema } from '../../../node/api/follow-shapes.ts'
+import { freeBytes } from '../../os/free-space.ts'
+import { statfs } from '../../os/user-fs.ts'
 
 export const METRICS_TYPE = 'text/plain; version=0.0.4; charset=utf-8'
 
@@ -29,8 +34,13 @@ const STATES: readonly Download['state'][] = [
   'failed'
 ]
 
-export function metricsText(node: NodeApi): string {
+/** How long a scrape waits for a disk, in ms. */
+const DISK_TIMEOUT_MS = 2_000
+
+export async function metricsText(node: NodeApi): Promise<string> {
   const status = node.status()
+  const follows = node.follows.list()
+  const disks = await freeSpaceSamples(status, follows)
   const stats = node.stats()
   const downloads = Map.groupBy(node.downloads(), ({ state }) => state)
   const { user, system } = process.cpuUsage()
@@ -62,6 +72,19 @@ export function metricsText(node: NodeApi): string {
       STATES.map(state => [{ state }, downloads.get(state)?.length ?? 0])
     ),
     gauge(
+      'p2pnode_follows',
+      'Followed folders, by state.',
+      followSchema.shape.state.options.map(state => [
+        { state },
+        follows.filter(each => each.state === state).length
+      ])
+    ),
+    gauge(
+      'p2pnode_disk_free_bytes',
+      'Free disk space, by folder; "follows" is the least of any followed folder.',
+      disks
+    ),
+    gauge(
       'p2pnode_uploads',
       'Peers that are downloading from this node.',
       node.uploads().filter(({ state }) => state === 'sending').length
@@ -87,6 +110,33 @@ export function metricsText(node: NodeApi): string {
       performance.timeOrigin / 1_000
     )
   ].join('')
+}
+
+/**
+ * The labels name no path, because every account may read the metrics. The value is NaN if a disk fails or
+ * does not respond.
+ */
+async function freeSpaceSamples({ data, downloads }: Status, follows: readonly Follow[]): Promise<Sample[]> {
+  const folders = { data: [data], downloads: [downloads], follows: follows.map(({ path }) => path) }
+  const timeout = delay(DISK_TIMEOUT_MS, Number.NaN, { ref: false })
+  const measure = (path: string): Promise<number> =>
+    Promise.race([freeBytesAt(path).catch(() => Number.NaN), timeout])
+
+  const samples = Object.entries(folders).map(async ([folder, paths]): Promise<Sample[]> => {
+    const least = Math.min(...(await Promise.all(paths.map(measure))))
+    return least === Infinity ? [] : [[{ folder }, least]]
+  })
+  return (await Promise.all(samples)).flat()
+}
+
+/** Returns the free space of the disk that holds a folder, or would hold it once created. */
+async function freeBytesAt(path: string): Promise<number> {
+  try {
+    return freeBytes(await statfs(path))
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'ENOENT' || dirname(path) === path) throw error
+    return await freeBytesAt(dirname(path))
+  }
 }
 
 function metricFamily(

@@ -19,6 +19,7 @@ import { pathInside } from '../../paths.ts'
 import { ChangeSignal } from '../../timing/change-signal.ts'
 import { timeLimit } from '../../timing/time-limit.ts'
 import { disposableTimer, KEEP_ALIVE } from '../../timing/timers.ts'
+import { type Attention, attentionFor } from './attention.ts'
 import { type CopyPorts, FollowedCopy } from './followed-copy.ts'
 import { followLoopError } from './loop-detector.ts'
 import { LOOP_CHECK_MS, LoopGuard, type LoopGuardPorts } from './loop-guard.ts'
@@ -56,6 +57,8 @@ export interface FollowerPorts extends WatchPorts, Pick<LoopGuardPorts, 'loops'>
   /** Returns the reason, if any, why this node does not connect to a peer. */
   refusalOf(peer: PeerKey, name: string): Problem | undefined
   onUpdated(follow: Follow): void
+  /** Called once for each cause that needs a person, until the follow has recovered. */
+  onNeedsAttention(message: string): void
 }
 
 type Choice = 'confirm' | 'decline'
@@ -64,6 +67,10 @@ export class Follower {
   readonly saved: SavedFollow
   readonly watch: VersionWatch
   readonly copy: FollowedCopy
+  /** Whether the follow has just been added, so that any version is news to the user. */
+  isNew = false
+  /** How the last completed attempt ended, and the last `refresh` of the watch that preceded it. */
+  outcome: { refresh: number; error?: Error | undefined } = { refresh: 0 }
   readonly #ports: FollowerPorts
   readonly #loopGuard: LoopGuard
   readonly #changes = new ChangeSignal()
@@ -82,6 +89,10 @@ export class Follower {
   /** Ends the wait for the update in progress. */
   #outdated: AbortController | undefined
   #reported = ''
+  /** The causes that were passed to `onNeedsAttention`. */
+  readonly #causes = new Set<string>()
+  /** The time of the first failure since the last successful update. */
+  #failingSince: number | undefined
   /** The folder version that the files on disk match, apart from the listed differences. */
   #currentVersion: SignedVersion | undefined
 
@@ -129,6 +140,42 @@ export class Follower {
     this.#changes.notify()
   }
 
+  /** Examines an update that awaits confirmation again, because the follow has become a mirror. */
+  onMirrored(): void {
+    if (this.#pendingConfirmation() === undefined) return
+
+    this.#earlierConfirmation = undefined
+    this.#failure = undefined
+    this.#changes.notify()
+  }
+
+  /** Whether the follow asks for versions, and applies them. */
+  get isActive(): boolean {
+    return this.#running?.stop.signal.aborted === false && !this.#isSuspended()
+  }
+
+  /** Whether an update is waiting for a source to appear or to respond. */
+  get lacksSource(): boolean {
+    return this.#isStalled || this.#download?.waitReason === 'no-source'
+  }
+
+  /** Returns why the follow needs a person, if it does. */
+  attention(follow: Follow = this.view()): Attention | undefined {
+    const now = this.#ports.clock.steadyNow()
+    return attentionFor(follow, this.#getCurrentError(), now - (this.#failingSince ?? now))
+  }
+
+  /** Reports a cause that needs a person, unless it has been reported since the follow last worked. */
+  reportAttention(follow: Follow = this.view()): void {
+    const attention = this.attention(follow)
+    if (attention === undefined) {
+      if (this.#currentVersion !== undefined && this.watch.obstacle === null) this.#causes.clear()
+    } else if (!this.#causes.has(attention.cause)) {
+      this.#causes.add(attention.cause)
+      this.#ports.onNeedsAttention(attention.message)
+    }
+  }
+
   /** Called when the author may have been blocked, removed or readmitted. */
   onAccessChanged(): void {
     if (this.watch.authorExclusionReason !== undefined) this.#outdated?.abort()
@@ -151,8 +198,10 @@ export class Follower {
       ...(folder && { place: { peerId: author, shareId: folder.share, path: folder.path } }),
       ...(only && { only }),
       ...(keepDeleted && { keepDeleted }),
+      ...(this.saved.mirror && { mirror: true }),
       ...(groupFolder && { groupFolder }),
       state: this.#computeState(),
+      ...(this.saved.applied !== undefined && { cid: this.saved.applied }),
       asOf,
       ...this.forwardingNotes(this.watch.source),
       obstacle:
@@ -239,7 +288,7 @@ export class Follower {
   /** Runs the update loop until `signal` aborts. Never rejects. */
   async #run(signal: AbortSignal): Promise<void> {
     let savedVersion = this.saved.version
-    let { obstacle } = this.watch
+    let { obstacle, refreshed } = this.watch
 
     for (let failures = 0, retryAt = 0; !signal.aborted; ) {
       const seen = this.#changes.count
@@ -252,6 +301,11 @@ export class Follower {
       // An update that failed while the author was offline may succeed now.
       if (obstacle !== null && this.watch.obstacle === null) retryAt = 0
       obstacle = this.watch.obstacle
+      if (this.watch.source === this.saved.author) this.isNew = false
+
+      // As for an update, a caller that waits gets a new attempt and a check of every file.
+      if (refreshed !== this.watch.refreshed) [retryAt, this.copy.checkAt] = [0, 0]
+      refreshed = this.watch.refreshed
 
       const onlyNeedsConfirmation =
         this.#failure?.error instanceof NeedsConfirmationError && this.copy.differences.waiting.length === 0
@@ -271,6 +325,7 @@ export class Follower {
           // Saves the followed folder's state again, in case the previous attempt failed while saving it.
           if (failures > 0) await this.#ports.save()
           failures = 0
+          if (this.#currentVersion !== undefined) this.#failingSince = undefined
         }
 
         if (savedVersion !== this.saved.version) {
@@ -286,6 +341,7 @@ export class Follower {
         if (error instanceof NeedsConfirmationError && this.#answer !== answer) continue
 
         this.#failure = { root: latest?.root ?? '', error: error as Error }
+        this.#failingSince ??= this.#ports.clock.steadyNow()
         const isDiskUnavailable = error instanceof NodeError && 'isAway' in error.fault
         // File watchers do not survive an unmount, and files may change while the disk is mounted elsewhere.
         if (isDiskUnavailable) await this.copy.close()
@@ -295,6 +351,7 @@ export class Follower {
           backoffMs(isDiskUnavailable ? 0 : failures++, FIRST_RETRY_MS, MAX_RETRY_MS)
       }
 
+      this.#recordOutcome(latest, refreshed)
       this.#emitIfChanged()
 
       const idleMs = this.saved.loop === undefined || obstacle !== null ? MAX_RETRY_MS : LOOP_CHECK_MS
@@ -309,6 +366,13 @@ export class Follower {
       )
       await this.#changes.waitForChange(seen, pause.signal)
     }
+  }
+
+  /** Records how an attempt has ended, unless it is unfinished, or has failed with a version that is outdated. */
+  #recordOutcome(version: SignedVersion | undefined, refresh: number): void {
+    const failure = this.#failure
+    const hasEnded = failure ? failure.root === this.watch.latest?.root : this.#currentVersion === version
+    if (hasEnded) this.outcome = { refresh, error: failure?.error }
   }
 
   async #syncTo(version: SignedVersion, signal: AbortSignal): Promise<void> {
@@ -471,5 +535,6 @@ export class Follower {
     const text = JSON.stringify(follow)
     if (text !== this.#reported) this.#ports.onUpdated(follow)
     this.#reported = text
+    this.reportAttention(follow)
   }
 }

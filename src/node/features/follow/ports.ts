@@ -22,6 +22,7 @@ export interface SavedFollow
     | 'path'
     | 'only'
     | 'keepDeleted'
+    | 'mirror'
     | 'asOf'
     | 'conflicts'
     | 'skipped'

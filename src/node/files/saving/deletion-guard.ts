@@ -5,6 +5,7 @@
 import { formatBytes } from '../../../base/format-bytes.ts'
 import { conflictError, NodeError } from '../../api/errors.ts'
 import {
+  AWAITING_CONFIRMATION,
   type DownloadedFileIndex,
   isSpareVersion,
   type LocalCopy,
@@ -53,11 +54,11 @@ export function unconfirmedVersionError({ root }: LocalCopy, files: number): Nod
  * deletion series.
  * @returns the confirmation request, if any
  */
-export async function holdUnconfirmedSteps(
+export function holdUnconfirmedSteps(
   update: PlannedUpdate,
-  { files, downloadedFiles, destinations }: Pick<SavingPorts, 'files' | 'downloadedFiles' | 'destinations'>
-): Promise<NeedsConfirmationError | undefined> {
-  const { copy, wanted, removals: gone, donors, now } = update
+  { downloadedFiles, destinations }: Pick<SavingPorts, 'downloadedFiles' | 'destinations'>
+): NeedsConfirmationError | undefined {
+  const { copy, wanted, removals: gone, donors } = update
   const removals = (): PlanStep[] => gone.filter(step => step.action === 'remove' && !donors.has(step))
   const lost = lostFiles(update, downloadedFiles)
   const large = largeDeletion(
@@ -67,26 +68,39 @@ export async function holdUnconfirmedSteps(
   )
   if (large !== undefined) hold(lost)
   const reasons = large === undefined ? [] : [large]
+
   const replaced = wanted.filter(({ action }) => action === 'replace')
   // The trash of an inbox has no limit.
-  const old = isInInbox(copy, destinations) ? [] : [...removals(), ...replaced]
-  let used = old.length === 0 ? 0 : await files.trash.prune(copy.root, now, now)
-  const bytes = old.reduce((sum, step) => sum + sizeOf(step), used)
+  const bytes = isInInbox(copy, destinations) ? 0 : bytesOf([...removals(), ...replaced])
   if (bytes > MAX_TRASH_BYTES) {
     reasons.push(
-      `would fill the trash with ${formatBytes(bytes)}; the oldest files in the trash are deleted when the trash exceeds ${formatBytes(MAX_TRASH_BYTES)}`
+      `would fill the trash with ${formatBytes(bytes)}; the trash keeps at most ${formatBytes(MAX_TRASH_BYTES)}`
     )
-    hold(removals())
-    for (const step of replaced.sort((a, b) => sizeOf(a) - sizeOf(b))) {
-      used += sizeOf(step)
-      if (used > MAX_TRASH_BYTES) hold([step])
-    }
+    holdOverflow(removals(), replaced)
   }
+
   if (reasons.length === 0) return undefined
   // If a rename is deferred, the file remains at its old path, where it may block another file.
   do hold(blockedBy(update))
   while (hold(lostFiles(update, downloadedFiles)))
   return new NeedsConfirmationError(reasons.join(', and '), copy)
+}
+
+/**
+ * Holds the removals, and the largest replacements until the others fit into the trash. The held steps alone
+ * exceed the limit, so a follow that tries again cannot apply them in instalments.
+ */
+function holdOverflow(removals: readonly PlanStep[], replaced: readonly PlanStep[]): void {
+  const total = bytesOf([...removals, ...replaced])
+  let held = bytesOf(removals)
+  hold(removals)
+
+  for (const step of replaced.toSorted((a, b) => sizeOf(b) - sizeOf(a))) {
+    const isEnough = held > MAX_TRASH_BYTES && total - held <= MAX_TRASH_BYTES
+    if (isEnough && step.row.note !== AWAITING_CONFIRMATION) continue
+    held += sizeOf(step)
+    hold([step])
+  }
 }
 
 function hold(steps: readonly PlanStep[]): boolean {
@@ -96,6 +110,10 @@ function hold(steps: readonly PlanStep[]): boolean {
 
 function sizeOf({ found }: PlanStep): number {
   return (found as InspectedFile).stats.size
+}
+
+function bytesOf(steps: readonly PlanStep[]): number {
+  return steps.reduce((sum, step) => sum + sizeOf(step), 0)
 }
 
 /** Returns the removals whose content does not remain under another name. */

@@ -50,6 +50,7 @@ import { mayReuseContent, originOf } from './origins.ts'
 import { OutdatedFileError } from './outdated-file.ts'
 import { type PlanStep, UpdatePlanner } from './plan.ts'
 import type {
+  DiscardedFile,
   DownloadedFile,
   DownloadToSave,
   FinalizeResult,
@@ -119,6 +120,12 @@ export class LocalCopyUpdater {
   /** The trash path of each replaced or removed file. */
   readonly #trashed = new Map<StepOutcome, string>()
   readonly #foldersToSync = new Set<string>()
+  /** In a mirror, the steps whose old file need not be kept. */
+  #disposable: ReadonlySet<PlanStep> = new Set()
+  /** The trashed files that `discardOldFiles` will delete, with their former paths. */
+  readonly #toDiscard: Array<DiscardedFile & { path: string }> = []
+  /** The former paths of the files that were deleted instead of being kept in the trash. */
+  readonly #discarded = new Set<string>()
   #deleted: StepOutcome[] = []
   /** The steps for the files that the author has added, changed or deleted since the last run. */
   #news: StepOutcome[] = []
@@ -135,7 +142,8 @@ export class LocalCopyUpdater {
     this.#ports = ports
     this.#signal = signal
     this.#startedAt = ports.clock.now()
-    const prepareTrash = this.#prepareReplacedFile.bind(this)
+    const prepareTrash = (path: string, found: InspectedFile): Promise<ReplacedFile> =>
+      this.#prepareReplacedFile(path, found, this.#isMirror)
     const onTrashed = (path: string): void => void this.#report.removed.push(path)
     this.#planner = new UpdatePlanner(record, copy, { ...ports, prepareTrash, onTrashed }, signal)
   }
@@ -171,7 +179,9 @@ export class LocalCopyUpdater {
 
     for (const step of steps) if (step.row.placing !== null) await this.#recoverOrigin(step)
     if (!isEmpty && this.copy.isFolder) this.#checkUnconfirmedVersion(steps)
-    await this.#deferUnconfirmedSteps(wanted)
+    this.#deferUnconfirmedSteps(wanted)
+    if (this.#isMirror && !this.copy.follow?.isDiverged)
+      this.#disposable = new Set(steps.filter(({ row }) => isAuthorsOnly(row)))
 
     const donors = this.#findMovableFiles(wanted)
     // Delete the part files that an interrupted update may have left for these rows.
@@ -352,10 +362,29 @@ export class LocalCopyUpdater {
     }
     for (const step of this.#deleted) if (step.action === 'remove') await this.#remove(step)
     await this.#restoreEdited(this.#deleted)
+    await this.discardOldFiles()
     await this.#removeFolders(this.#folders)
     await forEachLimit([...this.#foldersToSync], CONCURRENT_FILES, files.syncFolder)
     if ((this.#record.update || this.#replacesOwn) && !isInInbox(this.copy, this.#ports.destinations))
       await files.trash.prune(this.copy.root, clock.now(), this.#startedAt).catch(onError)
+  }
+
+  /**
+   * Deletes the author's old files from a mirror. They pass through the trash, because the run may reuse their
+   * blocks, and a program that has one open may still save to it. Must be called however the run ends. Never
+   * rejects.
+   */
+  async discardOldFiles(): Promise<void> {
+    const old = this.#toDiscard.splice(0)
+    if (old.length === 0 || !this.#isMirror) return
+
+    for (const { path } of old) this.#discarded.add(path)
+    await this.#ports.files.trash.discard(this.copy.root, old).catch(this.#ports.onError)
+  }
+
+  /** The user may end a mirror during a run. */
+  get #isMirror(): boolean {
+    return this.copy.follow !== undefined && this.#ports.destinations.isMirror(this.copy.follow.id)
   }
 
   /**
@@ -375,7 +404,9 @@ export class LocalCopyUpdater {
         state: null,
         written: row.wanted && { ...row.wanted, stamp: null, digests: null }
       })
-    const trashed = this.copy.follow ? this.#report.removed.map(path => this.#relative(path)) : []
+    const trashed = (this.copy.follow ? this.#report.removed : []).flatMap(path =>
+      this.#discarded.has(path) ? [] : this.#relative(path)
+    )
     const removed = withRemovals(this.copy.removed, trashed, this.#startedAt)
     const outcome = {
       copy: { hasFinished: true, origin: originOf(this.#record), removed, changes: this.#changes() },
@@ -496,16 +527,17 @@ export class LocalCopyUpdater {
    * Defers the steps that need the user's confirmation.
    * @throws NeedsConfirmationError, except for a follow, which applies the other steps
    */
-  async #deferUnconfirmedSteps(wanted: readonly PlanStep[]): Promise<void> {
+  #deferUnconfirmedSteps(wanted: readonly PlanStep[]): void {
     const { copy } = this
     const { update, only } = this.#record
-    if (copy.shrinking && update?.isConfirmed)
+    const isConfirmed = this.#isMirror || update?.isConfirmed
+    if (copy.shrinking && isConfirmed)
       this.#ports.downloadedFiles.write(copy.id, { copy: { shrinking: undefined } })
-    if (update?.isConfirmed !== false) return
+    if (isConfirmed !== false) return
 
     const donors = new Set([...this.#findMovableFiles(wanted).values()].flat())
     const isPart = only !== undefined && copy.follow === undefined
-    this.confirmation = await holdUnconfirmedSteps(
+    this.confirmation = holdUnconfirmedSteps(
       { copy, wanted, removals: this.#deleted, donors, isPart, now: this.#startedAt },
       this.#ports
     )
@@ -625,7 +657,11 @@ export class LocalCopyUpdater {
     this.#signal.throwIfAborted()
     const path = this.#absolute(savedPathOf(step.row))
     try {
-      const old = await this.#prepareReplacedFile(path, step.found as InspectedFile)
+      const old = await this.#prepareReplacedFile(
+        path,
+        step.found as InspectedFile,
+        this.#disposable.has(step)
+      )
       if (await this.#ports.files.trash.add(this.copy.root, path, old)) {
         this.#trashed.set(step, old.trashed)
         this.#report.removed.push(path)
@@ -744,19 +780,26 @@ export class LocalCopyUpdater {
   async #prepareTrash(step: StepOutcome): Promise<ReplacedFile> {
     const old = await this.#prepareReplacedFile(
       this.#absolute(savedPathOf(step.row)),
-      step.found as InspectedFile
+      step.found as InspectedFile,
+      this.#disposable.has(step)
     )
     this.#trashed.set(step, old.trashed)
     return old
   }
 
-  async #prepareReplacedFile(path: string, found: InspectedFile): Promise<ReplacedFile> {
+  async #prepareReplacedFile(
+    path: string,
+    found: InspectedFile,
+    isDisposable: boolean
+  ): Promise<ReplacedFile> {
     const { files, earlier } = this.#ports
     const trashed = await files.trash.prepare(this.copy.root, path, {
       at: this.#startedAt,
       size: found.stats.size
     })
     earlier.onTrashed(path, trashed)
+    const { size, mtimeMs } = found.stats
+    if (isDisposable) this.#toDiscard.push({ path, trashed, size, mtimeMs })
     return { ...expectedContentOf(found), trashed }
   }
 
@@ -781,6 +824,11 @@ export class LocalCopyUpdater {
   #relative(path: string): string {
     return this.copy.isFolder ? relative(this.copy.root, path).replaceAll(sep, '/') : basename(path)
   }
+}
+
+/** Whether a file is neither the user's own, nor one that the follow has retained for the user or the author. */
+function isAuthorsOnly({ adoption, state }: DownloadedFileRow): boolean {
+  return adoption === undefined && state !== 'kept'
 }
 
 function isChangedByAuthor(row: DownloadedFileRow): boolean {

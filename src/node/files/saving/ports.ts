@@ -163,6 +163,9 @@ export interface TargetStats {
   stamp: string
 }
 
+/** A path from `Trash.prepare`, and the state of its file before the move. */
+export type DiscardedFile = Pick<ReplacedFile, 'trashed'> & Pick<TargetStats, 'size' | 'mtimeMs'>
+
 /** Holds the files that updates of the folder `root` replace or remove. Faults are thrown as NodeError. */
 export interface Trash {
   /**
@@ -184,12 +187,16 @@ export interface Trash {
    * @returns the numbered name given to a file that had taken the path, or else `path`
    */
   restore(trashed: string, path: string): Promise<string>
+  /** Deletes expired files, except those of the update that started at `currentAt`. */
+  prune(root: string, now: number, currentAt: number): Promise<void>
   /**
-   * Deletes expired files, except those of the update that started at `currentAt`.
+   * Deletes earlier versions of existing files to free `bytes`, but only if they are enough.
    *
-   * @returns the bytes left in the trash
+   * @returns the bytes freed, and the bytes that could still be freed
    */
-  prune(root: string, now: number, currentAt: number): Promise<number>
+  makeRoom(root: string, bytes: number): Promise<{ freed: number; spare: number }>
+  /** Deletes trashed files, unless they have been edited. Also removes the trash folder if it becomes empty. */
+  discard(root: string, files: readonly DiscardedFile[]): Promise<void>
   measure(root: string, now: number): Promise<{ files: number; bytes: number }>
 }
 

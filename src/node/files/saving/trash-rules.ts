@@ -9,10 +9,13 @@ import type { Removals } from '../downloaded-files/downloaded-file-index.ts'
  */
 export const TRASH_FOLDER = '.p2pnode-trash'
 export const MAX_TRASH_BYTES = 10 * 1024 ** 3
-const KEEP_MS = 30 * 24 * 60 * 60_000
+const DAY_MS = 24 * 60 * 60_000
+const KEEP_MS = 30 * DAY_MS
 const KEEP_VERSIONS = 3
 /** A follow names this many of the files that it has removed, and counts the others. */
 const MAX_NAMED_REMOVALS = 100
+
+type Measure = 'size' | 'allocated'
 
 export interface TrashedFile {
   /** The original path, relative to the updated folder. */
@@ -20,6 +23,10 @@ export interface TrashedFile {
   size: number
   /** The start time of the update that trashed the file, in ms since the epoch. */
   at: number
+  /** The disk space that deleting the file would free. A sparse or hard-linked file frees less than its size. */
+  allocated: number
+  /** Whether a file exists at the original path. If none does, the trash may have the last copy. */
+  isEarlierVersion: boolean
 }
 
 /** Returns a follow's removals, unless all of them have expired from the trash. */
@@ -48,23 +55,62 @@ export function withRemovals(
 }
 
 /**
- * Returns the files to delete. Files trashed by the update that started at `currentAt` are always retained.
+ * Returns the files to delete. For 30 days, the trash keeps each file's latest versions, and the first one of
+ * each UTC day. Above the size limit, earlier versions of existing files go first, and deleted files last.
+ * Files trashed by the update that started at `currentAt` are always retained.
  */
 export function expiredFiles<File extends TrashedFile>(
   files: readonly File[],
   now: number,
   currentAt: number
 ): File[] {
-  const versions = new Map<string, number>()
-  let bytes = 0
-  return files
-    .toSorted((a, b) => b.at - a.at)
-    .filter(({ path, size, at }) => {
-      const version = (versions.get(path) ?? 0) + 1
-      versions.set(path, version)
-      const isExpired = now - at > KEEP_MS || version > KEEP_VERSIONS || bytes + size > MAX_TRASH_BYTES
-      if (isExpired && at < currentAt) return true
-      bytes += size
-      return false
-    })
+  const histories = [...Map.groupBy(oldestFirst(files), ({ path }) => path).values()]
+  const wanted = new Set(histories.flatMap(versionsToKeep))
+  const isKept = (file: File): boolean =>
+    file.at >= currentAt || (wanted.has(file) && now - file.at <= KEEP_MS)
+  const kept = oldestFirst(files.filter(isKept))
+
+  const latest = new Set(histories.map(versions => versions.at(-1)))
+  const rank = (file: File): number => (file.isEarlierVersion ? 0 : latest.has(file) ? 2 : 1)
+  const evictable = kept
+    .filter(({ at, size }) => at < currentAt && size > 0)
+    .sort((a, b) => rank(a) - rank(b))
+  const evicted = firstAddingUpTo(evictable, 'size', totalOf(kept, 'size') - MAX_TRASH_BYTES)
+
+  return [...files.filter(file => !isKept(file)), ...evicted]
+}
+
+/** Returns the files that may make room for an update, in the order in which they go. */
+export function spareFiles<File extends TrashedFile>(files: readonly File[]): File[] {
+  return oldestFirst(files.filter(({ isEarlierVersion, allocated }) => isEarlierVersion && allocated > 0))
+}
+
+/** Returns the files to delete in order to free `bytes`, or none if the spare files are not enough. */
+export function filesThatMakeRoom<File extends TrashedFile>(files: readonly File[], bytes: number): File[] {
+  const spare = spareFiles(files)
+  return totalOf(spare, 'allocated') < bytes ? [] : firstAddingUpTo(spare, 'allocated', bytes)
+}
+
+export function totalOf(files: readonly TrashedFile[], measure: Measure): number {
+  return files.reduce((sum, file) => sum + file[measure], 0)
+}
+
+/** @param versions - the versions of one path, oldest first */
+function versionsToKeep<File extends TrashedFile>(versions: readonly File[]): File[] {
+  const days = Map.groupBy(versions, ({ at }) => Math.floor(at / DAY_MS))
+  return [...days.values().map(([first]) => first as File), ...versions.slice(-KEEP_VERSIONS)]
+}
+
+function oldestFirst<File extends TrashedFile>(files: readonly File[]): File[] {
+  return files.toSorted((a, b) => a.at - b.at)
+}
+
+function firstAddingUpTo<File extends TrashedFile>(
+  files: readonly File[],
+  measure: Measure,
+  bytes: number
+): File[] {
+  let count = 0
+  for (let sum = 0; sum < bytes && count < files.length; count++) sum += (files[count] as File)[measure]
+  return files.slice(0, count)
 }

@@ -35,11 +35,19 @@ describe('/metrics', () => {
     const lines = body.split('\n')
     for (const line of [
       'p2pnode_downloads{state="paused"} 1',
+      'p2pnode_follows{state="up-to-date"} 1',
+      'p2pnode_follows{state="needs-confirmation"} 0',
       'p2pnode_sent_bytes_total{protocol="wire"} 7',
       'p2pnode_received_bytes_total{protocol="/a \\"b\\"\\\\"} 5',
       'p2pnode_events_total{part="search",event="late"} 2'
     ])
       assert.ok(lines.includes(line), `${line} is not in\n${body}`)
+  })
+
+  it('reports the free space for each kind of folder, even one that does not exist yet', async () => {
+    const { body } = await scrape()
+    for (const folder of ['data', 'downloads', 'follows'])
+      assert.match(body, new RegExp(`^p2pnode_disk_free_bytes{folder="${folder}"} [1-9]\\d*$`, 'm'))
   })
 
   it('passes promtool check metrics', async function () {

@@ -61,6 +61,7 @@ const MIN_ROLE: Record<string, (typeof ROLES)[number] | 'all'> = {
   'POST /api/v1/follows/resolve': 'admin',
   'POST /api/v1/follows/:id/decline': 'admin',
   'POST /api/v1/follows/:id/confirm': 'admin',
+  'POST /api/v1/follows/:id/wait': 'admin',
   'DELETE /api/v1/follows/:id': 'admin',
   'GET /api/v1/listing': 'user',
   'GET /api/v1/thumbnail': 'user',

@@ -32,6 +32,7 @@ describe('A folder subscription whose local disk fails and whose author is offli
         exclusionReasonOf: () => undefined,
         nicknameOf: () => undefined,
         onUpdated: () => undefined,
+        onNeedsAttention: () => undefined,
         onError: () => undefined
       } as unknown as FollowerPorts
     )

@@ -1,0 +1,250 @@
+import assert from 'node:assert/strict'
+import { existsSync, globSync, readFileSync, renameSync, rmSync, truncateSync } from 'node:fs'
+import { setTimeout as sleep } from 'node:timers/promises'
+import type { NodeOptions } from '../../src/daemon.ts'
+import type { Follow, FollowRequest } from '../../src/node/api/api.ts'
+import { MAX_TRASH_BYTES } from '../../src/node/files/saving/trash-rules.ts'
+import { eventually } from '../../src/testnet/index.ts'
+import { requires } from '../support/platform.ts'
+import { type LocalNode, LocalNodes, WITHIN } from './local-nodes.ts'
+import { change, type Files, startOwner } from './saving-nodes.ts'
+import { SmallDisk, smallDiskSkipReason } from './torture-disk.ts'
+
+const COPY = 'ben/downloads/Music'
+const TRASH = `${COPY}/.p2pnode-trash`
+const MIB = 1024 * 1024
+
+const build = (name: string): Files =>
+  Object.fromEntries(Array.from({ length: 22 }, (_, i) => [`${name}/${i}`, `${name} ${i}`]))
+
+describe('A follow that runs without a person', () => {
+  let stack: AsyncDisposableStack
+  let net: LocalNodes
+  let ana: LocalNode
+  let ben: LocalNode
+  let logged: string[]
+
+  const log = (): NonNullable<NodeOptions['log']> => ({
+    debug() {},
+    info() {},
+    error() {},
+    warn: (line: unknown) => void (String(line).includes(net.path(COPY)) && logged.push(String(line)))
+  })
+  const follow = (request?: Partial<FollowRequest>): Promise<Follow> =>
+    ben.api.follows.add({ target: `${ana.peerId}/Music`, ...request })
+  const updated = (): Promise<Follow> => ben.api.follows.wait('Music')
+  const warnings = (): string => ben.api.status().warnings.join()
+  const remove = (path: string): void => rmSync(net.path(`ana/Music/${path}`), { recursive: true })
+  const trashed = (name: string): string[] => globSync(`${net.path(TRASH)}/*/${name}`).sort()
+  const versionsOf = (name: string): string[] =>
+    trashed(name).map(path => readFileSync(path, 'utf8').slice(0, 6))
+
+  async function start(files: Files, nodes = LocalNodes.inVirtualTime): Promise<void> {
+    net = stack.use(await nodes())
+    ana = await startOwner(net, 'ana', files)
+    ben = await net.join('ben', { log: log() })
+  }
+
+  async function publish(files: Files = {}): Promise<Follow> {
+    await change(net, ana, files)
+    return await updated()
+  }
+
+  beforeEach(() => {
+    stack = new AsyncDisposableStack()
+    logged = []
+  })
+  afterEach(() => stack.disposeAsync())
+
+  it('keeps the version from before a series of saves, and needs no confirmation when its trash is full', async function () {
+    // The trash is filled with a sparse file.
+    requires(this, 'Linux')
+    await start({ thesis: 'intact', photo: 'photo', film: 'film' })
+    await follow()
+    await updated()
+
+    remove('photo')
+    for (const save of [1, 2, 3, 4, 5]) await publish({ thesis: `save ${save}` })
+    assert.deepEqual(versionsOf('thesis'), ['intact', 'save 2', 'save 3', 'save 4'])
+
+    await publish({ film: 'cut 1' })
+    truncateSync(trashed('film')[0] as string, MAX_TRASH_BYTES)
+    await publish({ film: 'cut 2' })
+    assert.deepEqual([versionsOf('film'), versionsOf('photo')], [['cut 1'], ['photo']])
+  })
+
+  describe('on a full disk', () => {
+    const large = (text: string, mib: number): string => text.padEnd(mib * MIB, text)
+
+    beforeEach(async function () {
+      if (await smallDiskSkipReason()) this.skip()
+      await start({ model: large('take 0', 2), gone: large('delete', 2) })
+      stack.use(await SmallDisk.mount(net.path('ben/downloads'), 10 * MIB))
+    })
+
+    it('gives up the oldest versions if the update then fits, and otherwise pauses and names its trash', async () => {
+      await follow()
+      await updated()
+      remove('gone')
+      for (const take of [1, 2, 3, 4]) await publish({ model: large(`take ${take}`, 2) })
+      assert.deepEqual(
+        [versionsOf('model'), versionsOf('gone'), logged],
+        [['take 1', 'take 2', 'take 3'], ['delete'], []]
+      )
+
+      const namesTrash = new RegExp(`the trash ${net.path(TRASH)} holds 8(.0)? MiB`)
+      await assert.rejects(publish({ model: large('take 5', 8) }), { code: 'disk', message: namesTrash })
+      assert.match(warnings(), namesTrash)
+      assert.equal(trashed('*').length, 4)
+      assert.equal(logged.length, 1)
+
+      rmSync(trashed('gone')[0] as string)
+      await updated()
+      assert.deepEqual([versionsOf('model'), warnings()], [['take 4'], ''])
+    })
+
+    it("never empties an inbox's trash", async () => {
+      await ben.api.group.create('class')
+      await ana.api.group.join((await ben.api.group.invite('ana')).link)
+      await ben.api.groupFolders.create('Essays', { inbox: true })
+      await eventually(() => ana.api.groupFolders.join('Essays'), WITHIN)
+
+      for (const take of [1, 2, 3]) {
+        await net.write('ana/downloads/Essays/ana/film', large(`take ${take}`, 3))
+        await eventually(
+          () => readFileSync(net.path('ben/downloads/Essays/ana/film'), 'utf8').startsWith(`take ${take}`),
+          WITHIN
+        )
+      }
+      await net.write('ana/downloads/Essays/ana/film', large('take 4', 3))
+      await eventually(() => assert.match(warnings(), /p2pnode-trash holds 6(.0)? MiB/), WITHIN)
+      await assert.rejects(
+        ben.api.follows.add({
+          target: `${ana.peerId}/Music`,
+          output: net.path('ben/downloads/Essays'),
+          mirror: true
+        }),
+        { field: 'mirror' }
+      )
+    })
+  })
+
+  it("as a mirror, applies a rebuild without a trash, but keeps the user's files and edits", async () => {
+    await start({ ...build('one'), index: 'one', notes: 'theirs' })
+    await follow()
+    await updated()
+    await net.write(`${COPY}/one/0`, 'edited')
+    await net.write(`${COPY}/notes`, 'mine')
+    await net.write(`${COPY}/own`, 'own')
+
+    remove('one')
+    await assert.rejects(publish(build('two')), { code: 'conflict', message: /would remove/ })
+    rmSync(net.path(TRASH), { recursive: true, force: true })
+    await follow({ mirror: true })
+    await updated()
+
+    await ben.kill()
+    ben = await net.join('ben')
+    remove('two')
+    const { mirror, removed } = await publish({ ...build('three'), index: 'three', notes: 'newer' })
+    const own = { 'one/0': 'edited', notes: 'mine', 'notes (2)': 'newer', own: 'own' }
+    assert.deepEqual(await net.read(COPY), { ...build('three'), index: 'three', ...own })
+    assert.deepEqual([mirror, removed, existsSync(net.path(TRASH))], [true, undefined, false])
+
+    await follow({ mirror: false })
+    remove('three')
+    await assert.rejects(publish({ index: 'four' }), { code: 'conflict' })
+    assert.deepEqual(versionsOf('index'), ['three'])
+  })
+
+  it("as a mirror, trashes an adopted file of the user's, and removes nothing while the author's disk is missing", async () => {
+    await start({ ...build('one'), adopted: 'first' })
+    await net.write(`${COPY}/adopted`, 'first')
+    await follow({ mirror: true, output: net.path(COPY) })
+    await updated()
+    await publish({ adopted: 'second' })
+    assert.deepEqual(versionsOf('adopted'), ['first'])
+
+    renameSync(net.path('ana/Music'), net.path('ana/away'))
+    await assert.rejects(publish(), { code: 'unreachable' })
+    assert.partialDeepStrictEqual(await net.read(COPY), build('one'))
+  })
+
+  it('cannot both be a mirror and keep deleted files', async () => {
+    await start({ a: 'a' })
+    const refusal = { code: 'bad-input', field: 'mirror' }
+    await assert.rejects(follow({ mirror: true, keepDeleted: true }), refusal)
+
+    await follow({ keepDeleted: true })
+    await assert.rejects(follow({ mirror: true }), refusal)
+    await follow({ mirror: true, keepDeleted: false })
+    await assert.rejects(follow({ keepDeleted: true }), refusal)
+    await assert.rejects(follow({ keepDeleted: true, sameFolder: true, output: net.path(COPY) }), refusal)
+    assert.partialDeepStrictEqual(await ben.follows(), [{ mirror: true }])
+  })
+
+  it('can be waited for, which succeeds only if the author confirms the version or a peer has a newer one', async () => {
+    await start({ a: 'a' })
+    assert.equal((await follow()).cid, undefined)
+    const { cid } = await updated()
+    assert.equal(cid, ana.api.entries().find(({ name }) => name === 'Music')?.cid)
+
+    rmSync(net.path(`${COPY}/a`))
+    await updated()
+    assert.deepEqual(await net.read(COPY), { a: 'a' })
+
+    await ana.kill()
+    await assert.rejects(updated(), { code: 'unreachable' })
+    const cleo = await net.join('cleo')
+    await cleo.follow({ target: `${ana.peerId}/Music` })
+    await eventually(async () => (await cleo.follows())[0]?.cid === cid, WITHIN)
+    assert.partialDeepStrictEqual(await cleo.api.follows.wait('Music'), { cid, isUnconfirmed: true })
+    await assert.rejects(cleo.api.follows.wait('Music'), { code: 'unreachable' })
+
+    ana = await net.join('ana')
+    assert.notEqual((await publish({ a: 'b' })).cid, cid)
+    await ana.api.unshare(net.path('ana/Music'))
+    await assert.rejects(updated(), { code: 'not-found' })
+  })
+
+  it('exits from `follow --wait` as `update` does', async () => {
+    await start(build('one'), LocalNodes.inMemory)
+    const run = (...flags: string[]) => ben.cli('follow', `${ana.peerId}/Music`, '--wait', ...flags)
+    assert.partialDeepStrictEqual(JSON.parse((await run('--json')).out), { state: 'up-to-date' })
+    assert.deepEqual(await net.read(COPY), build('one'))
+
+    remove('one')
+    await change(net, ana, build('two'))
+    assert.equal((await run()).code, 2)
+    assert.equal((await run('--mirror', '--keep-deleted')).code, 2)
+    assert.equal((await run('--mirror')).code, 0)
+    assert.deepEqual(await net.read(COPY), build('two'))
+
+    await ana.kill()
+    assert.equal((await run()).code, 4)
+  })
+
+  it('logs once, and warns, whenever it needs a person', async () => {
+    await start({ ...build('one'), index: 'one' })
+    await follow()
+    const { cid } = await updated()
+
+    remove('one')
+    for (const index of ['two', 'three']) await assert.rejects(publish({ index }), { code: 'conflict' })
+    assert.match(warnings(), /Music needs confirmation/)
+    assert.equal((await ben.api.follows.confirm('Music')).cid, cid)
+    await updated()
+    assert.deepEqual([logged.length, warnings()], [1, ''])
+
+    rmSync(net.path(TRASH), { recursive: true })
+    await net.write(TRASH, 'not a folder')
+    await assert.rejects(publish({ index: 'four' }), /not a folder/)
+    await sleep(120_000)
+    assert.match(warnings(), /Music is not being updated: .*not a folder/)
+    assert.equal(logged.length, 2)
+
+    await ben.api.group.create('lab')
+    await eventually(() => assert.match(warnings(), /Music is not being updated: .*another network/), WITHIN)
+    assert.equal(logged.length, 3)
+  })
+})
