@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { existsSync, globSync, readFileSync, renameSync, rmSync, truncateSync } from 'node:fs'
+import { cpSync, existsSync, globSync, readFileSync, renameSync, rmSync, truncateSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { NodeOptions } from '../../src/daemon.ts'
 import type { Follow, FollowRequest } from '../../src/node/api/api.ts'
@@ -103,6 +103,30 @@ describe('A follow that runs without a person', () => {
       assert.deepEqual([versionsOf('model'), warnings()], [['take 4'], ''])
     })
 
+    it('makes room for a single update too, or names the trash in its pause', async () => {
+      const update = async (text: string, mib: number): Promise<unknown> => {
+        await change(net, ana, { model: large(text, mib) })
+        return await ben.get({ target: `${ana.peerId}/Music`, update: true })
+      }
+      remove('gone')
+      await change(net, ana, { small: 'small' })
+      await net.write('ben/downloads/ballast', large('filler', 2))
+      await ben.get({ target: `${ana.peerId}/Music` })
+      for (const take of [1, 2, 3, 4]) await update(`take ${take}`, 2)
+      assert.deepEqual(versionsOf('model'), ['take 1', 'take 2', 'take 3'])
+
+      const paused = update('take 5', 8)
+      await eventually(
+        () => assert.match(ben.api.downloads().at(-1)?.error ?? '', /p2pnode-trash holds 6(.0)? MiB/),
+        WITHIN
+      )
+      assert.equal(trashed('model').length, 3)
+
+      rmSync(net.path('ben/downloads/ballast'))
+      await paused
+      assert.deepEqual(versionsOf('model'), ['take 4'])
+    })
+
     it("never empties an inbox's trash", async () => {
       await ben.api.group.create('class')
       await ana.api.group.join((await ben.api.group.invite('ana')).link)
@@ -170,6 +194,25 @@ describe('A follow that runs without a person', () => {
     assert.partialDeepStrictEqual(await net.read(COPY), build('one'))
   })
 
+  it('as a mirror, keeps what a restored author has lost', async () => {
+    await start({ a: 'old' })
+    await follow({ mirror: true })
+    await updated()
+    await ana.kill()
+    cpSync(ana.data, net.path('backup'), { recursive: true })
+    ana = await net.join('ana')
+    await publish({ a: 'new', b: 'new' })
+
+    await ana.kill()
+    rmSync(ana.data, { recursive: true })
+    renameSync(net.path('backup'), ana.data)
+    remove('b')
+    await net.write('ana/Music/a', 'restored')
+    ana = await net.join('ana')
+    await publish()
+    assert.deepEqual(await net.read(COPY), { a: 'restored', 'a (2)': 'new', b: 'new' })
+  })
+
   it('cannot both be a mirror and keep deleted files', async () => {
     await start({ a: 'a' })
     const refusal = { code: 'bad-input', field: 'mirror' }
@@ -208,17 +251,17 @@ describe('A follow that runs without a person', () => {
   })
 
   it('exits from `follow --wait` as `update` does', async () => {
-    await start(build('one'), LocalNodes.inMemory)
+    await start({ ...build('one'), index: 'one' }, LocalNodes.inMemory)
     const run = (...flags: string[]) => ben.cli('follow', `${ana.peerId}/Music`, '--wait', ...flags)
     assert.partialDeepStrictEqual(JSON.parse((await run('--json')).out), { state: 'up-to-date' })
-    assert.deepEqual(await net.read(COPY), build('one'))
+    assert.deepEqual(await net.read(COPY), { ...build('one'), index: 'one' })
 
     remove('one')
-    await change(net, ana, build('two'))
+    await change(net, ana, {})
     assert.equal((await run()).code, 2)
     assert.equal((await run('--mirror', '--keep-deleted')).code, 2)
     assert.equal((await run('--mirror')).code, 0)
-    assert.deepEqual(await net.read(COPY), build('two'))
+    assert.deepEqual(await net.read(COPY), { index: 'one' })
 
     await ana.kill()
     assert.equal((await run()).code, 4)

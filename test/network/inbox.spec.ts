@@ -325,6 +325,21 @@ describe('an inbox', function () {
     assert.deepEqual(await room.net.read(HERS), { a: 'one', b: 'two' })
   })
 
+  it('keeps its trash after the list of group folders was lost', async () => {
+    await using room = await Classroom.start()
+    await room.handIn({ a: 'one' })
+    await room.expect({ a: 'received one' })
+    const old = '.p2pnode-trash/2020-01-01T000000.000Z/a'
+
+    await room.whileAnaIsOffline(async () => {
+      await writeFile(room.net.path('ana/data/group-folders.json'), 'damaged')
+      await room.net.write(`${HERS}/${old}`, 'draft')
+    })
+
+    await eventually(() => room.ana.node.follows.list()[0]?.state === 'up-to-date', WITHIN)
+    assert.equal((await room.net.read(HERS))[old], 'draft')
+  })
+
   it('remembers when the last file arrived, even if the recent arrivals no longer list it', async () => {
     await using room = await Classroom.start()
     const lastAt = async () => (await room.member()).received?.lastAt

@@ -147,8 +147,7 @@ export class FollowedCopy implements CopyObserver {
       this.checkAt = 0
     }
     const { keepDeleted, groupFolder, applied, isDiverged } = this.#saved
-    // After the list of group folders was lost, this one may be an inbox.
-    const mayBeInbox = groupFolder !== undefined && !this.#ports.destinations.groupFolderName(groupFolder)
+    const mayBeInbox = this.#ports.destinations.mayBeInInbox(this.#saved.path)
     const settings = {
       cid: version.root,
       adoption: this.#saved.adoption,

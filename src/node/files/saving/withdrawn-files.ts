@@ -14,9 +14,11 @@ import type { Destinations } from '../placement/destinations.ts'
 /** Whether a local copy is, or was, a member's subfolder of this node's inbox. */
 export function isInInbox(
   { root, follow }: Pick<LocalCopy, 'root' | 'follow'>,
-  { inboxes }: Destinations
+  { inboxes, mayBeInInbox }: Destinations
 ): boolean {
-  return follow?.mayBeInbox === true || inboxes.some(({ path }) => path === dirname(root))
+  return (
+    follow?.mayBeInbox === true || mayBeInInbox(root) || inboxes.some(({ path }) => path === dirname(root))
+  )
 }
 
 /**

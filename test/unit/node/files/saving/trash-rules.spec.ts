@@ -96,7 +96,7 @@ describe('The trash', () => {
 describe('An update that replaces files', () => {
   const ports = {
     downloadedFiles: { totals: () => ({ written: 1_000 }) },
-    destinations: { inboxes: [] }
+    destinations: { inboxes: [], mayBeInInbox: () => false }
   } as unknown as Parameters<typeof holdUnconfirmedSteps>[1]
 
   /** Returns the sizes of the replacements that need confirmation. */
