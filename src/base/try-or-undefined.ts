@@ -3,7 +3,8 @@ export function tryOrUndefined<T>(expected: new (...args: never[]) => Error, wor
   try {
     return work()
   } catch (error) {
-    if (error instanceof expected) return undefined
+    // A test runner may replace the global classes, but Node.js still throws its own.
+    if (error instanceof expected || (error as Error | undefined)?.name === expected.name) return undefined
     throw error
   }
 }
