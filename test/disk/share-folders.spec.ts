@@ -8,6 +8,7 @@ import type {
   HashOptions,
   ShareWatcher
 } from '../../src/node/files/share/share-ports.ts'
+import { RETAINED_MS } from '../../src/node/network/library/replaced-listings.ts'
 import { completeClock, systemClock } from '../../src/node/timing/system-clock.ts'
 import { BLOCK_BYTES } from '../../src/wire/limits.ts'
 import { requires } from '../support/platform.ts'
@@ -118,6 +119,7 @@ describe('A shared folder', () => {
     await net.folder.write('s/x/c', '3')
     const second = await importerCid({ a: '1', 'x/b': '2', 'x/c': '3' })
     await net.until(() => net.folders.get('s')?.cid === second)
+    net.aheadMs += RETAINED_MS
     assert.equal(await net.served.find(first!, 'ann'), undefined)
     await rm(net.folder.join('s/x/c'))
     await net.until(() => net.folders.get('s')?.cid === first)

@@ -174,6 +174,18 @@ describe('A share whose published files become unavailable', () => {
     assert.deepEqual([marks(), onlyShare(net).waiting?.[0]?.why], [['film'], 'hashing'])
   })
 
+  it('checks a file for secrets as soon as it changes, although a version is being prepared', async () => {
+    await restartWithManualTimers()
+    await share({ plan: 'a' })
+    beforeHash = () => new Promise(() => {})
+    const certificate = 'certificate\n'.repeat(10_000)
+    await writeTree(root, { 'site.pem': certificate, film: 'film'.repeat(100_000) })
+    await eventually(() => onlyShare(net).pending === 2)
+
+    await writeTree(root, { 'site.pem': `-----BEGIN PRIVATE KEY-----\n${certificate}` })
+    await eventually(() => onlyShare(net).errors[0]?.reason === 'possible-secret')
+  })
+
   it('marks only unreadable and withheld paths as unavailable, also after a restart', async () => {
     await share({ 'sub/locked': 'a', plan: 'b', ignored: 'c', deleted: 'd', kept: 'e' })
     failFor('locked', 'unknown')

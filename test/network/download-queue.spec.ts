@@ -8,6 +8,7 @@ import { mock } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { sample, seededRandom } from '../../src/base/random.ts'
 import type { Download, GetRequest } from '../../src/node/api/api.ts'
+import { RETAINED_MS } from '../../src/node/network/library/replaced-listings.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { type LocalNode, LocalNodes, WITHIN } from './local-nodes.ts'
 
@@ -176,6 +177,7 @@ describe('The download queue', function () {
     await net.write('Music/list.txt', 'longer list')
     for (const path of ['Barn/2.txt', 'Gone']) await rm(net.path(`Music/${path}`), { recursive: true })
     await scan(ana)
+    await new Promise(resolve => setTimeout(resolve, RETAINED_MS))
     for (const { id } of first) await ben.cancel(id)
     for (const { id } of [barn, list]) await isDone(ben, id)
     assert.deepEqual(await net.read('ben/downloads'), {

@@ -133,6 +133,11 @@ export class PublishedPaths {
     if (path !== '') this.#absent.set(path, cid)
   }
 
+  /** Whether a path has lost its entry, and is not classified yet. */
+  isAbsent(path: string): boolean {
+    return this.#absent.has(path)
+  }
+
   /** Whether a path was last published with this content. */
   wasPublishedWith(path: string, cid: string): boolean {
     return this.#lastCidAt(path) === cid

@@ -17,13 +17,9 @@ export class NoticedChanges {
     this.#scan = new DelayedTask(clock, () => void (this.#waiting.size > 0 && scan()), onError)
   }
 
-  has(path: string): boolean {
-    return this.#waiting.has(path)
-  }
-
   add(paths: readonly string[]): void {
     for (const path of paths) this.#waiting.add(path)
-    this.#scan.scheduleWithin(MAX_WAIT_MS)
+    if (paths.length > 0) this.#scan.scheduleWithin(MAX_WAIT_MS)
   }
 
   take(): string[] {

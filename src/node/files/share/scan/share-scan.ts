@@ -97,6 +97,8 @@ export class ShareScan {
   /** The paths to scan next. `#allDirty` requests a full scan instead. */
   #dirty = new Set<string>()
   #allDirty = false
+  /** Whether the last scan did not find a known file. */
+  #hasMissedFiles = false
   /** Whether the watch must be recreated, because a disk inside the share was mounted or unmounted. */
   #isWatchStale = false
   #running: Promise<void> | undefined
@@ -142,17 +144,31 @@ export class ShareScan {
   /** Schedules a scan of these paths inside the share, or a full scan if `inside` is omitted. */
   onFilesChanged(inside?: readonly string[], mayWait = false): void {
     if (this.#share.signal.aborted) return
-    if (inside !== undefined && mayWait && this.#share.isPreparingVersion())
-      return void this.noticed.add(inside)
+
+    if (inside !== undefined && mayWait && this.#share.isPreparingVersion()) {
+      const { now = [], later = [] } = Object.groupBy(inside, path =>
+        this.#isInProgress(path) ? 'now' : 'later'
+      )
+      this.noticed.add(later)
+      if (now.length === 0) return
+      this.#markDirty(now)
+    } else this.#markDirty([...(inside ?? []), ...this.noticed.take()])
 
     if (inside === undefined) this.#allDirty = true
-    this.#markDirty(inside ?? [])
     this.#running ??= this.#run()
   }
 
-  /** Every scan includes the changes that wait, so that it sees both names of a renamed file. */
+  /**
+   * Whether the next version already changes a path. It then needs the latest state, because the file may have
+   * become a secret, or may have been removed only to be written again.
+   */
+  #isInProgress(changed: string): boolean {
+    const path = changed.normalize('NFC')
+    return this.#share.files.get(path) !== undefined || this.#share.published.isAbsent(path)
+  }
+
   #markDirty(paths: readonly string[]): void {
-    for (const path of [...paths, ...this.noticed.take()]) this.#dirty.add(path)
+    for (const path of paths) this.#dirty.add(path)
   }
 
   /** See `ActiveShare.onDigestMismatch`. */
@@ -193,9 +209,10 @@ export class ShareScan {
       this.#dirty = new Set()
       this.#allDirty = false
       try {
+        this.#hasMissedFiles = false
         await this.#inspectRootAndScan(paths)
-        // A file that moved during the scan may have been missed at both of its paths.
-        if (scans === 1) this.#markDirty([])
+        // A file that seems deleted may have moved to a path that waits. Checking once lets a busy share settle.
+        if (scans === 1 && this.#hasMissedFiles) this.#markDirty(this.noticed.take())
       } catch (error) {
         if (signal.aborted) break
         files.addError({ path: '', ...problemOf(error) })
@@ -340,7 +357,8 @@ export class ShareScan {
    * @returns false if the root has changed, in which case a full scan is scheduled
    */
   async #finishScan(merge: RowReconciler, scope: ReadonlySet<string>): Promise<boolean> {
-    if ((await merge.hasUnseenFiles(scope)) && (await this.root.hasChanged())) {
+    this.#hasMissedFiles = await merge.hasUnseenFiles(scope)
+    if (this.#hasMissedFiles && (await this.root.hasChanged())) {
       this.#allDirty = true
       return false
     }
