@@ -1,5 +1,14 @@
 import assert from 'node:assert/strict'
-import { cpSync, existsSync, globSync, readFileSync, renameSync, rmSync, truncateSync } from 'node:fs'
+import {
+  appendFileSync,
+  cpSync,
+  existsSync,
+  globSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  truncateSync
+} from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { NodeOptions } from '../../src/daemon.ts'
 import type { Follow, FollowRequest } from '../../src/node/api/api.ts'
@@ -71,6 +80,27 @@ describe('A follow that runs without a person', () => {
     truncateSync(trashed('film')[0] as string, MAX_TRASH_BYTES)
     await publish({ film: 'cut 2' })
     assert.deepEqual([versionsOf('film'), versionsOf('photo')], [['cut 1'], ['photo']])
+  })
+
+  it('ends a wait although one file changes before each request for it, and lists that file', async () => {
+    await start({ log: 'first line' })
+    await follow()
+    await updated()
+
+    const updates = new Set<string>()
+    const changing = (async () => {
+      for await (const { event } of ben.events()) {
+        const id = event.type === 'follow:updated' ? event.follow.pending?.download : undefined
+        if (id === undefined || updates.has(id)) continue
+        if (updates.add(id).size > 20) return
+        appendFileSync(net.path('ana/Music/log'), 'another line')
+      }
+    })()
+
+    const { waiting } = await publish({ log: 'second line', note: 'new' })
+    assert.deepEqual([readFileSync(net.path(`${COPY}/note`), 'utf8'), waiting?.length], ['new', 1])
+    await ben.kill()
+    await changing
   })
 
   describe('on a full disk', () => {

@@ -37,6 +37,8 @@ const STALL_CHECK_MS = 250
 const FIRST_RETRY_MS = 2_000
 const MAX_RETRY_MS = 60_000
 const MAX_PEERS = 8
+/** After this many updates in a row without a file that keeps changing, a caller no longer waits for that file. */
+const MAX_LACKING_UPDATES = 3
 
 export interface FollowerPorts extends WatchPorts, Pick<LoopGuardPorts, 'loops'>, Omit<CopyPorts, 'onError'> {
   self: PeerKey
@@ -93,6 +95,8 @@ export class Follower {
   readonly #causes = new Set<string>()
   /** The time of the first failure since the last successful update. */
   #failingSince: number | undefined
+  /** The number of updates in a row that have ended without a file that had changed again. */
+  #lackingUpdates = 0
   /** The folder version that the files on disk match, apart from the listed differences. */
   #currentVersion: SignedVersion | undefined
 
@@ -371,7 +375,9 @@ export class Follower {
   /** Records how an attempt has ended, unless it is unfinished, or has failed with a version that is outdated. */
   #recordOutcome(version: SignedVersion | undefined, refresh: number): void {
     const failure = this.#failure
-    const hasEnded = failure ? failure.root === this.watch.latest?.root : this.#currentVersion === version
+    const hasEnded = failure
+      ? failure.root === this.watch.latest?.root
+      : this.#currentVersion === version || this.#lackingUpdates >= MAX_LACKING_UPDATES
     if (hasEnded) this.outcome = { refresh, error: failure?.error }
   }
 
@@ -507,6 +513,7 @@ export class Follower {
         saved.adoption = adoptionOf(this.#ports.downloadedFiles.rows(copy))
       return true
     } catch (error) {
+      this.#lackingUpdates = 0
       if (!outdated.signal.aborted) throw error
       return false
     } finally {
@@ -523,8 +530,9 @@ export class Follower {
     this.#emitIfChanged()
   }
 
-  #onApplied({ path }: Download): void {
+  #onApplied({ path, waitingFiles }: Download): void {
     const { saved } = this
+    this.#lackingUpdates = waitingFiles ? this.#lackingUpdates + 1 : 0
     if (path !== saved.path)
       throw conflictError(`${saved.path} is not a folder, so the files were saved in ${path}`, 'not-a-folder')
     this.#answer = undefined
