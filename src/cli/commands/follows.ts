@@ -65,7 +65,10 @@ export function addFollowCommands(program: Command, run: ActionRunner): void {
       "apply large deletions without asking, and keep none of the author's old files in the trash"
     )
     .option('--no-mirror', 'ask before large deletions, and use the trash again')
-    .option('--wait', "wait until the copy has the author's current version, and exit as update would")
+    .option(
+      '--wait',
+      "wait until the copy has the author's current version, and exit with an error if the update fails"
+    )
     .action(run(follow))
   program
     .command('follows')
@@ -153,7 +156,9 @@ async function waitForUpdate({ client, out }: Context, { id }: Follow): Promise<
 function waitText(follow: Follow): string {
   if (follow.pending?.stalled) return STALLED
   if (follow.pending !== null) return stateText(follow)
-  return follow.obstacle === null ? t`asking the author, and checking the files` : OBSTACLES[follow.obstacle]
+  return follow.obstacle === null
+    ? t`requesting the author's current version, and checking the local files`
+    : OBSTACLES[follow.obstacle]
 }
 
 /** Reports what following an existing folder removes, or else warns that it may remove files. */

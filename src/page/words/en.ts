@@ -1141,7 +1141,8 @@ export const en = {
     containsHelp:
       'Shares cannot be nested. Stop sharing what is listed here first, or share the other subfolders separately.',
     checking: 'Checking the folder and its ignore rules…',
-    ruleHelp: 'The files that are shared may not be those that you meant. Correct the .p2pignore file first.',
+    ruleHelp:
+      'A rule may not exclude or include the files that you intended. Correct the .p2pignore file first.',
     home: 'This folder contains my entire home folder, and I want to share all of it.',
     share: 'Share',
     send: 'Send with a code instead'

@@ -1156,7 +1156,7 @@ export const es: UiStrings = {
       'Lo compartido no se puede anidar. Deja de compartir antes lo que aparece aquí, o comparte las demás subcarpetas por separado.',
     checking: 'Comprobando la carpeta y sus reglas de exclusión…',
     ruleHelp:
-      'Es posible que los archivos compartidos no sean los que querías. Corrige antes el archivo .p2pignore.',
+      'Es posible que una regla no excluya o no incluya los archivos que querías. Corrige antes el archivo .p2pignore.',
     home: 'Contiene toda mi carpeta personal y quiero compartirla entera.',
     share: 'Compartir',
     send: 'Enviar con un código'

@@ -81,7 +81,7 @@ export async function metricsText(node: NodeApi): Promise<string> {
     ),
     gauge(
       'p2pnode_disk_free_bytes',
-      'Free disk space, by folder; "follows" is the least of any followed folder.',
+      'Free disk space, by folder; "follows" is the minimum across all followed folders.',
       disks
     ),
     gauge(

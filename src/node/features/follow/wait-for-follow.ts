@@ -69,7 +69,7 @@ async function askAuthor(
     if (watch.obstacle !== 'unavailable' && watch.obstacle !== 'unsupported') return refresh
     if (clock.steadyNow() - startedAt >= TIMEOUT_MS)
       throw unreachableError(
-        `${saved.path} was not updated: the author cannot offer it now; see: p2pnode follows`
+        `${saved.path} was not updated: the author cannot offer this folder now; see: p2pnode follows`
       )
   }
 }

@@ -74,7 +74,7 @@ export function holdUnconfirmedSteps(
   const bytes = isInInbox(copy, destinations) ? 0 : bytesOf([...removals(), ...replaced])
   if (bytes > MAX_TRASH_BYTES) {
     reasons.push(
-      `would fill the trash with ${formatBytes(bytes)}; the trash keeps at most ${formatBytes(MAX_TRASH_BYTES)}`
+      `would fill the trash with ${formatBytes(bytes)}; files from earlier updates are deleted when the trash exceeds ${formatBytes(MAX_TRASH_BYTES)}`
     )
     holdOverflow(removals(), replaced)
   }
