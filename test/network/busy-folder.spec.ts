@@ -68,11 +68,11 @@ class BusyOwner implements AsyncDisposable {
     writeNow(join(this.path, name), content, how)
   }
 
-  keepChanging(step: (index: number) => void): void {
+  keepChanging(step: (index: number) => void, everyMs = STEP_MS): void {
     this.#running = (async () => {
       for (let i = 0; !this.#isStopped; i++) {
         step(i)
-        await this.net.sleep(STEP_MS)
+        await this.net.sleep(everyMs)
       }
     })()
   }
@@ -156,6 +156,27 @@ describe('A folder that keeps changing', () => {
       await ben.get({ target: first.path as string, update: true, timeoutMs: 10_000 })
       assert.deepEqual(namesIn(first.path as string), ['new.txt', 'plan.txt'])
     })
+
+  it('keeps a file that is renamed while it is being written, until it arrives under its new name', async () => {
+    await using owner = await BusyOwner.start({ 'take 1/sound.raw': 'start', 'take 1/notes.txt': 'notes' })
+    const copy = await owner.follow()
+    let name = 'take 1/sound.raw'
+    owner.keepChanging(() => owner.write(name, 'more', appendFileSync), STEP_MS / 2)
+
+    for (const [from, to] of [
+      ['take 1', 'take 2'],
+      ['take 2/sound.raw', 'final.raw']
+    ] as const) {
+      await owner.net.sleep(MAX_LAG_MS)
+      renameSync(join(owner.path, from), join(owner.path, to))
+      name = name.replace(from, to)
+    }
+    await owner.net.sleep(2 * MAX_LAG_MS)
+    assert.deepEqual(namesIn(copy), ['plan.txt', 'take 1/sound.raw', 'take 2/notes.txt'])
+
+    await owner.stop()
+    await eventually(() => assert.deepEqual(contentOf(copy), contentOf(owner.path)))
+  })
 
   it('reaches the other members while one of them fills a group folder', async () => {
     const link = { delayMs: ROUND_TRIP_MS / 2 }

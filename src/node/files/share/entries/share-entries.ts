@@ -50,6 +50,8 @@ export interface EntriesOwner
   /** See `UnconfirmedRowsPorts`. */
   privacyRevision(): string | undefined
   beforeWrite?: RowBatchPorts['beforeWrite']
+  /** Called when a file has left its path, before it is forgotten. */
+  onFileRemoved?(path: string, file: FileMetadata): void
   /** Called when the share's folder cids have been computed. */
   onAnnounced?(): void
   /** Called when the row at a path has been written or removed, and as soon as it is known to be stale. */
@@ -282,11 +284,13 @@ export class ShareEntries implements ListedContent {
 
   /** Removes a pending file, and the index row that it would have replaced. */
   remove(known: ScannedFile): void {
+    this.#share.onFileRemoved?.(known.path, known.file)
     this.#share.files.delete(known)
     this.#removeAt(known.path, known.file)
   }
 
   removeRow(row: FileRow): void {
+    if (row.file !== undefined) this.#share.onFileRemoved?.(row.path, row.file)
     this.#onRowStale(row)
     this.#removeAt(row.path, row.file)
   }
