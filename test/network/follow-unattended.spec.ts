@@ -103,6 +103,33 @@ describe('A follow that runs without a person', () => {
     await changing
   })
 
+  it('is the one that a repeated command means, wherever it is saved and whoever else uses its name', async () => {
+    await start({ song: 'hers' })
+    const output = net.path('ben/lab/Music')
+    const { id } = await follow({ output, mirror: true })
+    await updated()
+    await startOwner(net, 'cleo', { song: 'not hers' })
+
+    assert.partialDeepStrictEqual(await follow(), { id, mirror: true })
+    assert.partialDeepStrictEqual(await follow({ target: 'Music', output }), { id, mirror: true })
+    await ana.kill()
+    assert.equal((await follow({ target: 'Music', mirror: false })).mirror, undefined)
+    assert.equal(ben.api.follows.list().length, 1)
+  })
+
+  it('is told that the author cannot offer a folder whose ignore file is unusable, as an update is', async () => {
+    await start({ song: 'hers' })
+    const { path } = await ben.get({ target: `${ana.peerId}/Music`, output: net.path('ben/saved') })
+    await follow()
+    await updated()
+
+    await change(net, ana, { '.p2pignore': 'rule\n'.repeat(12_000) })
+    const expected = { code: 'unreachable', message: /cannot offer this folder now/ }
+    await assert.rejects(ben.get({ target: path as string, update: true }), expected)
+    await follow({ target: 'Music' })
+    await assert.rejects(updated(), expected)
+  })
+
   describe('on a full disk', () => {
     const large = (text: string, mib: number): string => text.padEnd(mib * MIB, text)
 
