@@ -166,6 +166,8 @@ describe('The state of a saved folder', function () {
     await c.edit({ 'plan.txt': 'mine' })
     await c.publish({ 'plan.txt': 'theirs' })
     await c.update()
+    const found = await c.ben.terminal({ isTTY: true, columns: 120 }, 'search', 'History')
+    assert.match(found.out, /1 in conflict/)
     await c.publish({ 'Rome/nero.txt': 'nero' })
 
     await eventually(async () =>

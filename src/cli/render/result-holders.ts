@@ -86,6 +86,7 @@ export function copyText({ copyOf, isCopy }: Pick<FileResult, 'copyOf' | 'isCopy
 /** Returns nothing for a folder that has changed since it was saved, because its row reports that instead. */
 export function haveText({ have, holders, copyOf, owner, update, saved }: ShownResult): string {
   if (have === undefined || copyOf || update || (!owner && holders.every(({ isOwn }) => isOwn))) return ''
+  if (saved?.conflicts) return t`${saved.conflicts} in conflict`
   return have === 'all' && !saved?.isIncomplete ? t`you have it` : t`you have some`
 }
 
