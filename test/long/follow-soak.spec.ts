@@ -15,6 +15,7 @@ import {
   writeFileSync
 } from 'node:fs'
 import { dirname, join } from 'node:path'
+import { DatabaseSync } from 'node:sqlite'
 import { getHeapCodeStatistics, setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 import { eventually, Testnet } from '../../src/testnet/index.ts'
@@ -48,11 +49,17 @@ function contentOf(folder: string): Map<string, string> {
   return new Map(filesIn(folder).map(name => [name, hash('sha256', readFileSync(join(folder, name)))]))
 }
 
+/** The size of a database includes the pages that are still in its log. */
+function sizeOf(path: string): number {
+  if (!existsSync(`${path}-shm`)) return statSync(path, { throwIfNoEntry: false })?.size ?? 0
+
+  using database = new DatabaseSync(path, { readOnly: true })
+  const sql = 'select page_count * page_size as size from pragma_page_count, pragma_page_size'
+  return database.prepare(sql).get()?.size as number
+}
+
 function sizesIn(folder: string): Array<{ name: string; size: number }> {
-  return filesIn(folder).map(name => ({
-    name,
-    size: statSync(join(folder, name), { throwIfNoEntry: false })?.size ?? 0
-  }))
+  return filesIn(folder).map(name => ({ name, size: sizeOf(join(folder, name)) }))
 }
 
 /** Returns the size of all data folders. Write-ahead logs fill up and start over, so only their limit is checked. */

@@ -28,7 +28,7 @@ import { ShareUpdates } from './share-updates.ts'
 const ROOT_CHECK_MS = 10_000
 /** The interval between full rescans, which find the changes that the watchers missed, in ms. */
 const RESCAN_MS = 5 * 60_000
-/** The interval at which unused hashes are pruned, in ms. */
+/** The interval at which unused hashes are pruned, in ms. Like their retention, it includes sleep. */
 const PRUNE_MS = 6 * 60 * 60_000
 
 type Kind = SavedShare['kind']
@@ -401,12 +401,15 @@ export class ShareList {
   }
 
   /**
-   * Prunes unused hashes. The hashes of a share that is missing, inactive or being scanned are retained,
-   * because it will need them.
+   * Prunes unused hashes once the running scans have ended. The hashes of a share that is missing, inactive or
+   * being scanned again are retained, because it will need them.
    */
   async #pruneHashes(): Promise<void> {
     const { index, localContent, clock } = this.#ports
-    this.#prunedAt = clock.timers.uptime()
+    this.#prunedAt = clock.now()
+    await Promise.all(this.all().map(share => share.whenIdle()))
+    if (this.#cancelTimer === undefined) return
+
     const waiting = [...this.#saved.values()].filter(({ id }) => !this.get(id)?.isFullyIndexed)
     await index.prune(
       absolute =>
@@ -418,7 +421,6 @@ export class ShareList {
     for (const share of this.all()) share.check(RESCAN_MS).catch(this.#ports.onError)
     // Joining or leaving a group folder changes which downloads are announced without their individual files.
     this.#ports.library.refresh()
-    if (this.#ports.clock.timers.uptime() - this.#prunedAt >= PRUNE_MS)
-      this.#pruneHashes().catch(this.#ports.onError)
+    if (this.#ports.clock.now() - this.#prunedAt >= PRUNE_MS) this.#pruneHashes().catch(this.#ports.onError)
   }
 }
