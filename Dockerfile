@@ -3,7 +3,7 @@
 #   mkdir -p downloads    # on Linux, unless your user ID is 1000, also: sudo chown 1000 downloads
 #   docker run -p 4801:4801 -p 4801:4801/udp -v p2pnode:/data -v "$PWD/downloads:/downloads" -v "$HOME/Music:/share:ro" p2pnode start --share /share
 
-FROM node:24-bookworm-slim AS build
+FROM node:26-bookworm-slim AS build
 WORKDIR /app
 COPY package.json package-lock.json ./
 RUN npm ci --ignore-scripts
@@ -11,7 +11,7 @@ COPY . .
 # The image has its own Node. The other optional packages connect nodes behind NAT directly.
 RUN npm run build && npm prune --omit=dev --ignore-scripts && rm -rf node_modules/node-linux-* node_modules/.bin/node
 
-FROM node:24-bookworm-slim
+FROM node:26-bookworm-slim
 WORKDIR /app
 COPY --from=build /app/package.json ./
 COPY --from=build /app/node_modules ./node_modules

@@ -17,14 +17,14 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: '^24.15'
+          node-version: 26
       - name: Check that the tag matches the version
         run: test "$GITHUB_REF_NAME" = "v$(node bin/p2pnode --version)"
       - run: npm ci
       - run: npm test
-      - name: Build every archive with the latest official Node 24
+      - name: Build every archive with the latest official Node 26
         run: |
-          from=https://nodejs.org/dist/latest-v24.x
+          from=https://nodejs.org/dist/latest-v26.x
           sums=$(curl -fsSL "$from/SHASUMS256.txt")
           for suffix in {linux,darwin}-{x64,arm64}.tar.gz win-x64.zip; do
             read -r sum file < <(grep -e "-$suffix\$" <<< "$sums")

@@ -28,7 +28,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: '^24.15'
+          node-version: 26
           cache: npm
       - run: npm ci
       - run: npm test
@@ -63,7 +63,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: '^24.15'
+          node-version: 26
       - run: npm audit --omit=dev
 
   # `npm test` and `npm run test:system` on every push, and `npm run test:long` every night.
@@ -76,7 +76,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: '^24.15'
+          node-version: 26
       # Ubuntu's chromium package is a snap, which cannot read the tests' temporary files. With the runner's Chrome first
       # on the PATH under that name, .ci/run installs no browser and the tests use Chrome.
       - name: Provide Chrome as chromium

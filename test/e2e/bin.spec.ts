@@ -168,17 +168,17 @@ describe('bin/p2pnode', () => {
     it('prints the required Node.js version if no newer version is found', async () => {
       const { code, err } = await peers(folder)
       assert.equal(code, 1)
-      assert.match(err, /^p2pnode needs Node 24\.15 or newer, this is 20\.11\.0.*\n$/)
+      assert.match(err, /^p2pnode needs Node 26 or newer, this is 20\.11\.0.*\n$/)
     })
 
-    it('refuses Node 25 before 25.9, as importing the package does', async () => {
+    it('refuses Node 25, as importing the package does', async () => {
       const library = (PRETENDED_NODE: string) =>
         run(['--require', old, join(ROOT, 'src/daemon/core/node-version.ts')], { PRETENDED_NODE })
-      for (const { code, err } of [await peers(folder, '25.8.2'), await library('25.8.2')]) {
+      for (const { code, err } of [await peers(folder, '25.9.0'), await library('25.9.0')]) {
         assert.equal(code, 1)
-        assert.match(err, /needs Node 25\.9 or newer.* is 25\.8\.2/)
+        assert.match(err, /needs Node 26 or newer.* is 25\.9\.0/)
       }
-      assert.deepEqual([(await peers(folder, '25.9.0')).code, (await library('25.9.0')).code], [7, 0])
+      assert.deepEqual([(await peers(folder, '26.0.0')).code, (await library('26.0.0')).code], [7, 0])
     })
   })
 
@@ -246,8 +246,7 @@ describe('npm ci', () => {
         it => (it.bin as { node?: string })?.node && !it.hasInstallScript && it.os === os && it.cpu === cpu
       )
       assert.deepEqual([node?.optional, more], [true, []])
-      const [major, minor] = String(node?.version).split('.').map(Number) as [number, number]
-      assert.ok(major > 24 || (major === 24 && minor >= 15), `Node ${node?.version}`)
+      assert.match(String(node?.version), /^v?26\./)
     })
   }
 })

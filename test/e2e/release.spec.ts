@@ -12,10 +12,10 @@ describe('the release script', function () {
   requires(this, 'Linux')
 
   for (const [what, top, message, checksum] of [
-    ['is outdated', 'node-v24.9.0-darwin-x64', /cannot package Node 24\.9\.0/],
-    ['has another major version', 'node-v25.0.0-darwin-x64', /cannot package Node 25/],
-    ['is for another system', 'node-v24.99.0-linux-x64', /not a Node archive for darwin-x64/],
-    ['has another checksum', 'node-v24.99.0-darwin-x64', /does not match the checksum/, '0'.repeat(64)]
+    ['is outdated', 'node-v26.9.0-darwin-x64', /cannot package Node 26\.9\.0/],
+    ['has another major version', 'node-v27.0.0-darwin-x64', /cannot package Node 27/],
+    ['is for another system', 'node-v26.99.0-linux-x64', /not a Node archive for darwin-x64/],
+    ['has another checksum', 'node-v26.99.0-darwin-x64', /does not match the checksum/, '0'.repeat(64)]
   ] as const)
     it(`refuses a Node.js archive that ${what}`, async () => {
       await using folder = await temporaryFolder()

@@ -26,7 +26,7 @@ describe('the package', function () {
   requires(this, 'POSIX tools')
   const test = perTest()
 
-  it('runs with only its declared dependencies; the program also starts under Node 20, but the library requires Node 24.15', async function () {
+  it('runs with only its declared dependencies; the program also starts under Node 20, but the library requires Node 26', async function () {
     if (!existsSync(join(ROOT, '.git'))) {
       ;(this.test as { title: string }).title += ' [skipped: this is no git checkout]'
       this.skip()
@@ -63,7 +63,7 @@ describe('the package', function () {
     const old = [(await oldNode()) ?? [process.execPath, '--require', './old.cjs']].flat()
     for (const entry of ['p2pnode', 'p2pnode/testnet']) {
       const args = [...old.slice(1), '--input-type=module', '-e', `import '${entry}'`]
-      await assert.rejects(run(old[0]!, args, { cwd: folder }), /library needs Node 24\.15 or newer/)
+      await assert.rejects(run(old[0]!, args, { cwd: folder }), /library needs Node 26 or newer/)
     }
   }).timeout(5 * 60_000)
 })
