@@ -28,7 +28,9 @@ export class PendingWork implements Disposable {
         if (type === 'FSEVENTWRAP') this.#watchers.add(id)
         else if (type.startsWith('classic_level')) this.#jobs.set(id, () => true)
         // A synchronous call of node:crypto also creates a request, but gives it no callback.
-        else if (type.endsWith('REQUEST')) this.#jobs.set(id, () => 'ondone' in resource)
+        // Reading or writing a whole file is such a job too, and is not an active resource.
+        else if (type.endsWith('REQUEST') || type === 'FSREQCALLBACK')
+          this.#jobs.set(id, () => 'ondone' in resource)
       },
       before: id => {
         this.#jobs.delete(id)
