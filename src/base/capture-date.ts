@@ -71,7 +71,7 @@ class MediaFile {
   }
 
   async *boxes({ start, end }: Omit<Box, 'type'>, limit = MAX_BOXES): AsyncGenerator<Box> {
-    for (let at = start, count = 0; at + 8 <= end && count++ < limit && this.#visited++ < MAX_BOXES; ) {
+    for (let at = start, count = 0; at + 8 <= end && count++ < limit && this.#visited++ < MAX_BOXES;) {
       const head = await this.bytes(at, 16)
       const stated = readUint(head, 0, 4)
       const [headLength, length] = stated === 1 ? [16, readUint(head, 8, 8)] : [8, stated || end - at]

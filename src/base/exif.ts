@@ -138,7 +138,7 @@ function tiffIn(bytes: Uint8Array): Uint8Array | undefined {
 /** Yields the segments of a JPEG that precede its pixel data. The last one may be truncated. */
 function* segmentsOf(bytes: Uint8Array): Generator<{ marker: number; data: Uint8Array }> {
   if (bytes[0] !== 0xff || bytes[1] !== 0xd8) return
-  for (let at = 2; bytes[at] === 0xff && bytes[at + 1] !== 0xda; ) {
+  for (let at = 2; bytes[at] === 0xff && bytes[at + 1] !== 0xda;) {
     const length = bigEndian(bytes, at + 2)
     if (length < 2) return
     yield { marker: bytes[at + 1] as number, data: bytes.subarray(at + 4, at + 2 + length) }

@@ -82,7 +82,7 @@ export async function stopNode(node: ApiClient, signal: AbortSignal): Promise<vo
 }
 
 export async function waitForExit(node: ApiClient, signal: AbortSignal): Promise<void> {
-  for (const end = Date.now() + STOP_TIMEOUT_MS; Date.now() < end; ) {
+  for (const end = Date.now() + STOP_TIMEOUT_MS; Date.now() < end;) {
     try {
       await node.request('GET /status')
     } catch (error) {

@@ -163,7 +163,7 @@ function prefixDigits(slots: number | undefined): number {
 function readUnixfs(data: Uint8Array | undefined): { type: number | undefined; slots: number | undefined } {
   if (data == null) fail('not-unixfs', 'it has no UnixFS message')
   const found: { type: number | undefined; slots: number | undefined } = { type: undefined, slots: undefined }
-  for (const input = { data, at: 0 }; input.at < data.length; ) {
+  for (const input = { data, at: 0 }; input.at < data.length;) {
     const key = readVarint(input)
     const wireType = key & 7
     // A field of wire type 5 has four bytes, and one of type 2 has as many as its varint says.

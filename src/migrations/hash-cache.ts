@@ -71,7 +71,7 @@ async function copyHashes(legacy: DatabaseFile, index: SqliteFileIndex): Promise
   const select = legacy.arrayRowStatement(
     `select path, stamp, root, digests, gone_at, ${status} from file where path > ? order by path limit ${GROUP_ROWS}`
   )
-  for (let after: string | undefined = ''; after !== undefined; ) {
+  for (let after: string | undefined = ''; after !== undefined;) {
     const rows = select.all(after) as unknown as LegacyRow[]
     await index.storeHashRecords(
       rows.map(([absolute, stamp, cid, digests, goneAt, status]): HashCacheRecord => {

@@ -203,7 +203,7 @@ function drawHeavyLibrarySize(random: Random): number {
 function drawWords(files: number, upTo: Float64Array, random: Random): Uint32Array {
   const words = new Uint32Array(files * WORDS_PER_FILE)
   for (let start = 0; start < words.length; start += WORDS_PER_FILE) {
-    for (let i = start; i < start + WORDS_PER_FILE; ) {
+    for (let i = start; i < start + WORDS_PER_FILE;) {
       const word = drawFrom(upTo, random)
       if (words.subarray(start, i).includes(word)) continue
       words[i++] = word

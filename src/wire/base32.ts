@@ -21,7 +21,7 @@ export function base32Encode(bytes: Uint8Array): string {
   let bits = 0
   for (let i = 0; i < bytes.length; i++) {
     accumulator = ((accumulator & 0x1f) << 8) | (bytes[i] as number)
-    for (bits += 8; bits >= BITS; ) {
+    for (bits += 8; bits >= BITS;) {
       bits -= BITS
       text[at++] = ALPHABET[(accumulator >>> bits) & 0x1f] as number
     }

@@ -34,7 +34,7 @@ describe('Shared files replaced by files of the same size and modification time'
     const a = await before.folder.write('s/a', '')
     const overwrite = async (content: string) => {
       // The ctime has the resolution of a timer tick.
-      for (const { ctimeMs } = await stat(a); (await stat(a)).ctimeMs === ctimeMs; ) await unpack(a, content)
+      for (const { ctimeMs } = await stat(a); (await stat(a)).ctimeMs === ctimeMs;) await unpack(a, content)
     }
     await unpack(a, 'old')
     await before.shares.share(before.folder.join('s'))

@@ -34,7 +34,7 @@ export function textOf(fixture: ShareFixture, share: Pick<Share, 'id'>): Collect
 export function* textSteps(index: CollectionText, text: string, limit = 10): Generator<TextHit[]> {
   const query = parseQuery(`text:${text}`, 0)
 
-  for (let cursor: string | undefined = ''; cursor !== undefined; ) {
+  for (let cursor: string | undefined = ''; cursor !== undefined;) {
     const step: TextStep<unknown> = searchText([{ id: 'share', text: index }], query, { limit, cursor })
     yield step.found.map(({ entry }) => ({ names: [entry.name], ...entry.passage }))
     cursor = step.cursor

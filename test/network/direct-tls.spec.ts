@@ -199,7 +199,7 @@ describe('TLS directly on the socket handle', () => {
     // If this process stalls, the connection really is idle, so the attempt is retried.
     const connection = await eventually(async () => {
       const used = await dial(ann, bob)
-      for (const end = performance.now() + 1_000; performance.now() < end; ) await echo(used, garbage(9))
+      for (const end = performance.now() + 1_000; performance.now() < end;) await echo(used, garbage(9))
       assert.equal(used.status, 'open')
       return used
     })

@@ -123,7 +123,7 @@ export class IndependentPeer implements AsyncDisposable {
     const wanted = [...leaves.keys()].filter(isWanted)
     const inFlight: number[] = []
     const blocks: Uint8Array[] = []
-    for (let next = 0; blocks.length < wanted.length; ) {
+    for (let next = 0; blocks.length < wanted.length;) {
       while (inFlight.length < WINDOW && next < wanted.length) {
         const block = wanted[next++] as number
         await sendFrame(bytes, message(GET_BLOCKS, [uint(1, id), raw(2, binary(cid)), uintAlways(3, block)]))

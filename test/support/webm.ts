@@ -19,7 +19,7 @@ const NS_PER_MS = 1_000_000
 /** Extracts the VP8 key frame from a lossy WebP image (RFC 9649). */
 export function frameOf(webp: Uint8Array): Uint8Array {
   const view = Buffer.from(webp.buffer, webp.byteOffset, webp.byteLength)
-  for (let at = 12; at < view.length; ) {
+  for (let at = 12; at < view.length;) {
     const [kind, length] = [view.toString('latin1', at, at + 4), view.readUInt32LE(at + 4)]
     if (kind === 'VP8 ') return view.subarray(at + 8, at + 8 + length)
     at += 8 + length + (length % 2)

@@ -32,7 +32,7 @@ export function eventStream(
     // Flushes the headers, however long the first event takes.
     yield ': p2pnode\n\n'
     try {
-      for (let next = events.next(); ; ) {
+      for (let next = events.next(); ;) {
         const step = await withIdleTimeout(next, heartbeatMs)
         if (step === 'silence') {
           yield ': still here\n\n'

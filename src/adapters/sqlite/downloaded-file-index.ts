@@ -261,7 +261,7 @@ export class SqliteDownloadedFileIndex implements DownloadedFileIndex, Placement
     const prefix = path === '' ? '' : `${pathKey(path)}/`
     const sql = `select rowid, * from files indexed by files_by_key where copy = ? and (key, rowid) > (?, ?) and key < ?
       order by key, rowid limit ${PAGE_ROWS}`
-    for (let after: SQLInputValue[] = [prefix, 0]; ; ) {
+    for (let after: SQLInputValue[] = [prefix, 0]; ;) {
       const page = this.#select(id, sql, ...after, prefix + LAST)
       yield* page.map(rowOf)
       const last = page[PAGE_ROWS - 1]
@@ -271,7 +271,7 @@ export class SqliteDownloadedFileIndex implements DownloadedFileIndex, Placement
   }
 
   *rows(id: string, prefix = ''): Iterable<DownloadedFileRow> {
-    for (let [from, operator] = [prefix, '>=']; ; ) {
+    for (let [from, operator] = [prefix, '>=']; ;) {
       const rest = `source ${operator} ? and source < ? order by source limit ${PAGE_ROWS}`
       const page = this.#where(id, rest, from, prefix + LAST)
       yield* page

@@ -26,7 +26,7 @@ export interface DerValue {
  */
 export function readDer(bytes: Uint8Array): DerValue[] {
   const values: DerValue[] = []
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const [tag = 0, short = 0] = bytes.subarray(at, at + 2)
     // Long form: if the high bit is set, the low bits give the number of length bytes that follow.
     const lengthBytes = short < 0x80 ? [] : [...bytes.subarray(at + 2, at + 2 + (short & 0x7f))]

@@ -70,7 +70,7 @@ async function* bytesOf(
     // file by then.
     if (!isSecret && !/^(p2pe?|download):/i.test(target)) named = /^"(\w+)"$/.exec(etag)?.[1] ?? named
   }
-  for (let at = start, before = -1; ; ) {
+  for (let at = start, before = -1; ;) {
     try {
       for await (const bytes of node.bytes({ params: { cid: named }, query }, at, onTag)) {
         at += bytes.length

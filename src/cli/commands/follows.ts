@@ -143,7 +143,7 @@ async function waitForUpdate({ client, out }: Context, { id }: Follow): Promise<
   const waiting = node.request('POST /follows/:id/wait', { params: { id } })
   const ended = Promise.allSettled([waiting])
 
-  for (let shown = ''; ; ) {
+  for (let shown = ''; ;) {
     if (await Promise.race([ended, delay(REPORT_MS, undefined, { ref: false })])) return await waiting
 
     const current = (await node.request('GET /follows')).follows.find(each => each.id === id)

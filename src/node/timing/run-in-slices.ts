@@ -9,7 +9,7 @@ const SLICE_MS = 8
 
 /** Runs `steps` to completion and resolves with its return value. */
 export async function runInSlices<T>(steps: Iterator<void, T>): Promise<T> {
-  for (let slice = realTimeMs(); ; ) {
+  for (let slice = realTimeMs(); ;) {
     const { done, value } = steps.next()
     if (done === true) return value
     if (realTimeMs() - slice < SLICE_MS) continue

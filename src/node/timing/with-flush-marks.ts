@@ -15,7 +15,7 @@ export async function* withFlushMarks<Item>(
   let cancel = (): void => undefined
   using _timer = disposableTimer(() => cancel())
   try {
-    for (let next = iterator.next(); ; ) {
+    for (let next = iterator.next(); ;) {
       const step = await (flushMark ? Promise.race([flushMark, next]) : next)
       if (step?.done) return
       if (step === undefined) flushMark = undefined

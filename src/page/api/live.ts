@@ -153,7 +153,7 @@ export async function trackNodeState(onError: (error: unknown) => void): Promise
       refreshState().catch(error => console.debug('the state could not be read after a handover', error))
   }
   let wasHidden = false
-  for (let backoffMs = INITIAL_BACKOFF_MS; sessionState.value !== 'closed'; ) {
+  for (let backoffMs = INITIAL_BACKOFF_MS; sessionState.value !== 'closed';) {
     while (document.hidden)
       await new Promise(resolve => document.addEventListener('visibilitychange', resolve, { once: true }))
     const controller = new AbortController()
@@ -201,7 +201,7 @@ async function inOneTab(
   meanwhile: () => Promise<void>,
   signal: AbortSignal
 ): Promise<unknown> {
-  for (let isWaiting = false; ; ) {
+  for (let isWaiting = false; ;) {
     const held = await tryLock(STREAM_LOCK, CLAIM_MS, signal)
     if (held === undefined) {
       await Promise.all([waitForLockRetry(STREAM_LOCK, signal), isWaiting || meanwhile()])

@@ -35,7 +35,7 @@ export async function sendFile<Result extends { offset?: number }>(
   start = 0
 ): Promise<Result | null> {
   const { size } = file
-  for (let offset = start, futile = 0; futile < MAX_FUTILE; ) {
+  for (let offset = start, futile = 0; futile < MAX_FUTILE;) {
     // Check that the file is readable first, because a request fails in the same way for an unreadable file
     // as for a lost connection.
     await new Response(size > 0 ? file.slice(offset, offset + 1) : file).arrayBuffer()

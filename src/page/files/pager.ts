@@ -157,7 +157,7 @@ export async function locateItems(
   signal?: AbortSignal
 ): Promise<Map<string, LocatedItem>> {
   const found = new Map<string, LocatedItem>()
-  for (let offset = 0, known = 0; found.size < paths.size; ) {
+  for (let offset = 0, known = 0; found.size < paths.size;) {
     const { items, total } = await callApi('GET /listing', {
       query: { ...query, offset, limit: PAGE_ITEMS },
       signal

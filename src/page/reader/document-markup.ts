@@ -111,7 +111,7 @@ function placeOf({ text, page }: Passage, sections: readonly Section[]): Place |
   const words = text.split(' ')
   let longest: Place | undefined
 
-  for (let start = 0, count = 1; start + count <= words.length; ) {
+  for (let start = 0, count = 1; start + count <= words.length;) {
     const place = find(words.slice(start, start + count).join(' '), sheets)
     longest = place ?? longest
     if (place === undefined) start++

@@ -63,7 +63,7 @@ describe('The stored catalog of an offline group member', () => {
     ])
     assert.equal(children('Music/flat').length, 1 + FLAT.length)
     const all: FolderPageItem[] = []
-    for (let more = true; more; ) {
+    for (let more = true; more;) {
       const page = library.list(ANA, { path: '', depth: 'all', after: all.at(-1) })
       all.push(...page.items)
       more = page.more

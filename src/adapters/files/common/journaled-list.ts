@@ -141,7 +141,7 @@ export class JournaledList<Item extends object> {
       await using file = await open(this.#journal, at === 0 ? 'w' : 'r+', 0o600)
       // A crash or a full disk may have left part of a line.
       await file.truncate(at)
-      for (let done = 0; done < line.length; )
+      for (let done = 0; done < line.length;)
         done += (await file.write(line, done, line.length - done, at + done)).bytesWritten
       await file.sync()
     } catch (error) {

@@ -162,7 +162,7 @@ export class DiskPartFile {
       }
 
       // A disk without sparse files writes the zeros, so one long call would look like a hung disk.
-      for (let end = before; end !== size; ) {
+      for (let end = before; end !== size;) {
         signal.throwIfAborted()
         end = Math.min(end + SYNC_BYTES, size)
         await this.#handle.truncate(end)

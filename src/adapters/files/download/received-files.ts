@@ -177,7 +177,7 @@ async function* hashBlocks(
   let hash = createHash('sha256')
   let missing = BLOCK_BYTES
   for await (const chunk of bytes) {
-    for (let at = 0; at < chunk.length; ) {
+    for (let at = 0; at < chunk.length;) {
       const slice = chunk.subarray(at, at + missing)
       hash.update(slice)
       at += slice.length

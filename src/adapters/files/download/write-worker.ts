@@ -115,7 +115,7 @@ function writeBlock({ fd, path, position, bytes, digest, key }: BlockToWrite): b
     if (!hash('sha256', bytes, 'buffer').equals(digest)) return false
 
     const plain = applyKeystream(bytes, position, key)
-    for (let at = 0; at < plain.length; ) at += writeSync(fd, plain, at, plain.length - at, position + at)
+    for (let at = 0; at < plain.length;) at += writeSync(fd, plain, at, plain.length - at, position + at)
     return true
   } catch (error) {
     return { fault: diskError(error, 'write', path).fault }
@@ -223,7 +223,7 @@ function prepare({ part, bytes, size, attributes = {} }: FileToFinalize): number
       : create(part, attributes.private ? PRIVATE_FILE_MODE : undefined)
 
   try {
-    for (let at = 0; bytes !== undefined && at < size; ) at += writeSync(fd, bytes, at, size - at, at)
+    for (let at = 0; bytes !== undefined && at < size;) at += writeSync(fd, bytes, at, size - at, at)
     // An earlier download attempt may have left data beyond `size`.
     if (bytes === undefined && fstatSync(fd).size !== size) ftruncateSync(fd, size)
     return fd

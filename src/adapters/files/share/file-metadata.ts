@@ -99,7 +99,7 @@ export function openToRead(path: string): number {
  * first.
  */
 export function readFully(fd: number, into: Uint8Array, position: number): boolean {
-  for (let read = 0; read < into.length; ) {
+  for (let read = 0; read < into.length;) {
     const bytes = readSync(fd, into, read, into.length - read, position + read)
     if (bytes === 0) return false
     read += bytes

@@ -56,7 +56,7 @@ function readerOf(fileBytes: number, maxBlocks: number): Read {
   const fetch = async (block: number): Promise<Buffer> => {
     const bytes = Buffer.alloc(Math.min(BLOCK_BYTES, fileBytes - block * BLOCK_BYTES))
     process.send?.({ kind: 'needs', block } satisfies DecoderMessage)
-    for (let at = 0; at < bytes.length; ) at += (await input.next()).value.copy(bytes, at)
+    for (let at = 0; at < bytes.length;) at += (await input.next()).value.copy(bytes, at)
     return bytes
   }
   return async (start, givenEnd) => {
@@ -64,7 +64,7 @@ function readerOf(fileBytes: number, maxBlocks: number): Read {
     if (end - start > maxBlocks * BLOCK_BYTES || blocks.size > maxBlocks)
       throw new Error('the file is too large')
     const result = new Uint8Array(Math.max(0, end - start))
-    for (let at = start; at < end; ) {
+    for (let at = start; at < end;) {
       const block = Math.floor(at / BLOCK_BYTES)
       const bytes = blocks.get(block) ?? (await fetch(block))
       blocks.set(block, bytes)

@@ -16,12 +16,6 @@ import { internalsOf } from '../connection-internals.ts'
  */
 const MIN_YAMUX_RTT_MS = 25
 
-/**
- * The number of bytes that a stream may receive before it sends a window update. Yamux would otherwise send
- * an extra packet for every request.
- */
-const UNREPORTED_BYTES = 4 * 1024
-
 /** Private yamux APIs that we depend on. */
 interface YamuxInternals {
   rtt: number
@@ -31,8 +25,6 @@ interface YamuxInternals {
 }
 
 interface YamuxStream extends AbstractStream {
-  recvWindow: number
-  recvWindowCapacity: number
   sendWindowUpdate(): void
 }
 
@@ -88,7 +80,7 @@ export class PacedConnection implements ConnectionActivity {
     muxer.handlePingResponse = id =>
       id === this.#pongs && id < this.#pings ? this.#onPong() : defaultHandler(id)
     const newStream = muxer._newStream.bind(muxer)
-    muxer._newStream = (...args) => this.#pace(this.#withFewerUpdates(newStream(...args)))
+    muxer._newStream = (...args) => this.#pace(this.#withGuardedUpdates(newStream(...args)))
     // The connection upgrade does not complete until the next event-loop tick.
     setImmediate(() => this.ping())
   }
@@ -127,15 +119,9 @@ export class PacedConnection implements ConnectionActivity {
     }
   }
 
-  #withFewerUpdates(stream: YamuxStream): YamuxStream {
+  #withGuardedUpdates(stream: YamuxStream): YamuxStream {
     const update = stream.sendWindowUpdate.bind(stream)
-    // The first window update is always sent, because yamux uses it to open or acknowledge the stream.
-    let isFirst = true
-    stream.sendWindowUpdate = () => {
-      if (isFirst || stream.recvWindow - stream.recvWindowCapacity > UNREPORTED_BYTES)
-        this.#sendControlFrame(update)
-      isFirst = false
-    }
+    stream.sendWindowUpdate = () => this.#sendControlFrame(update)
     return stream
   }
 

@@ -160,7 +160,7 @@ async function* readPages(
   limit: number,
   signal: AbortSignal
 ): AsyncGenerator<Entry[], ListingState | undefined> {
-  for (let count = 0; ; ) {
+  for (let count = 0; ;) {
     const page = await read(frames, signal)
     if (page.type !== 'listed') throw new WireError({ code: 'unknown-message', field: 'frame' })
     count += page.entries.length

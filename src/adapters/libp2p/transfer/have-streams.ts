@@ -90,7 +90,7 @@ export async function watchPieces(
 ): Promise<WatchResponse> {
   try {
     await frames.write(encodeFileMessage({ type: 'watch', id: 1, root }), { signal, timeoutMs: TIMEOUT_MS })
-    for (let reported: number | undefined; reported !== total; ) {
+    for (let reported: number | undefined; reported !== total;) {
       const bytes = await frames.read({ signal, timeoutMs: reported === undefined ? TIMEOUT_MS : undefined })
       if (bytes === undefined) return { kind: 'ended' }
       const response = decodeFileMessage(bytes)

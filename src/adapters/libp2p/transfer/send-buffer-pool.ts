@@ -89,7 +89,7 @@ export class SendBufferPool {
    */
   #reclaim(): void {
     let at = this.#requested.length
-    for (let bytes = 0; this.#lent > 0 && at > 0 && bytes <= MAX_STREAM_IN_FLIGHT_BYTES; ) {
+    for (let bytes = 0; this.#lent > 0 && at > 0 && bytes <= MAX_STREAM_IN_FLIGHT_BYTES;) {
       const block = this.#requested[--at] as RequestedBlock
       if (!block.isCancelled) bytes += block.bytes
       // This block and the later ones cannot all be in flight, so the client has received this block and all

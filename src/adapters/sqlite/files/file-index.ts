@@ -171,7 +171,7 @@ export class SqliteFileIndex extends IndexReader implements FileIndex {
       rowsOf(false) <= INLINE_HIDDEN_ROWS &&
       this.select(`select 1 from dirty limit 1 offset ${INLINE_BUCKETS}`).length === 0
     await this.storage.run({ kind: 'order', order }, isSmallOrderChange)
-    for (let from: IndexTaskResult = 0; from !== undefined; )
+    for (let from: IndexTaskResult = 0; from !== undefined;)
       from = await this.storage.run({ kind: 'pages', from }, () => isSmall() || hasFewChanges())
     const pages = this.select<[string, number, number, number]>(
       'select hash, files, size, folders from page where prefix is not null order by prefix'
@@ -222,7 +222,7 @@ export class SqliteFileIndex extends IndexReader implements FileIndex {
 
   *importedFiles(below: string): Generator<{ absolute: string; cid: string }> {
     const sql = `select absolute, cid from hashed where absolute > ? and absolute < ? and at is null order by absolute limit ${GROUP_ROWS}`
-    for (let after: string | undefined = below; after !== undefined; ) {
+    for (let after: string | undefined = below; after !== undefined;) {
       const rows: Array<[string, string]> = this.select(sql, after, `${below}\u{10ffff}`)
       yield* rows.map(([absolute, cid]) => ({ absolute, cid }))
       after = rows[GROUP_ROWS - 1]?.[0]

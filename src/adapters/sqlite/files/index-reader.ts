@@ -142,7 +142,7 @@ export class IndexReader {
     const section = this.known.get(id)
     if (!section?.withheld) return
     const [first, last] = rowIdRangeOf(section.number)
-    for (let after: number | undefined = first; after !== undefined; ) {
+    for (let after: number | undefined = first; after !== undefined;) {
       const where = `f.withheld is not null and f.id > ? and f.id <= ? order by f.id limit 100`
       const rows = this.#selectRows(section, where, after, last)
       yield* rows
@@ -177,7 +177,7 @@ export class IndexReader {
 
   *rowsWithCid(cid: string): Generator<FileRow> {
     const key = cidKeyOf(cid)
-    for (const visited = new Set<number>(); ; ) {
+    for (const visited = new Set<number>(); ;) {
       const rows =
         visited.size === 0
           ? this.select<FileRowColumns>(WITH_KEY, key)
@@ -214,7 +214,7 @@ export class IndexReader {
   *folders(id: string): Generator<string[]> {
     const sql = `select path from folder where section = ? and path > ? order by path limit ${GROUP_ROWS}`
     yield ['']
-    for (let after: string | undefined = ''; after !== undefined; ) {
+    for (let after: string | undefined = ''; after !== undefined;) {
       const paths: string[] = this.select<[string]>(sql, this.#getSectionNumber(id), after).flat()
       yield paths
       after = paths[GROUP_ROWS - 1]
@@ -255,7 +255,7 @@ export class IndexReader {
       this.#getSectionNumber(id),
       folder
     )
-    for (let next: string | undefined = escapeName(from); folderId !== undefined && next !== undefined; ) {
+    for (let next: string | undefined = escapeName(from); folderId !== undefined && next !== undefined;) {
       const names: string[] = this.select<[string]>(
         `${NAMES} order by 1 limit ${GROUP_ROWS}`,
         folderId,
@@ -358,7 +358,7 @@ export class IndexReader {
     const { number } = section
     if (path === '') {
       const [first, last] = rowIdRangeOf(number)
-      for (let after: number | undefined = first; after !== undefined; ) {
+      for (let after: number | undefined = first; after !== undefined;) {
         const sql = `select id from file where id > ? and id <= ? order by id limit ${GROUP_ROWS}`
         const ids: number[] = this.select<[number]>(sql, after, last).flat()
         yield ids
@@ -376,7 +376,7 @@ export class IndexReader {
       path
     )
     for (const [folder] of folders)
-      for (let after: string | undefined = ''; after !== undefined; ) {
+      for (let after: string | undefined = ''; after !== undefined;) {
         const sql = `select id, name from file where folder = ? and name > ? order by name limit ${GROUP_ROWS}`
         const files: Array<[number, string]> = this.select(sql, folder, after)
         yield files.map(([id]) => id)

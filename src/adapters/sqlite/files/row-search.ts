@@ -40,7 +40,7 @@ export function searchRows(
     section !== undefined && !section.isDropped && includes(section.id)
 
   const nextBelow = (number: number): LoadedSection | undefined => {
-    for (let below = rowIdRangeOf(number)[0]; ; ) {
+    for (let below = rowIdRangeOf(number)[0]; ;) {
       const [id] = candidates(0, below, 1)
       if (id === undefined) return undefined
 

@@ -294,7 +294,7 @@ export class Follower {
     let savedVersion = this.saved.version
     let { obstacle, refreshed } = this.watch
 
-    for (let failures = 0, retryAt = 0; !signal.aborted; ) {
+    for (let failures = 0, retryAt = 0; !signal.aborted;) {
       const seen = this.#changes.count
       const { latest } = this.watch
       if (this.#failure !== undefined && this.#failure.root !== latest?.root) {

@@ -36,7 +36,7 @@ export async function waitForFollow(follower: Follower, clock: Clock, signal: Ab
   const refresh = await askAuthor(follower, clock, poll)
   const isConfirmed = follower.watch.obstacle !== 'author-unreachable'
 
-  for (let movedAt = clock.steadyNow(); follower.outcome.refresh < refresh; ) {
+  for (let movedAt = clock.steadyNow(); follower.outcome.refresh < refresh;) {
     const [follow, now] = [await poll(), clock.steadyNow()]
     if (follow.state === 'paused' && follow.pending !== null) {
       if (now - movedAt >= PAUSE_MS) throw pauseError(follow)
@@ -60,7 +60,7 @@ async function askAuthor(
   clock: Clock,
   poll: () => Promise<unknown>
 ): Promise<number> {
-  for (const startedAt = clock.steadyNow(); ; ) {
+  for (const startedAt = clock.steadyNow(); ;) {
     const refresh = watch.refresh()
     while (watch.refreshed < refresh) await poll()
 

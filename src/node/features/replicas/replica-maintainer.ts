@@ -117,7 +117,7 @@ export class ReplicaMaintainer {
     const verified = (): Set<Holder> => new Set(wanted.flatMap(({ holders }) => holders.filter(isVerified)))
     yield* this.#untilSettled(wanted, signal)
     // A holder that passed its audit early may have gone offline while others were still fetching.
-    for (let polled = new Set<Holder>(); !verified().isSubsetOf(polled); ) {
+    for (let polled = new Set<Holder>(); !verified().isSubsetOf(polled);) {
       polled = verified()
       await this.pollVerifiedHolders(wanted, signal)
       yield* this.#untilSettled(wanted, signal)

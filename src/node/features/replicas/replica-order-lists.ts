@@ -118,7 +118,7 @@ export class ReplicaOrderLists {
   }
 
   async #read(peer: PeerKey): Promise<boolean> {
-    for (let after = '', count = 0; count <= MAX_LISTED; ) {
+    for (let after = '', count = 0; count <= MAX_LISTED;) {
       const response = await this.#ports.client.request(peer, {
         type: 'list',
         ...(after !== '' && { after })

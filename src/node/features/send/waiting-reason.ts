@@ -19,7 +19,7 @@ export async function* withWaitingReason(
 ): AsyncGenerator<GetEvent> {
   let last: GetEvent | undefined
   let progressedAt = clock.timers.uptime()
-  for (let next = events.next(); ; ) {
+  for (let next = events.next(); ;) {
     const timeout = Promise.withResolvers<undefined>()
     using _ = disposableTimer(clock.timers.after(STALL_MS / 4, () => timeout.resolve(undefined), KEEP_ALIVE))
     const step = await Promise.race([next, timeout.promise])

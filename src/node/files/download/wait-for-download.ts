@@ -23,7 +23,7 @@ export async function* waitForDownload(
   { timeoutMs, clock, signal }: { timeoutMs?: number; clock: Clock; signal: AbortSignal }
 ): AsyncGenerator<GetEvent> {
   const since = clock.steadyNow()
-  for (let seen: number | undefined; ; ) {
+  for (let seen: number | undefined; ;) {
     signal.throwIfAborted()
 
     const { state } = item

@@ -144,7 +144,7 @@ export class CopyText implements SearchableCopies {
       this.#copies.values().flatMap(({ copy, folder }) => (owners.has(folder.signer) ? [copy.id] : []))
     )
 
-    for (let cursor: string | undefined = ''; cursor !== undefined; ) {
+    for (let cursor: string | undefined = ''; cursor !== undefined;) {
       const step: TextStep<unknown> = searchText(indexes, query, { limit: STEP_DOCUMENTS, cursor })
       const entries = step.found.map(({ entry }) => entry as CopyEntry)
       const states = await Promise.all(entries.map(({ key }) => this.#verify(key)))

@@ -113,7 +113,7 @@ export class PublishedPaths {
     this.save()
     const unsaved = new Map(this.#unsaved)
     for (const [path, cid] of unsaved) if (cid !== null) yield [path, cid]
-    for (let after: string | undefined = ''; after !== undefined; ) {
+    for (let after: string | undefined = ''; after !== undefined;) {
       const batch = this.#store.pathsAfter(this.#share, after, COMPARE_BATCH_SIZE)
       yield* batch.filter(([path]) => !unsaved.has(path))
       after = batch.at(-1)?.[0]

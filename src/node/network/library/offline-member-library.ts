@@ -156,7 +156,7 @@ export class OfflineMemberLibrary {
   #children(peer: PeerKey, folder: string): FolderPageItem[] {
     const [prefix, to] = rangeBelow(folder)
     const items: FolderPageItem[] = []
-    for (let [from, limit] = [prefix, 1]; ; ) {
+    for (let [from, limit] = [prefix, 1]; ;) {
       const found = this.#ports.store.filesBetween(peer, from, to, limit)
       const nested = found.findIndex(({ path }) => path.includes('/', prefix.length))
       const last = found.at(nested)?.path

@@ -60,7 +60,7 @@ export class ListingResponder {
       usesTags: tags,
       isUnannounced: true
     })
-    for (let left = limit, slice = realTimeMs(); left > 0; ) {
+    for (let left = limit, slice = realTimeMs(); left > 0;) {
       // A full listing is not charged to the CPU budget, because it is produced only as fast as the peer
       // reads it.
       while (query && !budget.hasBudget(peer, now(), 'request'))

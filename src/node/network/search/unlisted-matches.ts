@@ -84,7 +84,7 @@ export class UnlistedMatches implements Pick<StoreSearch, 'find'> {
   }
 
   async #collectUpTo(count: number): Promise<'idle' | 'ended'> {
-    for (let slice = realTimeMs(); this.#found.length < count; ) {
+    for (let slice = realTimeMs(); this.#found.length < count;) {
       const { done, value } = await this.#groups.next()
       if (done) return 'ended'
       this.#found.push(...value)

@@ -19,7 +19,7 @@ export function browserUploadMeter(
 ): BrowserUploadMeter {
   return async function* (data, { address, file, signal }) {
     for await (const bytes of data)
-      for (let at = 0; at < bytes.length; ) {
+      for (let at = 0; at < bytes.length;) {
         const chunk = bytes.subarray(at, at + (limits.chunkBytes ?? bytes.length))
         const waitMs = limits.sendWaitMs(address, chunk.length)
         if (waitMs > 0) await sleep(clock, waitMs, { signal })

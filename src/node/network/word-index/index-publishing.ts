@@ -134,7 +134,7 @@ export class IndexPublishing {
   /** Sends the queued requests that the concurrency limit and the index servers' rate limits allow. */
   #sendQueued(): void {
     const now = this.#now()
-    for (let i = 0; i < this.#waiting.length && this.#requests < MAX_REQUESTS; ) {
+    for (let i = 0; i < this.#waiting.length && this.#requests < MAX_REQUESTS;) {
       const { to, cost, send } = this.#waiting[i] as QueuedRequest
       if (!this.#rates.forPeer(to, now).take(cost, now)) {
         i++

@@ -190,7 +190,7 @@ function tableMarkOf(properties: Buffer): string | undefined {
   const edges: number[] = []
   let [isInTable, endsRow] = [false, false]
 
-  for (let at = 0; at + 2 < properties.length; ) {
+  for (let at = 0; at + 2 < properties.length;) {
     const code = properties.readUInt16LE(at)
     const value = properties.readUInt8(at + 2)
     isInTable ||= code === IN_TABLE && value === 1
@@ -219,7 +219,7 @@ function modifierChange(modifier: number, lists: readonly Change[]): Change {
 function changeOf(properties: Buffer): Change {
   let [mask, look] = [0, 0]
 
-  for (let at = 0; at + 2 < properties.length; ) {
+  for (let at = 0; at + 2 < properties.length;) {
     const code = properties.readUInt16LE(at)
     const value = properties.readUInt8(at + 2)
     const bit = PROPERTIES.find(property => property.code === code)?.bit ?? 0

@@ -154,7 +154,7 @@ async function requestChangedShards(
   if (found.kind !== 'shards') return found
 
   const { shards } = found
-  for (let level = ['']; level.length > 0; ) {
+  for (let level = ['']; level.length > 0;) {
     const wanted = level.flatMap(above =>
       changedShards(shards.get(above) as Uint8Array, old(above)).map(link => ({
         ...link,

@@ -60,7 +60,7 @@ export class PieceLog {
     this.#followers++
     following.defer(() => void this.#followers--)
 
-    for (let at = 0; !signal.aborted; ) {
+    for (let at = 0; !signal.aborted;) {
       const runs: PieceRun[] = []
       for (; at < this.#order.length && runs.length < maxRuns; at++) {
         const piece = this.#order[at] as number

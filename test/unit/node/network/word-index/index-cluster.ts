@@ -93,7 +93,7 @@ export class IndexCluster {
   /** Advances the clock by `ms`, and lets pending requests complete. */
   async advance(ms: number): Promise<void> {
     const step = ms > 60_000 ? 5_000 : 500
-    for (const end = this.now + ms; this.now < end; ) {
+    for (const end = this.now + ms; this.now < end;) {
       this.now += step
       for (const task of [...this.#tasks.keys()]) task()
       for (let i = 0; i < 6; i++) await turn()
