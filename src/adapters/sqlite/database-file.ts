@@ -23,6 +23,7 @@ import {
   isInMemoryPath,
   isSharedMemoryError,
   isTransientDiskError,
+  prepareStatement,
   quarantineDatabase
 } from './database.ts'
 import { ExternalChangeDetector } from './external-change-detector.ts'
@@ -399,7 +400,7 @@ export class DatabaseFile implements Disposable {
 
   #copyTo(target: string): void {
     if (this.#connection?.isTransaction) this.#connection.exec('rollback')
-    this.#connection?.prepare('vacuum into ?').run(target)
+    if (this.#connection) prepareStatement(this.#connection, 'vacuum into ?').run(target)
   }
 
   #switchTo(path: string): DatabaseSync {
@@ -427,7 +428,7 @@ export class DatabaseFile implements Disposable {
     const cache = this.#statements[returnArrays ? 'arrays' : 'objects']
     let statement = cache.get(text)
     if (statement === undefined) {
-      statement = this.connection.prepare(text, { returnArrays })
+      statement = prepareStatement(this.connection, text, returnArrays)
       cache.set(text, statement)
     }
     return statement

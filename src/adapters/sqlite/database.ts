@@ -4,7 +4,7 @@
 
 import { closeSync, existsSync, mkdirSync, openSync, rmSync } from 'node:fs'
 import { dirname } from 'node:path'
-import type { DatabaseSync } from 'node:sqlite'
+import type { DatabaseSync, StatementSync } from 'node:sqlite'
 import { quarantineFile } from '../os/atomic-write.ts'
 import { DataFolderGuard } from '../os/data-folder-guard.ts'
 
@@ -30,6 +30,16 @@ export function createDatabaseFile(path: string): void {
     // The error is ignored: SQLite then fails to open the file too, with an error code that the callers
     // handle.
   }
+}
+
+/**
+ * Prepares a statement. One that returns no rows reports its changes as bigints: `run` also converts the
+ * connection's last row id, which exceeds the safe integers after a deletion from a full-text table.
+ */
+export function prepareStatement(database: DatabaseSync, sql: string, returnArrays = false): StatementSync {
+  const statement = database.prepare(sql, { returnArrays })
+  statement.setReadBigInts(statement.columns().length === 0)
+  return statement
 }
 
 /** Calls `run` in a transaction, which is rolled back if it throws. */

@@ -3,7 +3,7 @@
  * merges the full-text index, and checkpoints the write-ahead log.
  */
 import type { DatabaseSync, StatementSync } from 'node:sqlite'
-import { inTransaction } from './database.ts'
+import { inTransaction, prepareStatement } from './database.ts'
 
 /** Entries deleted in one transaction: 30 us each on a busy machine. */
 const SLICE_ENTRIES = 64
@@ -25,12 +25,15 @@ export class DatabaseMaintenance {
   constructor(database: DatabaseSync, onSwept: (page: number) => void) {
     this.#database = database
     this.#onSwept = onSwept
-    this.#nextDropped = database.prepare('select id, entries from page where gone = 1 limit 1')
-    this.#deleteEntry = database.prepare('delete from entry where id = ? and page = ?')
-    this.#deleteWords = database.prepare('delete from entry_words where rowid = ?')
-    this.#deletePage = database.prepare('delete from page where id = ?')
-    this.#merge = database.prepare("insert into entry_words (entry_words, rank) values ('merge', ?)")
-    this.#changes = database.prepare('select total_changes() as n')
+    this.#nextDropped = prepareStatement(database, 'select id, entries from page where gone = 1 limit 1')
+    this.#deleteEntry = prepareStatement(database, 'delete from entry where id = ? and page = ?')
+    this.#deleteWords = prepareStatement(database, 'delete from entry_words where rowid = ?')
+    this.#deletePage = prepareStatement(database, 'delete from page where id = ?')
+    this.#merge = prepareStatement(
+      database,
+      "insert into entry_words (entry_words, rank) values ('merge', ?)"
+    )
+    this.#changes = prepareStatement(database, 'select total_changes() as n')
   }
 
   /** Deletes one slice of the entries of dropped catalog pages. Returns false if no dropped page is left. */
@@ -43,7 +46,7 @@ export class DatabaseMaintenance {
     inTransaction(this.#database, () => {
       for (const id of entries.subarray(at, end)) {
         // An entry that has since moved to another page is not deleted.
-        if (this.#deleteEntry.run(id, page).changes === 1) this.#deleteWords.run(id)
+        if (this.#deleteEntry.run(id, page).changes > 0) this.#deleteWords.run(id)
       }
       if (end === entries.length) this.#deletePage.run(page)
     })

@@ -1,9 +1,11 @@
 /**
  * The prepared statements of the entry store, and the conversion of its rows to domain objects.
  */
+
 import type { DatabaseSync, StatementSync } from 'node:sqlite'
 import type { Entry } from '../../wire/entry.ts'
 import { cidFromBytes } from '../../wire/ids.ts'
+import { prepareStatement } from './database.ts'
 
 /** id, page, cid, path, size, mime, modified. Rows are read as arrays, because objects take twice as long. */
 export type EntryRow = [number, number, Uint8Array, string, number, string, number]
@@ -21,8 +23,8 @@ const BETWEEN = `from entry e where e.owner = ? and e.path >= ? and e.path < ?
 export type PreparedStatements = ReturnType<typeof prepareStatements>
 
 export function prepareStatements(database: DatabaseSync) {
-  const prepare = (sql: string): StatementSync => database.prepare(sql)
-  const rows = (sql: string): StatementSync => database.prepare(sql, { returnArrays: true })
+  const prepare = (sql: string): StatementSync => prepareStatement(database, sql)
+  const rows = (sql: string): StatementSync => prepareStatement(database, sql, true)
 
   database.exec(
     'create virtual table if not exists temp.occurrence using fts5vocab (main, entry_words, instance)'

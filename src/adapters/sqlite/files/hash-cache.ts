@@ -74,7 +74,7 @@ export function storeBlockDigests(
   const added = database
     .sql('insert or ignore into content values (null, ?, ?, ?)')
     .run(cid, cidKeyOf(cid), digests)
-  if (added.changes === 0) return
+  if (added.changes === 0n) return
   for (let at = 0; at < digests.length; at += HASH_BYTES)
     database
       .sql('insert or ignore into block values (?, ?, ?)')
