@@ -5,6 +5,9 @@ import { readFile, writeFile } from 'node:fs/promises'
 
 /** The unit of the times in /proc/PID/stat (USER_HZ), which does not depend on the kernel's tick rate. */
 const TICKS_PER_S = 100
+/** The positions of the user times in /proc/PID/stat, after the process name. A system time follows each. */
+const OWN_TIMES = 11
+const CHILDREN_TIMES = 13
 
 export interface Cost {
   cpuSeconds: number
@@ -55,11 +58,16 @@ export function whyNoMeter(): string | undefined {
   return process.platform === 'linux' ? undefined : 'memory is measured by /proc of Linux'
 }
 
-async function cpuSeconds(pid: number): Promise<number> {
+/** Returns the CPU time of the child processes of this process that have ended. */
+export function endedChildrenCpuSeconds(): Promise<number> {
+  return cpuSeconds(process.pid, CHILDREN_TIMES)
+}
+
+async function cpuSeconds(pid: number, first: number = OWN_TIMES): Promise<number> {
   const stat = await readFile(`/proc/${pid}/stat`, 'utf8')
-  // Reads fields 14 and 15 (utime and stime). The process name before them may contain spaces.
+  // The process name before these fields may contain spaces.
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ')
-  return (Number(fields[11]) + Number(fields[12])) / TICKS_PER_S
+  return (Number(fields[first]) + Number(fields[first + 1])) / TICKS_PER_S
 }
 
 async function memoryMiB(pid: number, field: 'VmRSS' | 'VmHWM' | 'RssAnon'): Promise<number> {
