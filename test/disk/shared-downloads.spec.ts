@@ -28,6 +28,19 @@ describe('Resharing a finished download', () => {
     assert.deepEqual([net.announced.get('zeros')?.cid, net.pool.bytesHashed], [manifest.root, 0])
   })
 
+  it('does not check the files again after an update that has changed none', async () => {
+    await using net = await ShareFixture.start()
+    const placed = await net.folder.write('downloads/album/zeros', Buffer.alloc(5))
+    const album = net.folder.join('downloads/album')
+    await net.downloaded(album, [{ placed, manifest: zeroManifest(5) }], { copy: 'album' })
+    await net.scan()
+
+    const [checked, { lstat }] = [[] as string[], net.files]
+    net.files.lstat = path => lstat(path).finally(() => checked.push(path))
+    await net.downloaded(album, [], { copy: 'album' })
+    assert.deepEqual([checked, net.paths], [[], ['album/zeros']])
+  })
+
   it('announces a file saved as "beach (2).jpg" under its original name, "beach.jpg"', async () => {
     const before = await ShareFixture.start()
     const manifest = zeroManifest(5)

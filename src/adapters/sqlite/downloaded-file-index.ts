@@ -15,6 +15,7 @@ import {
   type LocalCopy,
   pathKey,
   type RowRange,
+  type RowStamp,
   type RowState,
   savedPathOf
 } from '../../node/files/downloaded-files/downloaded-file-index.ts'
@@ -27,6 +28,7 @@ import { RowRanges } from './row-ranges.ts'
 
 /** The number of rows read per query. No statement stays open while a caller waits or writes. */
 const PAGE_ROWS = 500
+const PAGE_STAMPS = 2_000
 /** The highest code point, which sorts after every other character. */
 const LAST = '\u{10ffff}'
 
@@ -281,6 +283,22 @@ export class SqliteDownloadedFileIndex implements DownloadedFileIndex, Placement
     }
   }
 
+  *stamps(id: string): Iterable<RowStamp[]> {
+    for (let [from, operator] = ['', '>=']; ;) {
+      const sql = `select source, coalesce(path, source), iif(state is null and saved_as is null and cid = wanted, stamp, null)
+        from files where copy = ? and source ${operator} ? order by source limit ${PAGE_STAMPS}`
+      const page = this.#query(
+        id,
+        number => this.#file.arrayRowStatement(sql).all(number, from) as unknown as RowStamp[]
+      )
+      yield page
+
+      const last = page[PAGE_STAMPS - 1]
+      if (last === undefined) return
+      ;[from, operator] = [last[0], '>']
+    }
+  }
+
   rowRanges(id: string): Iterable<RowRange> {
     const open = this.#openIfExists()
     const { number } = open?.copies.get(id) ?? {}
@@ -353,10 +371,13 @@ export class SqliteDownloadedFileIndex implements DownloadedFileIndex, Placement
   }
 
   #select(id: string, sql: string, ...values: SQLInputValue[]): StoredRow[] {
-    const open = this.#openIfExists()
-    const { number } = open?.copies.get(id) ?? {}
-    if (open === undefined || number === undefined) return []
-    return this.#withErrorHandling(() => this.#file.sql(sql).all(number, ...values))
+    return this.#query(id, number => this.#file.sql(sql).all(number, ...values))
+  }
+
+  /** @param read - receives the number of the local copy */
+  #query<Row>(id: string, read: (number: number) => Row[]): Row[] {
+    const { number } = this.#openIfExists()?.copies.get(id) ?? {}
+    return number === undefined ? [] : this.#withErrorHandling(() => read(number))
   }
 
   #openIfExists(): OpenState | undefined {

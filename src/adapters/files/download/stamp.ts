@@ -4,7 +4,7 @@
  */
 import { hash } from 'node:crypto'
 import { type BigIntStats, closeSync, lstatSync, openSync, readSync, type Stats } from 'node:fs'
-import type { ExpectedFileState, TargetStats } from '../../../node/files/saving/ports.ts'
+import type { ExpectedFileState, StampedPath, TargetStats } from '../../../node/files/saving/ports.ts'
 import { BLOCK_BYTES, HASH_BYTES } from '../../../wire/limits.ts'
 import { stableAttributesOf } from '../../os/disks.ts'
 import { isMissing } from '../common/disk-error.ts'
@@ -57,6 +57,16 @@ export function statsAt(path: string): Stats | undefined {
   } catch (error) {
     if (isMissing(error)) return undefined
     throw error
+  }
+}
+
+export function hasStamp([path, stamp]: StampedPath): boolean {
+  try {
+    const stats = lstatSync(path, { throwIfNoEntry: false })
+    return stats?.isFile() === true && fileStampOf(stats) === stamp
+  } catch {
+    // The caller inspects the path next, and reports the error.
+    return false
   }
 }
 

@@ -5,7 +5,7 @@
 
 import { dirname } from 'node:path'
 import { NodeError } from '../../../node/api/errors.ts'
-import type { FinalizeResult, TargetStats } from '../../../node/files/saving/ports.ts'
+import type { FinalizeResult, StampedPath, TargetStats } from '../../../node/files/saving/ports.ts'
 import type { DiskGate } from '../../os/disk-gate.ts'
 import { diskGateOf } from '../../os/disks.ts'
 import { dateOfSavedFile } from '../../os/file-dates.ts'
@@ -104,6 +104,19 @@ export class WriteThread {
       if ('fault' in response) throw new NodeError(response.fault)
       return response.value
     }).catch(error => Promise.reject(diskError(error, 'read', paths[0] ?? '')))
+  }
+
+  /**
+   * See `PartFiles.haveStamps`. A network disk is left to separate calls, whose round trips overlap.
+   * @throws NodeError `disk`
+   */
+  async haveStamps(files: StampedPath[]): Promise<boolean[]> {
+    const compare = async (gate: DiskGate | undefined, stamped: StampedPath[]): Promise<boolean[]> =>
+      gate === undefined ? ((await this.#request(gate, { stamped })) as boolean[]) : stamped.map(() => false)
+
+    return await byDisk(files, ([path]) => path, compare).catch(error =>
+      Promise.reject(diskError(error, 'read', files[0]?.[0] ?? ''))
+    )
   }
 
   /**

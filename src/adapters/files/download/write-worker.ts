@@ -27,7 +27,7 @@ import {
 } from 'node:fs'
 import { dirname } from 'node:path'
 import type { NodeFault } from '../../../node/api/errors.ts'
-import type { FinalizeResult, OverwritePolicy } from '../../../node/files/saving/ports.ts'
+import type { FinalizeResult, OverwritePolicy, StampedPath } from '../../../node/files/saving/ports.ts'
 import type { FileAttributes } from '../../../wire/file-message.ts'
 import { retryWhileFileInUse } from '../../os/rename.ts'
 import { serveRequests } from '../../os/request-thread.ts'
@@ -38,7 +38,7 @@ import { attributesToSet, MAGIC_NUMBER_BYTES, PRIVATE_FILE_MODE } from './file-a
 import { finalizeFile } from './finalize-file.ts'
 import { faultIfDiskFull } from './free-space-check.ts'
 import { MarkOfTheWeb } from './mark-of-the-web.ts'
-import { stampAfterRename, statsAt, targetStats } from './stamp.ts'
+import { hasStamp, stampAfterRename, statsAt, targetStats } from './stamp.ts'
 
 /** A received block. It is written only if its sha2-256 is `digest`. */
 export interface BlockToWrite {
@@ -73,7 +73,8 @@ export interface FileChange {
   args: [path: string, ...unknown[]]
 }
 
-export type WriteRequest = BlockToWrite | FileToFinalize[] | FileChange | { lstat: string[] }
+export type WriteRequest =
+  BlockToWrite | FileToFinalize[] | FileChange | { lstat: string[] } | { stamped: StampedPath[] }
 export interface FaultResponse {
   fault: NodeFault
 }
@@ -84,13 +85,14 @@ export interface BatchResponse {
   unmarked: string[]
 }
 /** The worker's response. For a block, it is a boolean: whether the digest matched. */
-export type WriteResponse = boolean | ValueOrFault<unknown> | BatchResponse
+export type WriteResponse = boolean | boolean[] | ValueOrFault<unknown> | BatchResponse
 
 const marks = new MarkOfTheWeb()
 
 serveRequests(async (request: WriteRequest): Promise<WriteResponse> => {
   if (Array.isArray(request)) return await placeAll(request)
   if ('lstat' in request) return lstatAll(request.lstat)
+  if ('stamped' in request) return request.stamped.map(hasStamp)
   return 'change' in request ? await changeFile(request) : writeBlock(request)
 })
 

@@ -100,7 +100,7 @@ async function prepareCopy(
   }
 
   // A download's files are not watched between updates.
-  if (copy?.isFolder) await checkFiles(copy, [''], options, signal)
+  if (copy?.isFolder && (await checkFiles(copy, [''], options, signal))) options.reshares.onFilesChanged(copy)
   return parts.flatMap(part =>
     part.relation !== 'contains' && part.copy.cid !== part.copy.supersededCid ? part.copy : []
   )

@@ -26,6 +26,8 @@ export interface CopyObserver {
    * inside that folder, which may also contain any number of unrelated files.
    */
   readonly isTree?: boolean
+  /** Whether the observer needs the next check even if no path has changed. */
+  readonly awaitsCheck?: boolean
   /** Returns the observer's local copies, with their roots resolved to real paths. */
   copies(): LocalCopy[]
   /**
@@ -171,8 +173,8 @@ export class CopyMonitor {
       paths.add('')
     }
     this.#inode = inode
-    if (paths.size === 0) return
     const observers = [...this.observers]
+    if (paths.size === 0 && !observers.some(({ awaitsCheck }) => awaitsCheck)) return
     const isReady = await Promise.all(observers.map(observer => observer.beginCheck(root)))
     const ready = observers.filter((_, i) => isReady[i])
     const copies = new Map(ready.flatMap(observer => observer.copies()).map(copy => [copy.id, copy]))

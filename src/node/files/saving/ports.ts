@@ -163,6 +163,8 @@ export interface TargetStats {
   stamp: string
 }
 
+export type StampedPath = [path: string, stamp: string]
+
 /** A path from `Trash.prepare`, and the state of its file before the move. */
 export type DiscardedFile = Pick<ReplacedFile, 'trashed'> & Pick<TargetStats, 'size' | 'mtimeMs'>
 
@@ -247,6 +249,11 @@ export interface PartFiles {
   lstat(path: string): Promise<TargetStats | undefined>
   /** A batched `lstat` that is much cheaper per file. Runs on the write thread. */
   lstatAll(paths: string[]): Promise<Array<TargetStats | undefined>>
+  /**
+   * Returns whether each path is a file with the given stamp, at about half the cost of `lstatAll`. False
+   * proves nothing: it is also the result for an unreadable path, and for any path on a network disk.
+   */
+  haveStamps(files: StampedPath[]): Promise<boolean[]>
   /** Lists the entries of a folder. Returns none if the folder is missing. */
   list(folder: string): Promise<Array<{ name: string; isFolder: boolean }>>
   /**
