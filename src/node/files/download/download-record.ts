@@ -377,8 +377,10 @@ export function satisfiesRequest(
     return key !== undefined && record.key !== undefined && Buffer.compare(key, record.key) === 0
 
   if (record.state !== 'done') return true
-  // An update is never reused, because its work and its report depend on the files currently on disk.
-  if (update || record.updated !== undefined) return false
+  // An update always runs, because its work and its report depend on the files currently on disk.
+  if (update) return false
+  // A new download decides anew what to do with the files that an update has left in conflict.
+  if (record.updated?.conflicts.length) return false
 
   const wasRenamed =
     record.path !== record.target || record.renamed?.some(({ reason }) => reason === 'exists')

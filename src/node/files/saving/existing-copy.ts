@@ -3,9 +3,11 @@
  * copy.
  */
 import { basename, dirname, join } from 'node:path'
+import type { Manifest } from '../../../content/index.ts'
 import { BLOCK_BYTES } from '../../../wire/limits.ts'
-import { pathKey } from '../downloaded-files/downloaded-file-index.ts'
-import type { DownloadedFile, PartFiles, SavingPorts } from './ports.ts'
+import { pathKey, type WrittenContent } from '../downloaded-files/downloaded-file-index.ts'
+import { isProvenBy, manifestOf } from './on-disk.ts'
+import type { PartFiles, SavingPorts, TargetStats } from './ports.ts'
 
 /** The last number in a name such as `a (1) (3).txt`. */
 const NUMBER = / \((\d+)\)(?!.* \(\d+\))/
@@ -52,19 +54,27 @@ export class NumberedFiles {
   }
 }
 
-/** Returns the first file in `paths` that has the content. A `size` of null means at most one block. */
+/**
+ * Returns the first file in `paths` that has the content. A `size` of null means at most one block.
+ *
+ * @param recordedAt - returns what downloads have written at a path; a file with such a stamp is not read
+ */
 export async function existingCopy(
   { cid, size }: { cid: string; size: number | null },
   paths: readonly string[],
-  files: Pick<PartFiles, 'stat' | 'manifestOf'>,
+  recordedAt: (path: string) => WrittenContent[],
+  files: Pick<PartFiles, 'lstat' | 'manifestOf'>,
   signal: AbortSignal
-): Promise<DownloadedFile | undefined> {
+): Promise<{ path: string; manifest: Manifest; stats: TargetStats | undefined } | undefined> {
   for (const path of paths) {
-    const stats = await files.stat(path)
-    if (stats === undefined) continue
+    const stats = await files.lstat(path)
+    if (stats?.kind !== 'file') continue
     const sizeMatches = size === null ? stats.size <= BLOCK_BYTES : stats.size === size
-    const manifest = sizeMatches ? await files.manifestOf(path, stats.size, signal) : undefined
-    if (manifest?.root === cid) return { path, manifest, outcome: 'found' }
+    if (!sizeMatches) continue
+
+    const proven = recordedAt(path).find(written => isProvenBy(stats, written))
+    const manifest = proven ? manifestOf(proven) : await files.manifestOf(path, stats.size, signal)
+    if (manifest?.root === cid) return { path, manifest, stats: proven ? stats : await files.lstat(path) }
   }
   return undefined
 }

@@ -52,8 +52,7 @@ export async function inspectPath(
   const now = clock.now()
   const stats = await files.lstat(path)
   if (stats?.kind !== 'file') return stats && 'other'
-  const isStamped = written?.stamp === stats.stamp
-  if (written && isStamped && isComplete(written)) return { stats, content: written }
+  if (written && isProvenBy(stats, written)) return { stats, content: written }
   // The listed size of a single-block file is unverified until the block has arrived.
   const sizeMatches = size !== undefined && (size === stats.size || Math.max(size, stats.size) <= BLOCK_BYTES)
   if (!hashesAnySize && !sizeMatches && written?.size !== stats.size) return { stats, content: undefined }
@@ -65,7 +64,7 @@ export async function inspectPath(
     throw new NodeError({ code: 'disk', message: `cannot read ${path} (${cause.message})` }, { cause })
   })
   if (manifest === undefined && (await isDeleted())) return undefined
-  if (written && isStamped && manifest && written.cid === '') written.cid = manifest.root
+  if (written?.stamp === stats.stamp && manifest && written.cid === '') written.cid = manifest.root
   return { stats, content: manifest && writtenContentOf(manifest, stats, now) }
 }
 
@@ -112,7 +111,8 @@ export function expectedContentOf({ stats: { stamp, size }, content }: Inspected
   return { stamp, size, digests: content && new Uint8Array(content.digests ?? parseCid(content.cid).digest) }
 }
 
-function isComplete({ cid, size, digests }: WrittenContent): boolean {
+/** Whether a file's stamp proves that it has the recorded content, and that record describes all its blocks. */
+export function isProvenBy(stats: TargetStats, { cid, size, stamp, digests }: WrittenContent): boolean {
   const blocks = blockCount(size)
-  return cid !== '' && (blocks === 1 || digests?.length === blocks * HASH_BYTES)
+  return stamp === stats.stamp && cid !== '' && (blocks === 1 || digests?.length === blocks * HASH_BYTES)
 }
