@@ -1,12 +1,15 @@
 import assert from 'node:assert/strict'
-import { appendFile, mkdir, readFile, rename, rm, symlink, unlink, writeFile } from 'node:fs/promises'
+import { appendFile, mkdir, readFile, rename, rm, symlink, unlink, utimes, writeFile } from 'node:fs/promises'
 import { Scanner } from '../../src/adapters/files/index.ts'
-import { SqliteFileIndex } from '../../src/adapters/sqlite/index.ts'
+import { SqliteDownloadedFileIndex, SqliteFileIndex } from '../../src/adapters/sqlite/index.ts'
 import type { GroupFolder } from '../../src/node/api/group-folder-shapes.ts'
 import { GroupFolderFiles } from '../../src/node/files/listings/group-folder-files.ts'
+import { checkFiles } from '../../src/node/files/saving/local-changes.ts'
+import type { PartFiles } from '../../src/node/files/saving/ports.ts'
 import { cacheHashes, type FinalizedFile } from '../../src/node/files/share/hashing/cache-hashes.ts'
 import type { SavedShare } from '../../src/node/files/share/share-ports.ts'
 import { problemsOf } from '../../src/node/files/share/share-summary.ts'
+import { systemClock } from '../../src/node/timing/system-clock.ts'
 import { BLOCK_BYTES } from '../../src/wire/limits.ts'
 import { upgradeData } from '../support/old-data.ts'
 import { requires } from '../support/platform.ts'
@@ -39,6 +42,28 @@ describe('Resharing a finished download', () => {
     net.files.lstat = path => lstat(path).finally(() => checked.push(path))
     await net.downloaded(album, [], { copy: 'album' })
     assert.deepEqual([checked, net.paths], [[], ['album/zeros']])
+  })
+
+  it('hashes a file once if it is reported as changed together with its folders', async () => {
+    await using net = await ShareFixture.start()
+    const placed = await net.folder.write('downloads/album/disc/1/zeros', Buffer.alloc(5))
+    await net.downloaded(net.folder.join('downloads/album'), [{ placed, manifest: zeroManifest(5) }], {
+      copy: 'album'
+    })
+    await net.stop()
+
+    const hashed: string[] = []
+    const files: PartFiles = {
+      ...net.files,
+      manifestOf: (path, ...rest) => net.files.manifestOf(path, ...rest).finally(() => hashed.push(path))
+    }
+    using downloadedFiles = new SqliteDownloadedFileIndex(net.folder.join('data/placed.db'))
+    await utimes(placed, 1e9, 1e9)
+
+    const ports = { files, downloadedFiles, clock: systemClock, onError: assert.ifError }
+    const paths = ['disc/1/zeros', 'disc', 'disc/1']
+    await checkFiles(downloadedFiles.localCopy('album')!, paths, ports, new AbortController().signal)
+    assert.deepEqual(hashed, [placed])
   })
 
   it('announces a file saved as "beach (2).jpg" under its original name, "beach.jpg"', async () => {
