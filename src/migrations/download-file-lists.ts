@@ -83,7 +83,7 @@ export async function indexFileLists(
   const hasFinished = listed.length > 0
   placed.drop(id)
   placed.create({ id, target, root, isFolder, cid, hasFinished, only: only && { typed: only, inside: only } })
-  placed.write(id, { rows: rows.values(), isDurable: true })
+  placed.write(id, { rows: [...rows.values()], isDurable: true })
 }
 
 async function listOf(record: DownloadRecord, { read, onError }: Ports): Promise<ListedFile[]> {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { mkdtemp, rm, writeFile } from 'node:fs/promises'
+import { mkdtemp, rm, stat, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { SqliteDownloadedFileIndex } from '../../src/adapters/sqlite/index.ts'
@@ -35,6 +35,39 @@ describe('The index of downloaded files', () => {
   afterEach(async () => {
     downloadedFiles.close()
     await rm(folder, { recursive: true })
+  })
+
+  it('commits the batched changes of one tick together', async () => {
+    const logBytes = async (): Promise<number> => (await stat(join(folder, 'placed.db-wal'))).size
+    const before = await logBytes()
+    await Promise.all(rowsOf(30).map(row => downloadedFiles.writeBatched('a', { rows: [row] })))
+
+    const pages = ((await logBytes()) - before) / 4_096
+    assert.ok(pages < 10, `${pages} pages`)
+    assert.equal(downloadedFiles.totals('a').files, 30)
+  })
+
+  it('applies the batched changes in their order, and fails only the one at fault', async () => {
+    for (const ids of [
+      ['a', 'a'],
+      ['a', 'lost', 'a']
+    ]) {
+      const cid = `version ${ids.length}`
+      const outcomes = await Promise.allSettled(
+        ids.map((id, i) =>
+          downloadedFiles.writeBatched(id, { copy: i === 0 ? { cid } : { supersededCid: cid } })
+        )
+      )
+      assert.deepEqual(
+        outcomes.map(({ status }) => status === 'rejected'),
+        ids.map(id => id === 'lost')
+      )
+
+      const inMemory = downloadedFiles.localCopy('a')
+      reopen()
+      assert.deepEqual([inMemory?.cid, inMemory?.supersededCid], [cid, cid])
+      assert.deepEqual(downloadedFiles.localCopy('a'), inMemory)
+    }
   })
 
   it('lists and counts each file of a downloaded folder once, even across result pages', () => {

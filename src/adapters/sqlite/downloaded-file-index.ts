@@ -91,6 +91,7 @@ const PUT_PLACEMENT =
   'insert into placements (copy, json) values (?, ?) on conflict (copy) do update set json = excluded.json'
 
 type StoredRow = Record<string, SQLOutputValue>
+type CopyChange = [id: string, change: IndexChange]
 
 interface OpenState {
   copies: Map<string, { number: number; copy: LocalCopy }>
@@ -156,38 +157,62 @@ export class SqliteDownloadedFileIndex implements DownloadedFileIndex, Placement
   }
 
   write(id: string, change: IndexChange): void {
+    this.#writeAll([[id, change]])
+  }
+
+  writeBatched(id: string, change: IndexChange): Promise<void> {
+    return this.#joinBatch([id, change])
+  }
+
+  readonly #joinBatch = batchPerTick<CopyChange, void>(async changes => {
+    try {
+      this.#writeAll(changes)
+      return () => undefined
+    } catch (error) {
+      if (changes.length === 1) throw error
+      // The error may belong to only one of the changes, which reports it again.
+      return change => this.write(...change)
+    }
+  })
+
+  #writeAll(changes: readonly CopyChange[]): void {
     using _writing = this.#file.guardWrite()
     const open = this.#ensureOpen()
-    const entry = open.copies.get(id)
-    if (entry === undefined) throw conflictError('the record of the downloaded files was lost; try again')
-    const { number } = entry
-    const run = (sql: string, ...values: SQLInputValue[]): unknown =>
-      this.#file.sql(sql).run(number, ...values)
-    const next = { ...entry.copy, ...change.copy }
+    const updated = new Map<LocalCopy, LocalCopy>()
+
     this.#withErrorHandling(() => {
-      using _durable = change.isDurable ? this.#withFullSync() : undefined
+      using _durable = changes.some(([, { isDurable }]) => isDurable) ? this.#withFullSync() : undefined
       inTransaction(this.#file.connection, () => {
-        if (change.copy || change.isDurable)
-          this.#file.sql('update copies set json = ? where number = ?').run(JSON.stringify(next), number)
-        for (const source of change.dropped ?? [])
-          run('delete from files where copy = ? and source = ?', source)
-        for (const row of change.rows ?? []) run(PUT, ...valuesOf(row))
-        for (const { source, placing } of change.placing ?? [])
-          run('update files set placing = ?3 where copy = ?1 and source = ?2', source, placing)
-        for (const folder of change.cleared ?? [])
-          run('delete from nodes where copy = ? and folder = ?', folder)
-        for (const { folder, slots, bytes } of change.nodes ?? [])
-          if (bytes === null)
-            run('delete from nodes where copy = ? and folder = ? and slots = ?', folder, slots)
-          else run('insert or replace into nodes values (?, ?, ?, ?)', folder, slots, bytes)
+        for (const [id, change] of changes) {
+          const { number, copy } = open.copies.get(id) ?? {}
+          if (number === undefined || copy === undefined)
+            throw conflictError('the record of the downloaded files was lost; try again')
+
+          const next = { ...(updated.get(copy) ?? copy), ...change.copy }
+          updated.set(copy, next)
+          this.#apply(number, next, change)
+        }
       })
     })
-    const { target, share } = entry.copy
-    Object.assign(entry.copy, next)
-    if (next.target !== target || (share !== undefined && next.share?.id !== share.id))
-      open.groups = undefined
-    else if (open.groups !== undefined && share === undefined && next.share !== undefined)
-      addToGroup(open.groups, `in ${next.share.id}`, entry.copy)
+
+    for (const [copy, next] of updated) updateCopy(open, copy, next)
+  }
+
+  #apply(number: number, next: LocalCopy, change: IndexChange): void {
+    const run = (sql: string, ...values: SQLInputValue[]): unknown =>
+      this.#file.sql(sql).run(number, ...values)
+
+    if (change.copy || change.isDurable)
+      run('update copies set json = ?2 where number = ?1', JSON.stringify(next))
+    for (const source of change.dropped ?? []) run('delete from files where copy = ? and source = ?', source)
+    for (const row of change.rows ?? []) run(PUT, ...valuesOf(row))
+    for (const { source, placing } of change.placing ?? [])
+      run('update files set placing = ?3 where copy = ?1 and source = ?2', source, placing)
+
+    for (const folder of change.cleared ?? []) run('delete from nodes where copy = ? and folder = ?', folder)
+    for (const { folder, slots, bytes } of change.nodes ?? [])
+      if (bytes === null) run('delete from nodes where copy = ? and folder = ? and slots = ?', folder, slots)
+      else run('insert or replace into nodes values (?, ?, ?, ?)', folder, slots, bytes)
   }
 
   readonly sync = batchPerTick<void, void>(async () => {
@@ -418,6 +443,15 @@ function readCopies(connection: DatabaseSync): OpenState['copies'] {
     copies.set(copy.id, { number: number as number, copy })
   }
   return copies
+}
+
+function updateCopy(open: OpenState, copy: LocalCopy, next: LocalCopy): void {
+  const { target, share } = copy
+  Object.assign(copy, next)
+
+  if (next.target !== target || (share !== undefined && next.share?.id !== share.id)) open.groups = undefined
+  else if (open.groups !== undefined && share === undefined && next.share !== undefined)
+    addToGroup(open.groups, `in ${next.share.id}`, copy)
 }
 
 function addToGroups(groups: Map<string, LocalCopy[]>, copy: LocalCopy): void {

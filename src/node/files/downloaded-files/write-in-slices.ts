@@ -17,7 +17,7 @@ export const SLICE_ROWS = 2_000
 export async function writeInSlices(
   downloadedFiles: DownloadedFileIndex,
   id: string,
-  { rows, ...change }: IndexChange & { rows: Iterable<DownloadedFileRow> },
+  { rows, ...change }: Omit<IndexChange, 'rows'> & { rows: Iterable<DownloadedFileRow> },
   signal: AbortSignal
 ): Promise<void> {
   const hasFinished = downloadedFiles.localCopy(id)?.hasFinished
@@ -28,5 +28,5 @@ export async function writeInSlices(
     await yieldTurn()
     signal.throwIfAborted()
   }
-  downloadedFiles.write(id, { ...change, copy: { hasFinished, ...change.copy }, rows: slice })
+  await downloadedFiles.writeBatched(id, { ...change, copy: { hasFinished, ...change.copy }, rows: slice })
 }
