@@ -8,6 +8,8 @@ export interface BatchBarrierLimits {
   size: number
   /** The maximum time from the first `join` to the release of the batch. */
   waitMs: number
+  /** Replaces `waitMs` while enough callers are expected to fill a quarter of a batch. */
+  longWaitMs: number
 }
 
 export class BatchBarrier {
@@ -21,10 +23,15 @@ export class BatchBarrier {
     this.#limits = limits
   }
 
-  join(expectsMore: boolean): Promise<void> {
+  /** @param expected - the number of callers that will probably join soon */
+  join(expected: number): Promise<void> {
+    const { size, waitMs, longWaitMs } = this.#limits
     const { promise, resolve } = Promise.withResolvers<void>()
-    if (this.#waiting.push(resolve) >= this.#limits.size || !expectsMore) this.release()
-    else this.#cancelTimer ??= this.#clock.timers.after(this.#limits.waitMs, () => this.release(), KEEP_ALIVE)
+    if (this.#waiting.push(resolve) >= size || expected === 0) this.release()
+    else {
+      const delayMs = expected >= size / 4 ? longWaitMs : waitMs
+      this.#cancelTimer ??= this.#clock.timers.after(delayMs, () => this.release(), KEEP_ALIVE)
+    }
     return promise
   }
 
