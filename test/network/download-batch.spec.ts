@@ -115,6 +115,33 @@ describe('a batch of downloads', () => {
     assert.deepEqual(await saved(), ['2.txt'])
   })
 
+  it('saves its records concurrently, and starts no download before the earlier ones are saved', async () => {
+    await share(ana, 'Music', JAZZ)
+    const { save } = DiskDownloadStore.prototype
+    using _restoring = { [Symbol.dispose]: () => Object.assign(DiskDownloadStore.prototype, { save }) }
+    const [release, savedNames] = [Promise.withResolvers<void>(), [] as string[]]
+    DiskDownloadStore.prototype.save = async function (record) {
+      if (record.name === '1.txt') await release.promise
+      await save.call(this, record)
+      savedNames.push(record.name)
+    }
+
+    const items = JAZZ.map(path => ({ target: `${ana.peerId}/Music/${path}` }))
+    const queuing = ben.api.getBatch(items, { signal })
+    try {
+      await eventually(() => savedNames.length === 2, WITHIN)
+      assert.deepEqual(
+        ben.api.downloads().map(({ state }) => state),
+        ['queued', 'queued', 'queued']
+      )
+    } finally {
+      release.resolve()
+    }
+
+    await finish(await queuing)
+    assert.deepEqual(await saved(), ['1.txt', '2 [live].txt', '3.txt'])
+  })
+
   it('queues nothing if a row range extends beyond the last listed row', async () => {
     await share(ana, 'Music', JAZZ)
     await browse(ben.api, 'Music/Queen/Jazz')

@@ -86,6 +86,8 @@ export interface DownloadRequest
   mustChange?: boolean | undefined
   /** Runs once the destination is known, before anything is saved or cancelled. @throws NodeError */
   checkDestination?: ((path: string) => Promise<void> | void) | undefined
+  /** Called when the download is in the list, and only its record remains to be saved. */
+  onListed?: (() => void) | undefined
   /** The user gave a bare cid, which means that content and no folder of an owner. */
   isByCid?: boolean | undefined
   /** Lists a peer's entries, so that an update can distinguish between downloads of the same name. */

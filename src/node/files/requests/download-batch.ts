@@ -5,6 +5,7 @@
 
 import { posix } from 'node:path'
 import { setImmediate as yieldTurn } from 'node:timers/promises'
+import { getOrInsert } from '../../../base/get-or-insert.ts'
 import { folderOf, remoteFolderPath } from '../../../base/hit-folders.ts'
 import type { Clock, PeerKey } from '../../../base/ports.ts'
 import { withReason } from '../../../base/reasons.ts'
@@ -16,6 +17,7 @@ import type { AskOptions, Batch, BatchItem, Download, GetEvent, GetRequest, Node
 import { badInputError, hasErrorCode, NodeError } from '../../api/errors.ts'
 import type { ListedRows } from '../../network/search/listed-rows.ts'
 import { timeLimit } from '../../timing/time-limit.ts'
+import { CONCURRENT_SAVES } from '../download/download-ports.ts'
 import { isCid, type ResolveOptions } from '../targets.ts'
 
 /**
@@ -36,6 +38,8 @@ export interface BatchNodeApi extends Pick<NodeApi, 'list'> {
   get(request: GetRequest, options: AskOptions & ResolveOptions): AsyncIterable<GetEvent>
 }
 
+type Outcome = { download: Download } | { error: unknown }
+
 /** Batch items that are files directly inside the same folder of a peer. */
 interface Siblings {
   peer: PeerKey
@@ -49,7 +53,7 @@ export class DownloadBatch {
   readonly #options: AskOptions & ResolveOptions
   /** Peers that did not list a folder in time. */
   readonly #slow = new Set<PeerKey>()
-  readonly #combined = new Map<BatchItem, Download>()
+  readonly #combined = new Map<BatchItem, Promise<Download>>()
 
   constructor(node: BatchNodeApi, ports: BatchPorts, options: AskOptions) {
     this.#node = node
@@ -64,25 +68,52 @@ export class DownloadBatch {
   async queue(items: readonly BatchItem[]): Promise<Batch> {
     const replacements = await this.#pinRows(items)
     const siblings = siblingsByFirstItem(items)
-    const results: Batch['results'] = []
-    const downloads = new Map<string, Download>()
-    for (const item of items) {
-      try {
-        await this.#combine(siblings.get(item))
-        const effective = replacements.get(item) ?? item
-        const download = this.#combined.get(effective) ?? (await this.#start(effective))
-        this.#combined.set(effective, download)
-        if (!downloads.has(download.id)) downloads.set(download.id, download)
-        results.push({ id: download.id })
-      } catch (error) {
-        this.#options.signal.throwIfAborted()
-        if (hasErrorCode(error, 'stopping')) throw error
-        this.#ports.onError(error)
-        results.push({ error: reportOf(error) })
-        // A rejection may involve no I/O, so thousands in a row would block the event loop.
-        await yieldTurn()
-      }
+
+    // An item begins once the previous one is in the list, which fixes its position and its destination.
+    const started: Array<Promise<Outcome>> = []
+    for (const [i, item] of items.entries()) {
+      await started[i - CONCURRENT_SAVES]
+      await this.#combine(siblings.get(item))
+
+      const listed = Promise.withResolvers<undefined>()
+      const outcome = this.#outcomeOf(replacements.get(item) ?? item, () => listed.resolve(undefined))
+      started.push(outcome)
+      const early = await Promise.race([listed.promise, outcome])
+      if (early !== undefined && 'error' in early && this.#endsBatch(early.error)) break
     }
+
+    return this.#batchOf(await Promise.all(started))
+  }
+
+  /** Never rejects. */
+  async #outcomeOf(item: BatchItem, onListed: () => void): Promise<Outcome> {
+    try {
+      const start = (): Promise<Download> => this.#start(item, { onListed })
+      return { download: await getOrInsert(this.#combined, item, start) }
+    } catch (error) {
+      // A rejection may involve no I/O, so thousands in a row would block the event loop.
+      await yieldTurn()
+      return { error }
+    }
+  }
+
+  #endsBatch(error: unknown): boolean {
+    return this.#options.signal.aborted || hasErrorCode(error, 'stopping')
+  }
+
+  #batchOf(outcomes: readonly Outcome[]): Batch {
+    const downloads = new Map<string, Download>()
+    const results = outcomes.map(outcome => {
+      if ('download' in outcome) {
+        const { download } = outcome
+        return { id: getOrInsert(downloads, download.id, () => download).id }
+      }
+
+      this.#options.signal.throwIfAborted()
+      if (this.#endsBatch(outcome.error)) throw outcome.error
+      this.#ports.onError(outcome.error)
+      return { error: reportOf(outcome.error) }
+    })
     return { results, downloads: [...downloads.values()] }
   }
 
@@ -126,9 +157,9 @@ export class DownloadBatch {
       if (names.length < 2 || listing.incomplete) return
       const download = await this.#start(
         { target: remoteFolderPath(peer, path), names, parents: true, inPlace: items[0]?.inPlace },
-        signal
+        { signal }
       )
-      for (const item of listed) this.#combined.set(item, download)
+      for (const item of listed) this.#combined.set(item, Promise.resolve(download))
     } catch (error) {
       if (signal.aborted) this.#slow.add(peer)
       this.#ports.onError(error)
@@ -136,15 +167,15 @@ export class DownloadBatch {
   }
 
   /** Starts a download and returns after its first event, which means that it is queued and saved. */
-  async #start(item: BatchItem, signal = this.#options.signal): Promise<Download> {
+  async #start(item: BatchItem, overrides: Pick<ResolveOptions, 'signal' | 'onListed'>): Promise<Download> {
     const request = requestOf(item)
-    signal.throwIfAborted()
+    const options = { ...this.#options, ...overrides }
+    options.signal.throwIfAborted()
     // An update of an earlier download and a transfer by code both need a caller that waits for the outcome.
     if (request.update) throw badInputError('update', 'an update cannot be part of a batch')
     if (parseTarget(request.target).kind === 'code')
       throw badInputError('target', 'a code cannot be part of a batch', 'misplaced-secret')
-    for await (const { type: _, ...download } of this.#node.get(request, { ...this.#options, signal }))
-      return download
+    for await (const { type: _, ...download } of this.#node.get(request, options)) return download
     throw new Error('the download ended unexpectedly')
   }
 }
