@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
 import { run } from '../../src/cli/main.ts'
-import type { ListingRequest } from '../../src/node/api/api.ts'
+import type { GuestApi, ListingRequest, SelectedFile } from '../../src/node/api/api.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { aProcessContext } from '../support/cli-context.ts'
 import { writeTree } from '../support/file-tree.ts'
@@ -172,6 +172,69 @@ describe('Folders of a peer', function () {
         .sort()
     )
     assert.equal(ben.node.downloads().length, before)
+  })
+
+  describe('with many small files', () => {
+    const paths = Array.from({ length: 600 }, (_, i) => `${i % 3}/${i}.txt`)
+    const sizes = Object.fromEntries(paths.map(path => [path, path.length]))
+    let eva: Daemon
+    let finn: Daemon
+    const urlOf = async (daemon: Daemon, body: { place: string; path?: string }): Promise<string> =>
+      daemon.ready.api + (await daemon.client.request('POST /archives', { body })).path
+    const sizesIn = async (url: string): Promise<Record<string, number | undefined>> => {
+      await writeFile(join(folder, 'many.zip'), await (await fetch(url)).bytes())
+      const entries = Object.entries(await zipEntries(join(folder, 'many.zip')))
+      return Object.fromEntries(entries.map(([name, { size }]) => [name, size]))
+    }
+
+    before(async () => {
+      await writeTree(join(folder, 'Small'), Object.fromEntries(paths.map(path => [path, path])))
+      eva = await startDaemon(join(folder, 'eva'), { name: 'eva' })
+      finn = await startDaemon(join(folder, 'finn'), { name: 'finn', bootstrap: [eva.address] })
+      await eva.command('share', '--wait', join(folder, 'Small'))
+      await eventually(() => urlOf(finn, { place: eva.peerId, path: 'Small' }))
+    })
+    after(() => Promise.all([eva.stop(), finn.stop()]))
+
+    it('are saved as a ZIP without a download for each file', async () => {
+      assert.deepEqual(await sizesIn(await urlOf(finn, { place: eva.peerId, path: 'Small' })), sizes)
+      assert.deepEqual(await readdir(join(finn.ready.data, 'previews')).catch(() => []), [])
+    })
+
+    it('resume as a ZIP at any byte', async () => {
+      const url = await urlOf(eva, { place: 'shares', path: 'Small' })
+      const whole = await (await fetch(url)).bytes()
+
+      for (const start of [1, 45, 20_001, whole.length - 5_000]) {
+        const rest = await fetch(url, { headers: { range: `bytes=${start}-` } })
+        assert.deepEqual(await rest.bytes(), whole.subarray(start))
+      }
+    })
+
+    it('are read in a batch only with the content that was listed, and only for its audience', async () => {
+      const options = { signal: AbortSignal.timeout(30_000) }
+      const read = async (node: GuestApi, place: string, files: SelectedFile[]) =>
+        (await node.readSmallFiles(place, files, options)).map(
+          bytes => bytes && Buffer.from(bytes).toString()
+        )
+
+      await writeTree(join(folder, 'Payslips'), { 'may.txt': 'salary' })
+      await eva.command('share', '--wait', '--to', finn.peerId, join(folder, 'Payslips'))
+      const secret = await eva.node.selectFiles({ place: 'shares', path: 'Payslips' }, options)
+      assert.deepEqual(await read(eva.node, 'shares', secret), ['salary'])
+      assert.deepEqual(await read(finn.node, eva.peerId, secret), ['salary'])
+      assert.deepEqual(await read(eva.node.asGuest('kim'), 'shares', secret), [undefined])
+      assert.deepEqual(await read(finn.node.asGuest('kim'), eva.peerId, secret), [undefined])
+
+      await finn.command('get', `${eva.peerId}/Small`)
+      const { id, path } = finn.node.downloads().at(-1)!
+      const place = `download:${id}`
+      assert.deepEqual(await sizesIn(await urlOf(finn, { place })), sizes)
+
+      const saved = await finn.node.selectFiles({ place, names: ['0/0.txt', '1/1.txt'] }, options)
+      await writeFile(join(path, '0/0.txt'), 'changed')
+      assert.deepEqual(await read(finn.node, place, saved), [undefined, '1/1.txt'])
+    })
   })
 
   it('start streaming as a ZIP before a large file has arrived', async () => {

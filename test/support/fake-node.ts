@@ -142,6 +142,10 @@ export class FakeNode implements NodeApi {
     return []
   }
 
+  async readSmallFiles() {
+    return []
+  }
+
   asGuest() {
     return this
   }

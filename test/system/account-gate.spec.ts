@@ -24,7 +24,7 @@ const signal = new AbortController().signal
  */
 const REFUSED =
   `add addFile addValues addWant aggregate browse cat connect dial get getBatch watchDownload list news openContent resume resumeHashing scan search
-  confirmShares moveShare recoverShare selectFiles thumbnail send inviteRoom setAudience share access.trustLan access.unblock dht.closest dht.providers drops.share follows.add
+  confirmShares moveShare recoverShare selectFiles readSmallFiles thumbnail send inviteRoom setAudience share access.trustLan access.unblock dht.closest dht.providers drops.share follows.add
   follows.wait follows.confirm follows.decline follows.resolve resolveConflict resolveSaved compareSaved groupFolders.create groupFolders.join groupFolders.move groupTrash.restore
   offers.accept replicas.drop replicas.handOver replicas.put replicas.restore`.split(/\s+/)
 
@@ -92,7 +92,7 @@ describe('a node that restarts or switches networks', () => {
     const guest = daemon.node.asGuest('kim')
     assert.deepEqual(
       Object.keys(guest).sort(),
-      'addFile addWant browse cancel clearDownloads compareSaved doctor downloads entriesOf events get getBatch link list news openContent pause removeWant resume saved search selectFiles shares status thumbnail uploadHistory uploads wants watchDownload'.split(
+      'addFile addWant browse cancel clearDownloads compareSaved doctor downloads entriesOf events get getBatch link list news openContent pause readSmallFiles removeWant resume saved search selectFiles shares status thumbnail uploadHistory uploads wants watchDownload'.split(
         ' '
       )
     )

@@ -28,6 +28,7 @@ export type MethodImplementation = (...args: unknown[]) => unknown
 
 const WITHOUT_ROUTE = [
   { name: 'entriesOf', rule: 'now' },
+  { name: 'readSmallFiles', rule: 'wait, reveals' },
   { name: 'group.current', rule: 'read' }
 ] as const
 

@@ -26,12 +26,14 @@ import type { FileAttributes } from '../../../wire/file-message.ts'
 import { BLOCK_BYTES, HASH_BYTES } from '../../../wire/limits.ts'
 import { isHungDiskError } from '../../os/disk-gate.ts'
 import { diskGateOfRealPath } from '../../os/disks.ts'
-import { stat } from '../../os/user-fs.ts'
+import { lstat, stat } from '../../os/user-fs.ts'
 import { describeDiskError, isMissing } from '../common/disk-error.ts'
 import type { OpenFiles } from '../common/open-files.ts'
+import { readRange } from '../common/read-range.ts'
 import { attributesIfUnchanged, isUnchanged } from './file-metadata.ts'
 import { HandleCache } from './handle-cache.ts'
 import { batchedWorkerCall } from './read-thread.ts'
+import type { SizedFile } from './read-worker.ts'
 
 /**
  * Interval between checks that the path still names the same file. The open file itself is checked with every
@@ -42,6 +44,7 @@ const PATH_CHECK_MS = 1_000
 const MAX_GROUPED_BYTES = 64 * 1024
 
 const attributesInGroup = batchedWorkerCall('attributes', attributesOnDisk)
+const smallFileInGroup = batchedWorkerCall('smallFile', smallFileOnDisk)
 
 /**
  * Returns the concatenated block digests of the file version that `file` describes. Called only for files of
@@ -172,7 +175,17 @@ export class DiskReader implements FileReader, OpenFiles {
   }
 }
 
-function isGrouped({ size, absolute }: FileMetadata): boolean {
+/** Reads a whole file, without verifying it. Returns undefined unless it is a regular file of that size. */
+export function readSmallFile(file: SizedFile): Promise<Uint8Array | undefined> {
+  return isGrouped(file) ? smallFileInGroup(file) : smallFileOnDisk(file)
+}
+
+async function smallFileOnDisk({ absolute, size }: SizedFile): Promise<Uint8Array | undefined> {
+  const stats = await lstat(absolute)
+  return stats.isFile() && stats.size === size ? await readRange(absolute, 0, size) : undefined
+}
+
+function isGrouped({ size, absolute }: SizedFile): boolean {
   return size <= MAX_GROUPED_BYTES && diskGateOfRealPath(absolute) === undefined
 }
 

@@ -26,31 +26,40 @@ export interface ZipEntry {
   hasDescriptor: boolean
 }
 
-export function localHeader(entry: ZipEntry, crc: number): Buffer {
+/** A record whose checksum field is still zero. */
+export interface ZipRecord {
+  bytes: Buffer
+  /** The offset of the checksum field. */
+  crcAt: number
+}
+
+export function localHeader(entry: ZipEntry): ZipRecord {
   const extra = extraFields(entry, entry.size >= MAX_32 ? [entry.size, entry.size] : [])
-  return Buffer.concat([u32(0x04034b50), commonFields(entry, crc, extra), entry.name, extra])
+  return { bytes: Buffer.concat([u32(0x04034b50), commonFields(entry, extra), entry.name, extra]), crcAt: 14 }
 }
 
-export function dataDescriptor({ size }: ZipEntry, crc: number): Buffer {
-  return Buffer.concat([u32(0x08074b50, crc), size >= MAX_32 ? u64(size, size) : u32(size, size)])
+export function dataDescriptor({ size }: ZipEntry): ZipRecord {
+  const sizes = size >= MAX_32 ? u64(size, size) : u32(size, size)
+  return { bytes: Buffer.concat([u32(0x08074b50, 0), sizes]), crcAt: 4 }
 }
 
-export function centralHeader(entry: ZipEntry, crc: number): Buffer {
+export function centralHeader(entry: ZipEntry): ZipRecord {
   const { size, offset, mode, name } = entry
   const extra = extraFields(
     entry,
     [size, size, offset].filter(value => value >= MAX_32)
   )
-  return Buffer.concat([
+  const bytes = Buffer.concat([
     u32(0x02014b50),
     u16(MADE_ON_UNIX),
-    commonFields(entry, crc, extra),
+    commonFields(entry, extra),
     // Comment length, disk number, internal attributes.
     u16(0, 0, 0),
     u32(mode * 0x10000, offset),
     name,
     extra
   ])
+  return { bytes, crcAt: 16 }
 }
 
 /** Encodes the end-of-central-directory records. `offset` and `size` are those of the central directory. */
@@ -62,18 +71,14 @@ export function endRecords(count: number, offset: number, size: number): Buffer 
   return Buffer.concat([u32(0x06064b50), u64(body.length), body, ...locator, ...end])
 }
 
-function commonFields(
-  { name, size, offset, modified, hasDescriptor }: ZipEntry,
-  crc: number,
-  extra: Buffer
-): Buffer {
+function commonFields({ name, size, offset, modified, hasDescriptor }: ZipEntry, extra: Buffer): Buffer {
   const version = Math.max(size, offset) >= MAX_32 ? VERSION_ZIP64 : VERSION_PLAIN
   const flags = FLAG_UTF8 | (hasDescriptor ? FLAG_DESCRIPTOR : 0)
   const time = (modified.getHours() << 11) | (modified.getMinutes() << 5) | (modified.getSeconds() >> 1)
   const date = ((modified.getFullYear() - 1980) << 9) | ((modified.getMonth() + 1) << 5) | modified.getDate()
   return Buffer.concat([
     u16(version, flags, 0, time, date),
-    u32(crc, size, size),
+    u32(0, size, size),
     u16(name.length, extra.length)
   ])
 }

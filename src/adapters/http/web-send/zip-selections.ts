@@ -9,11 +9,14 @@ import { badContentError, notFoundError } from '../../../node/api/errors.ts'
 import type { SelectedFile, Selection } from '../../../node/api/listing-shapes.ts'
 import type { WebSendItem } from '../../../node/features/send/send-ports.ts'
 import { BLOCK_BYTES } from '../../../wire/limits.ts'
+import { ReadAhead } from './read-ahead.ts'
 import { zipOf } from './zip.ts'
 
 const PREFIX = 'zip:'
 const MAX_SELECTIONS = 32
 const FILE_MODE = 0o644
+
+type Range = Parameters<Content['read']>[0]
 
 export class ZipSelections {
   readonly #selections = new Map<string, Selection>()
@@ -34,7 +37,10 @@ export class ZipSelections {
     if (!target.startsWith(PREFIX)) return undefined
     const selection = this.#selections.get(target)
     if (selection === undefined) throw notFoundError('this archive has expired; select the files again')
-    const items = (await node.selectFiles(selection, { signal })).map(file => itemOf(file, node, signal))
+
+    const files = await node.selectFiles(selection, { signal })
+    const items = itemsOf(selection.place, files, node, signal)
+
     const { path = '', names = [] } = selection
     const download = node.downloads({ all: true }).find(({ id }) => selection.place === `download:${id}`)
     const name =
@@ -48,12 +54,13 @@ export class ZipSelections {
   }
 }
 
-function itemOf(
-  { cid, path, size, modified, target }: SelectedFile,
+function itemsOf(
+  place: string,
+  files: readonly SelectedFile[],
   node: GuestApi,
   signal: AbortSignal
-): WebSendItem {
-  async function* read(range?: { start?: number; end?: number }): AsyncGenerator<Uint8Array> {
+): WebSendItem[] {
+  async function* stream({ target, size, path }: SelectedFile, range?: Range): AsyncGenerator<Uint8Array> {
     const content = await node.openContent({ target, preview: true }, { signal })
     try {
       if (content.size !== size) throw badContentError(`${path} does not match its listed size`)
@@ -62,5 +69,21 @@ function itemOf(
       content.close()
     }
   }
-  return { path, mode: FILE_MODE, modified, content: { cid, name: path, size, read } }
+
+  const smallFiles = new ReadAhead(files, {
+    readBatch: batch => node.readSmallFiles(place, batch, { signal }),
+    readAlone: async file => Buffer.concat(await Array.fromAsync(stream(file)))
+  })
+
+  async function* read(file: SelectedFile, range?: Range): AsyncGenerator<Uint8Array> {
+    const bytes = await smallFiles.read(file)
+    if (bytes === undefined) yield* stream(file, range)
+    else yield bytes.subarray(range?.start, range?.end)
+  }
+
+  return files.map(file => {
+    const { cid, path, size, modified } = file
+    const content = { cid, name: path, size, read: (range?: Range) => read(file, range) }
+    return { path, mode: FILE_MODE, modified, content }
+  })
 }

@@ -9,13 +9,26 @@ import type { WebSendContent, WebSendItem } from '../../../node/features/send/se
 import { runInSlices } from '../../../node/timing/run-in-slices.ts'
 import type { ByteRange } from '../byte-range.ts'
 import { withPortablePaths } from './portable-paths.ts'
-import { centralHeader, dataDescriptor, endRecords, localHeader, type ZipEntry } from './zip-records.ts'
+import {
+  centralHeader,
+  dataDescriptor,
+  endRecords,
+  localHeader,
+  type ZipEntry,
+  type ZipRecord
+} from './zip-records.ts'
 
 /**
  * Files up to this size are read twice, to put the checksum before the data: streaming extractors such as
  * Java's ZipInputStream need it there. For larger files the first pass would stall the response.
  */
 const MAX_PREREAD_BYTES = 64 * 1024 * 1024
+
+/** Smaller pieces are joined up to this size, because each socket write has a fixed cost. */
+const CHUNK_BYTES = 64 * 1024
+
+/** The earliest date that the format can store, in local time. */
+const EARLIEST_DATE = new Date(1980, 0, 1).getTime()
 
 /** Consecutive bytes of the archive. */
 interface Segment {
@@ -55,17 +68,19 @@ function* layOut(
   for (const item of yield* withPortablePaths(items)) {
     const entry = entryOf(item, size, now, maxPrereadBytes)
     const data = new EntryData(item.content)
-    append(recordSegment(crc => localHeader(entry, crc), entry.hasDescriptor ? undefined : data))
+    append(recordSegment(localHeader(entry), entry.hasDescriptor ? undefined : data))
     append(data)
-    if (entry.hasDescriptor) append(recordSegment(crc => dataDescriptor(entry, crc), data))
-    directory.push(recordSegment(crc => centralHeader(entry, crc), data))
-    identity.update(centralHeader(entry, 0)).update(item.content?.cid ?? '')
+    if (entry.hasDescriptor) append(recordSegment(dataDescriptor(entry), data))
+
+    const central = centralHeader(entry)
+    directory.push(recordSegment(central, data))
+    identity.update(central.bytes).update(item.content?.cid ?? '')
     yield
   }
   const directoryOffset = size
   directory.forEach(append)
   const trailer = endRecords(items.length, directoryOffset, size - directoryOffset)
-  append(recordSegment(() => trailer))
+  append(recordSegment({ bytes: trailer, crcAt: 0 }))
   return {
     cid: identity.digest('hex'),
     name: `${name}.zip`,
@@ -75,13 +90,31 @@ function* layOut(
 }
 
 async function* readSegments(segments: readonly Segment[], range: ByteRange): AsyncGenerator<Uint8Array> {
+  const pending: Uint8Array[] = []
+  let pendingBytes = 0
+  const takePending = (): Uint8Array => {
+    pendingBytes = 0
+    return Buffer.concat(pending.splice(0))
+  }
+
   let at = 0
   for (const segment of segments) {
     const start = Math.max(0, range.start - at)
     const end = Math.min(segment.size, range.end - at)
-    if (start < end) yield* segment.read({ start, end })
     at += segment.size
+    if (start >= end) continue
+
+    if (pendingBytes > 0 && pendingBytes + end - start > CHUNK_BYTES) yield takePending()
+    if (end - start > CHUNK_BYTES) {
+      yield* segment.read({ start, end })
+      continue
+    }
+
+    for await (const bytes of segment.read({ start, end })) pending.push(bytes)
+    pendingBytes += end - start
   }
+
+  if (pendingBytes > 0) yield takePending()
 }
 
 function entryOf(
@@ -91,23 +124,23 @@ function entryOf(
   maxPrereadBytes: number
 ): ZipEntry {
   const size = content?.size ?? 0
-  const earliest = new Date(1980, 0, 1).getTime()
   return {
     name: Buffer.from(content === undefined ? `${path}/` : path),
     size,
     mode: mode | (content === undefined ? constants.S_IFDIR : constants.S_IFREG),
-    modified: new Date(Math.max(earliest, Math.min(modified, now))),
+    modified: new Date(Math.max(EARLIEST_DATE, Math.min(modified, now))),
     offset,
     hasDescriptor: size > maxPrereadBytes
   }
 }
 
-/** Returns the segment for a ZIP record of fixed length, which may contain the checksum of `data`. */
-function recordSegment(encode: (crc: number) => Buffer, data?: EntryData): Segment {
+/** Returns the segment for a ZIP record, which contains the checksum of `data` if that is given. */
+function recordSegment({ bytes, crcAt }: ZipRecord, data?: EntryData): Segment {
   return {
-    size: encode(0).length,
+    size: bytes.length,
     async *read({ start, end }) {
-      yield encode((await data?.crc()) ?? 0).subarray(start, end)
+      if (data !== undefined) bytes.writeUInt32LE(await data.crc(), crcAt)
+      yield bytes.subarray(start, end)
     }
   }
 }

@@ -147,6 +147,20 @@ export class GuestNode implements GuestApi {
     return await this.#node.selectFiles(selection, { signal, publicOnly: true })
   }
 
+  async readSmallFiles(
+    place: string,
+    files: readonly SelectedFile[],
+    { signal }: AskOptions
+  ): Promise<Array<Uint8Array | undefined>> {
+    const isDownloaded = this.#checkDownloaded(place)
+    const contents = await this.#node.readSmallFiles(place, files, { signal, publicOnly: true })
+    if (isDownloaded) return contents
+
+    return await Promise.all(
+      files.map(async ({ cid }, i) => ((await this.#policy.isHidden(cid)) ? undefined : contents[i]))
+    )
+  }
+
   async thumbnail(query: ThumbnailQuery, { signal }: AskOptions): Promise<ThumbnailResult> {
     for (const text of [query.place, query.target ?? '']) this.#checkDownloaded(text)
     return await this.#node.thumbnail(query, { signal, publicOnly: true })

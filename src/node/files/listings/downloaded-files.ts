@@ -47,6 +47,8 @@ export interface DownloadedFilesPorts {
 interface SavedFolderPorts extends Pick<SavingPorts, 'files' | 'placements'> {
   savedFiles: Pick<SavedFiles, 'partsOf'>
   states: Pick<SavedStates, 'groupsAround'>
+  /** Reads a whole file. Undefined unless it is a regular file of that size. */
+  readSmallFile(file: { absolute: string; size: number }): Promise<Uint8Array | undefined>
 }
 
 interface DownloadedFile {
@@ -99,7 +101,7 @@ export class DownloadedFiles {
   /** @throws NodeError `not-found` */
   async open({ id, path }: LocalTarget, uneditedOnly: boolean): Promise<Content> {
     const { files, mimeOf } = this.#ports
-    const file = (await this.#filesOf(id, uneditedOnly, path)).find(({ listed }) => listed === path)
+    const file = (await this.#filesOf(id, uneditedOnly, [path])).find(({ listed }) => listed === path)
     const changedError = notFoundError(`${path} was changed or removed after its download`)
     const first = file && (await this.#inspectFile(file, uneditedOnly))
     if (file === undefined || first === undefined) throw changedError
@@ -125,6 +127,30 @@ export class DownloadedFiles {
   }
 
   /**
+   * Reads the files at these listed paths that have one block. The caller must verify their content.
+   *
+   * @throws NodeError `not-found`
+   */
+  async readSingleBlocks(
+    id: string,
+    paths: readonly string[],
+    isGuest: boolean
+  ): Promise<Map<string, Uint8Array>> {
+    const { readSmallFile, onError } = this.#ports
+    const wanted = new Set(paths)
+    const contents = new Map<string, Uint8Array>()
+    const read = async ({ path, listed, row: { written } }: DownloadedFile): Promise<void> => {
+      if (!wanted.has(listed) || written === null || written.size > BLOCK_BYTES) return
+
+      const bytes = await readSmallFile({ absolute: path, size: written.size }).catch(onError)
+      if (bytes) contents.set(listed, bytes)
+    }
+
+    await Promise.all((await this.#filesOf(id, isGuest, paths)).map(read))
+    return contents
+  }
+
+  /**
    * Returns a file's current cid, size and date. An edited file has no known cid, so its size and date stand
    * in for the cid.
    */
@@ -144,9 +170,13 @@ export class DownloadedFiles {
 
   /**
    * @param isGuest - omit later updates and pre-existing files, which may be private
-   * @param only - the listed path of the one file that is needed
+   * @param only - the listed paths of the files that are needed
    */
-  async #filesOf(id: string, isGuest: boolean, only: string | undefined): Promise<DownloadedFile[]> {
+  async #filesOf(
+    id: string,
+    isGuest: boolean,
+    only: readonly string[] | undefined
+  ): Promise<DownloadedFile[]> {
     const { downloads, downloadedFiles, placements } = this.#ports
     const saved = isGuest ? undefined : placements.get(id)
     if (saved && saved.kind !== 'file' && downloadedFiles.localCopy(id)?.cid)
@@ -158,7 +188,9 @@ export class DownloadedFiles {
     if (copy === undefined || (isGuest && copy.cid !== record.cid)) return []
 
     const origin = originOf(record)
-    return [...(only === undefined ? downloadedFiles.rows(copy.id) : downloadedFiles.rowsAt(copy.id, only))]
+    return (
+      only?.flatMap(path => [...downloadedFiles.rowsAt(copy.id, path)]) ?? [...downloadedFiles.rows(copy.id)]
+    )
       .filter(
         row =>
           row.written !== null && !row.isUsers && !isFolderRow(row) && (!isGuest || row.origin === origin)
@@ -170,7 +202,7 @@ export class DownloadedFiles {
    * Returns the files in a saved folder's directory. If that existed before the download, it may be the user's
    * home, so only the paths of the owner's files count.
    */
-  async #filesIn(placement: Placement, only: string | undefined): Promise<DownloadedFile[]> {
+  async #filesIn(placement: Placement, only: readonly string[] | undefined): Promise<DownloadedFile[]> {
     const { states, savedFiles, downloadedFiles, files } = this.#ports
     const { path: root } = placement
     const [group] = states.groupsAround([placement])
@@ -178,10 +210,10 @@ export class DownloadedFiles {
 
     const rows = new Map<string, DownloadedFileRow>()
     for (const { copy } of parts) {
-      const inside = only && pathInside(copy.root, join(root, only))
-      const own = inside
+      const inside = only?.map(path => pathInside(copy.root, join(root, path)))
+      const own = inside?.every(Boolean)
         ? [
-            ...downloadedFiles.rowsAt(copy.id, inside),
+            ...inside.flatMap(path => [...downloadedFiles.rowsAt(copy.id, path)]),
             ...downloadedFiles.rowsWithState(copy.id, ['conflict'])
           ]
         : downloadedFiles.rows(copy.id)
@@ -197,9 +229,12 @@ export class DownloadedFiles {
       const folders = await files.lstatAll(foldersAbove(path).map(each => join(root, each)))
       return !path.split(/[/\\]/).includes('..') && folders.every(each => each?.kind === 'folder')
     }
-    if (group?.root.madeFolder && (only === undefined || (!listed.has(only) && (await isReachable(only)))))
-      for await (const { path, isFolder } of entriesIn(root, only ?? '', this.#ports))
+    for (const start of group?.root.madeFolder ? (only ?? ['']) : []) {
+      if (only !== undefined && (listed.has(start) || !(await isReachable(start)))) continue
+
+      for await (const { path, isFolder } of entriesIn(root, start, this.#ports))
         if (!isFolder) listed.add(path)
+    }
 
     return Array.from(listed, each => ({
       row: rows.get(each) ?? newRow(each, each),

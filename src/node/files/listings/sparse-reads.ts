@@ -63,6 +63,16 @@ export async function readSparsely(
   return await download()
 }
 
+/** Waits until the download rate limit allows a request, and charges its bytes. */
+export async function spendBudget(
+  bytes: number,
+  { limit, clock }: Pick<SparseReadPorts, 'limit' | 'clock'>,
+  signal: AbortSignal
+): Promise<void> {
+  while (limit.allowedBlocks() === 0) await sleep(clock, LIMIT_POLL_MS, { signal })
+  limit.onRequested(bytes)
+}
+
 class SparseReader implements BlockReader {
   readonly name: string
   readonly manifest: Manifest
@@ -103,10 +113,8 @@ class SparseReader implements BlockReader {
   }
 
   async #fetch(block: number, signal: AbortSignal): Promise<Uint8Array> {
-    const { limit } = this.#ports
     const length = blockLength(this.manifest.size, block)
-    while (limit.allowedBlocks() === 0) await sleep(this.#ports.clock, LIMIT_POLL_MS, { signal })
-    limit.onRequested(length)
+    await spendBudget(length, this.#ports, signal)
     const response = await this.#session.block(this.manifest.root, block, { length, signal, isPrompt: true })
     if (response.kind === 'refused') throw new SourceRefusedError(response)
     if (!verifyBlock(this.manifest, block, response.bytes))
