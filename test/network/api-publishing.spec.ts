@@ -4,7 +4,7 @@
 
 import assert from 'node:assert/strict'
 import { readdir, readFile, rm } from 'node:fs/promises'
-import { dirname, join } from 'node:path'
+import { basename, dirname, join } from 'node:path'
 import { buildApi } from '../../src/adapters/http/index.ts'
 import type { RunningNode } from '../../src/daemon.ts'
 import type { Audience } from '../../src/node/api/api.ts'
@@ -108,6 +108,23 @@ describe('publishing through the API', () => {
         .sort(),
       ['note.txt', 'trip (2)']
     )
+  })
+
+  it('shares more than 20 loose files of a drop as one folder named by date, and each dropped folder separately', async () => {
+    const loose = (count: number): string[] => Array.from({ length: count }, (_, i) => `photo-${i}.txt`)
+    assert.equal((await drop([...loose(20), 'id_rsa'], 'all')).json.paths.length, 20)
+
+    const first = (await drop([...loose(21), 'id_rsa', 'keys/id_rsa', 'hike/map.txt'], 'all')).json
+    const [hike, dated] = first.paths
+    assert.deepEqual([first.paths.length, first.files, basename(hike)], [2, 22, 'hike'])
+    assert.match(basename(dated), /^Dropped \d{4}-\d\d-\d\d$/)
+    assert.deepEqual((await readdir(dated)).sort(), loose(21).sort())
+
+    const second = (await drop(loose(22), [ben.peerId])).json
+    const audienceOf = (path: string) => ana.node.shares().find(share => share.path === path)?.to
+    assert.deepEqual([dated, ...second.paths].map(audienceOf), ['all', [ben.peerId]])
+    assert.ok(second.alreadyPublic.includes('photo-0.txt'))
+    assert.ok(!(await announced()).includes('photo-21.txt'))
   })
 
   it('never exposes a drag-and-drop upload through a public share when the upload has a restricted audience', async () => {

@@ -301,6 +301,17 @@ describe('the web interface', () => {
     await page.getByText('postcard.txt was left out: it does not exist').waitFor()
   }).timeout(120_000)
 
+  it('says that many loose files become one share, and shares them as one', async () => {
+    const { page } = await open(sharer)
+    await drop(page.locator('main'), ...Array.from({ length: 21 }, (_, i) => `scan ${i}.txt`))
+    await page.getByText('More than 20 loose files are shared together').waitFor()
+    await shareWith(page, 'Everyone')
+    await eventually(
+      async () => /Dropped \d{4}-/.test(JSON.stringify((await sharer.cli('shares')).objects)),
+      { within: WITHIN_MS }
+    )
+  }).timeout(120_000)
+
   it('sends a drag-and-dropped file with a transfer code without making it searchable, then deletes the temporary upload', async () => {
     const { page } = await open(sharer, 'es-ES')
     await drop(page.locator('[data-sends]'), 'passport.txt')

@@ -4,6 +4,7 @@
  */
 
 import { useLayoutEffect, useState } from 'preact/hooks'
+import { MAX_SEPARATE_FILES } from '../../base/loose-files.ts'
 import { MAX_INVITATION_BYTES } from '../../typed/invitation-text.ts'
 import { isAdmin, isViewer } from '../api/client.ts'
 import { GroupChip } from '../ui/current-group.tsx'
@@ -88,6 +89,7 @@ export function DropZone() {
     pendingBrowserUploads.value = pendingBrowserUploads.value.filter(each => each !== pending)
   }
   const name = w.items([...new Set(pending?.files.map(({ path }) => path.split('/', 1)[0] as string))])
+  const looseFiles = pending?.files.filter(({ path }) => !path.includes('/')) ?? []
 
   const answer = (use: (files: readonly DroppedFile[]) => void): void => {
     if (pending !== undefined) use(pending.files)
@@ -107,6 +109,7 @@ export function DropZone() {
         <AudienceDialog
           key={pending.id}
           name={name}
+          note={looseFiles.length > MAX_SEPARATE_FILES ? w.looseFiles(MAX_SEPARATE_FILES) : undefined}
           onShare={async to => answer(files => shareDroppedFiles(files, to))}
           onSend={isAdmin.value ? () => answer(sendDroppedFiles) : undefined}
           onClose={next}

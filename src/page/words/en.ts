@@ -1154,6 +1154,8 @@ export const en = {
     reshared: 'Shared because you downloaded it.'
   },
   dropFailed: 'The dropped files could not be added.',
+  looseFiles: (limit: number) =>
+    `More than ${f.number(limit)} loose files are shared together, in one folder named by today’s date. Dropped folders are shared separately.`,
   dropInto: (folder: string) => `Drop files to add them to ${folder}.`,
   addedTo: (folder: string, n: number) => `${files(n)} added to ${folder}.`,
   hiddenLeftOut: (n: number) => `Hidden or system files left out: ${f.number(n)}.`,

@@ -1168,6 +1168,8 @@ export const es: UiStrings = {
     reshared: 'Se comparte porque lo descargaste.'
   },
   dropFailed: 'No se pudieron añadir los archivos.',
+  looseFiles: limit =>
+    `Más de ${f.number(limit)} archivos sueltos se comparten juntos, en una carpeta con la fecha de hoy como nombre. Las carpetas que sueltes se comparten por separado.`,
   dropInto: folder => `Suelta para añadir a ${folder}.`,
   addedTo: (folder, n) => `${files(n)} ${n === 1 ? 'añadido' : 'añadidos'} a ${folder}.`,
   hiddenLeftOut: n => `Archivos ocultos o del sistema omitidos: ${f.number(n)}.`,

@@ -60,17 +60,23 @@ export function diskIncomingFolders(disks: MountedDisks): IncomingFolders {
         await file.appendFile(rules === '' ? EXCLUDE_ALL : `\n${EXCLUDE_ALL}`)
         await file.sync()
       }),
-    move: (from, folder, reserved) =>
-      writingIn(folder, async () => {
-        const real = await realpath(folder)
-        return await moves.run(real, () => retryWhileFileInUse(() => move(from, real, reserved)))
+    move: (from, to, reserved) =>
+      writingIn(dirname(to), async () => {
+        const real = await realpath(dirname(to))
+        return await moves.run(real, () =>
+          retryWhileFileInUse(() => move(from, real, basename(to), reserved))
+        )
       }),
     remove: removeTree
   }
 }
 
-async function move(from: string, folder: string, reserved: ReadonlySet<string>): Promise<string> {
-  const name = basename(from)
+async function move(
+  from: string,
+  folder: string,
+  name: string,
+  reserved: ReadonlySet<string>
+): Promise<string> {
   for (let number = 1; ; number++) {
     const path = join(folder, number === 1 ? name : numberedName(name, number))
     if (reserved.has(path) || (await exists(path))) continue

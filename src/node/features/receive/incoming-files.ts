@@ -44,10 +44,10 @@ export interface IncomingFolders {
   /** Creates a folder if necessary, and excludes its content from every share of it or of a folder above. */
   excludeFromShares(path: string): Promise<void>
   /**
-   * Moves a file or folder into `folder`, numbering its name if that exists or is reserved.
+   * Moves a file or folder to the path `to`, numbering its name if that exists or is reserved.
    * @returns its real path
    */
-  move(from: string, folder: string, reserved: ReadonlySet<string>): Promise<string>
+  move(from: string, to: string, reserved: ReadonlySet<string>): Promise<string>
   /** Deletes a file or folder that may not exist. */
   remove(path: string): Promise<void>
 }
