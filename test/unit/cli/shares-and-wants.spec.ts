@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { mkdir, writeFile } from 'node:fs/promises'
 import { isAbsolute, join, resolve } from 'node:path'
 import { Readable } from 'node:stream'
+import { mock } from 'node:test'
 import { badInputError, NodeError } from '../../../src/node/api/errors.ts'
 import { anEntry, aPeer, CID, PEER } from '../../support/api-samples.ts'
 import { type CliNode, startCliNode } from '../../support/cli-node.ts'
@@ -97,6 +98,15 @@ describe('commands for shares and saved searches', () => {
     await node.share(films)
     const { code, out } = await command('unshare /music /none /films')
     assert.deepEqual([code, out], [9, `no longer shared: ${music}\nno longer shared: ${films}\n`])
+  })
+
+  it('`unshare` of many paths lists the shares twice, and does not warn of a share that it removes too', async () => {
+    const paths = ['/music', '/music/live', '/films', '/books'].map(path => resolve(path))
+    for (const path of paths) await node.share(path)
+    const listings = mock.method(node, 'shares')
+
+    const { code, err } = await command(`unshare ${paths.join(' ')}`)
+    assert.deepEqual([code, err, listings.mock.callCount()], [0, '', 2])
   })
 
   it('`unshare NAME` warns if another folder with that name is still shared', async () => {
