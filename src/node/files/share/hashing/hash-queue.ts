@@ -53,6 +53,8 @@ export class HashQueue {
   readonly #ports: HashQueuePorts
   /** The jobs whose files may still be being written, each with the `uptime` of its next check. */
   readonly #unstable = new Map<HashJob, number>()
+  /** Files that this node has finished writing. */
+  readonly #complete = new Set<FileMetadata>()
   #ready: HashJob[] = []
   /** The index in `#ready` of the next job to start. */
   #nextIndex = 0
@@ -66,8 +68,22 @@ export class HashQueue {
   }
 
   add(job: HashJob): void {
-    if (Math.abs(this.#ageMs(job)) < RECENT_WRITE_MS) this.#scheduleStabilityCheck(job)
+    const isRecent = Math.abs(this.#ageMs(job)) < RECENT_WRITE_MS
+    if (isRecent && !this.#isComplete(job)) this.#scheduleStabilityCheck(job)
     else this.#makeReady(job)
+  }
+
+  /** Lets this version of a file skip the stability checks, until the result is disposed. */
+  markComplete(file: FileMetadata): Disposable {
+    this.#complete.add(file)
+    for (const job of this.#unstable.keys())
+      if (isSameFileVersion(file, job.file) && this.#unstable.delete(job)) this.#makeReady(job)
+
+    return { [Symbol.dispose]: () => void this.#complete.delete(file) }
+  }
+
+  #isComplete(job: HashJob): boolean {
+    return this.#complete.size > 0 && this.#complete.values().some(file => isSameFileVersion(file, job.file))
   }
 
   get isPaused(): boolean {

@@ -54,6 +54,25 @@ describe('HashQueue', () => {
     }
   })
 
+  it('hashes a file that is marked as complete without a stability check, but checks another version of it', async () => {
+    const later = { ...fresh, size: 2 }
+    const checked: string[] = []
+    const metadata = async (path: string): Promise<FileMetadata> => {
+      checked.push(path)
+      return later
+    }
+    const queue = new HashQueue({ scanner: { metadata }, hasher, clock, onError: () => {} })
+
+    const queuedFirst = outcomeOf(queue, fresh)
+    using _complete = queue.markComplete(fresh)
+    await Promise.all([queuedFirst, outcomeOf(queue, fresh)])
+    assert.equal(checked.length, 0)
+
+    await outcomeOf(queue, later)
+    assert.equal(checked.length, 1)
+    queue.stop()
+  })
+
   it("passes an error from reading a file's metadata to onError, then retries and hashes the file @slow", async () => {
     const errors: unknown[] = []
     const bug = new Error('a bug')
