@@ -11,6 +11,7 @@ import { parseQuery } from '../src/catalog/index.ts'
 import { Library } from '../src/node/network/library/library.ts'
 import type { NewRow } from '../src/node/network/library/ports.ts'
 import { PublicLibrary } from '../src/node/network/library/public-library.ts'
+import { systemClock } from '../src/node/timing/system-clock.ts'
 import { StoreSearch } from '../src/search/index.ts'
 import { Names, wordOfRank } from './names.ts'
 import { Times } from './times.ts'
@@ -71,7 +72,14 @@ const library = new Library({
   isBlocked: () => false,
   onError
 })
-const store = new PublicLibrary({ self, library, index, blockedCids: () => [], onChanged: () => {} })
+const store = new PublicLibrary({
+  self,
+  clock: systemClock,
+  library,
+  index,
+  blockedCids: () => [],
+  onChanged: () => {}
+})
 library.add({
   id: section.id,
   holdOptions: { audience: 'all' },

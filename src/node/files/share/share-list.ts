@@ -2,12 +2,13 @@
  * The list of shares and reshares. This module saves and reports every change to the list.
  */
 
-import { parse } from 'node:path'
+import { parse, resolve } from 'node:path'
+import { getOrInsert } from '../../../base/get-or-insert.ts'
 import type { PeerKey } from '../../../base/ports.ts'
 import type { Audience } from '../../api/api.ts'
 import { collectionOf, entriesSection } from '../../network/library/viewers.ts'
 import type { LocalContentOptions } from '../../network/local-content/local-content-registry.ts'
-import { containsRealPath, isInside, pathInside } from '../../paths.ts'
+import { containsRealPath, pathInside } from '../../paths.ts'
 import { KEEP_ALIVE } from '../../timing/timers.ts'
 import type { ActiveShare } from './active-share.ts'
 import type { EntriesPorts } from './entries/share-entries.ts'
@@ -52,6 +53,9 @@ export class ShareList {
    */
   readonly #otherAudiences = new WeakMap<SavedShare, Audience>()
   readonly #holdOptions = new WeakMap<SavedShare, LocalContentOptions>()
+  /** The results of `all`, until a share is added or removed. */
+  readonly #lists = new Map<Kind | undefined, ActiveShare[]>()
+  #isCompactionDue = false
   #prunedAt = Infinity
   #cancelTimer: (() => void) | undefined
 
@@ -98,12 +102,15 @@ export class ShareList {
 
   /** Returns the active shares, oldest first. */
   all(kind?: Kind): ActiveShare[] {
-    const shares: ActiveShare[] = []
-    for (const saved of this.#saved.values()) {
-      const share = (kind ?? saved.kind) === saved.kind ? this.get(saved.id) : undefined
-      if (share !== undefined) shares.push(share)
+    const list = (): ActiveShare[] => {
+      const shares: ActiveShare[] = []
+      for (const saved of this.#saved.values()) {
+        const share = (kind ?? saved.kind) === saved.kind ? this.get(saved.id) : undefined
+        if (share !== undefined) shares.push(share)
+      }
+      return shares
     }
-    return shares
+    return getOrInsert(this.#lists, kind, list).slice()
   }
 
   /** Returns the active shares whose root is at or above a real path, oldest first. */
@@ -122,6 +129,7 @@ export class ShareList {
 
   /** Returns the saved shares that are not currently served. */
   inactiveShares(kind: Kind): SavedShare[] {
+    if (this.#saved.size === this.#active.size) return []
     return [...this.#saved.values()].filter(saved => saved.kind === kind && !this.#active.has(saved.id))
   }
 
@@ -135,7 +143,7 @@ export class ShareList {
    * another hard link.
    */
   recheck(absolute: string, cause?: 'content'): void {
-    for (const share of this.all().filter(({ real }) => isInside(real, absolute))) {
+    for (const share of this.sharesContaining(resolve(absolute))) {
       const inside = pathInside(share.real, absolute)
       if (cause === undefined) share.onFilesChanged([inside], true)
       else share.onDigestMismatch(inside)
@@ -146,14 +154,14 @@ export class ShareList {
     saved: SavedShare
   ): SharePorts & EntriesPorts & RootPorts & { updates: ShareUpdates; isStarted(): boolean } {
     const { clock, allows, resharePolicy } = this.#ports
-    const audiences = (): Audience[] => {
-      const awaitsConfirmation = saved.kind === 'download' && resharePolicy.rules.isDamaged
-      return [awaitsConfirmation ? [] : saved.to, this.#otherAudiences.get(saved) ?? saved.to]
-    }
-    const isAllowed = (requester: PeerKey): boolean => audiences().every(to => allows(to, requester))
+    const current = (): Audience =>
+      saved.kind === 'download' && resharePolicy.rules.isDamaged ? [] : saved.to
+    const other = (): Audience => this.#otherAudiences.get(saved) ?? saved.to
+    const isAllowed = (requester: PeerKey): boolean =>
+      allows(current(), requester) && allows(other(), requester)
     const holdOptions: LocalContentOptions = {
       get audience() {
-        return audiences().every(to => to === 'all') ? 'all' : isAllowed
+        return current() === 'all' && other() === 'all' ? 'all' : isAllowed
       },
       isShare: true,
       onStale: (path, cause) => this.recheck(path, cause)
@@ -225,8 +233,16 @@ export class ShareList {
    * restore it.
    */
   async revoke(...grants: AudienceGrant[]): Promise<void> {
-    for (const grant of grants) await this.#ports.store.setRevoked(grant, true).catch(this.#ports.onError)
-    await this.compact()
+    let isRecorded = true
+    for (const grant of grants)
+      await this.#ports.store.setRevoked(grant, true).catch(error => {
+        isRecorded = false
+        this.#ports.onError(error)
+      })
+
+    // Once the records protect them, a series of removals can share one rewrite of the list.
+    if (isRecorded) this.#isCompactionDue = true
+    else await this.compact()
   }
 
   /** @throws NodeError `disk`, leaving the audience unchanged */
@@ -235,7 +251,7 @@ export class ShareList {
     const { store, library } = this.#ports
     const { to: before, nicknames } = saved
     this.#otherAudiences.set(saved, to)
-    library.refresh()
+    library.refresh(saved.id)
     try {
       // A crash before the list is saved must not restore the wider audience.
       await store.setRevoked({ id: saved.id, to: before }, true).catch(this.#ports.onError)
@@ -252,7 +268,7 @@ export class ShareList {
       throw error
     } finally {
       this.#otherAudiences.delete(saved)
-      library.refresh()
+      library.refresh(saved.id)
       this.#ports.emit({ type: 'share:updated', share: share.view() })
     }
   }
@@ -352,6 +368,7 @@ export class ShareList {
   }
 
   async compact(): Promise<void> {
+    this.#isCompactionDue = false
     await this.#ports.store.compact().catch(this.#ports.onError)
   }
 
@@ -362,6 +379,7 @@ export class ShareList {
       new ShareCollection(share, this.#holdOptions.get(saved) as LocalContentOptions)
     )
     this.#active.set(saved.id, { share, open, collection })
+    this.#lists.clear()
     return share
   }
 
@@ -370,6 +388,7 @@ export class ShareList {
     const withdrawn = share && this.#withdraw(share)
     this.#saved.delete(id)
     this.#active.delete(id)
+    this.#lists.clear()
     await withdrawn
     share?.entries.fetched.forgetAll()
     share?.onRemoved?.()
@@ -421,6 +440,7 @@ export class ShareList {
     for (const share of this.all()) share.check(RESCAN_MS).catch(this.#ports.onError)
     // Joining or leaving a group folder changes which downloads are announced without their individual files.
     this.#ports.library.refresh()
+    if (this.#isCompactionDue) void this.compact()
     if (this.#ports.clock.now() - this.#prunedAt >= PRUNE_MS) this.#pruneHashes().catch(this.#ports.onError)
   }
 }

@@ -29,11 +29,9 @@ export async function shareAt(
   const real = await realPath(path, scanner)
   // The given path matches even if it now resolves elsewhere, because a user who unshares a symlink means the
   // share made through it.
-  for (const candidate of [...(real === undefined ? [] : [real]), ...resolveByGivenRoots(path, shares)]) {
-    const share = shares.find(({ real }) => real === candidate)
-    if (share !== undefined) return share
-  }
-  return undefined
+  const at = (candidate: string | undefined): ActiveShare | undefined =>
+    shares.find(each => each.real === candidate)
+  return at(real) ?? resolveByGivenRoots(path, shares).map(at).find(Boolean)
 }
 
 /**

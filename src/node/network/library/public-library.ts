@@ -2,7 +2,7 @@
  * The public part of the library, for the catalog, gossip and floods. It always reads as the `public` viewer.
  */
 
-import type { PeerKey } from '../../../base/ports.ts'
+import type { Clock, PeerKey } from '../../../base/ports.ts'
 import type {
   FoundEntries,
   OwnCatalogPages,
@@ -14,12 +14,17 @@ import type {
 import { MATCH_ALL_QUERY } from '../../../catalog/index.ts'
 import type { Entry } from '../../../wire/entry.ts'
 import type { ListingState } from '../../../wire/listing.ts'
+import { KEEP_ALIVE, sleep } from '../../timing/timers.ts'
 import type { Library } from './library.ts'
 import type { FileIndex } from './ports.ts'
-import { collectionOf } from './viewers.ts'
+import { collectionOf, entriesSection } from './viewers.ts'
+
+/** The pause before the catalog pages are built again after repeated withdrawals, in ms. A guess. */
+const REBUILD_PAUSE_MS = 250
 
 export interface PublicLibraryPorts {
   self: PeerKey
+  clock: Clock
   library: Library
   index: FileIndex
   blockedCids(): string[]
@@ -34,16 +39,17 @@ export interface PublicLibraryPorts {
 export class PublicLibrary implements OwnCatalogPages {
   readonly #ports: PublicLibraryPorts
   /** The announced sections of the file index, each with its number of rows. */
-  #sections = new Map<string, number>()
+  readonly #sections = new Map<string, number>()
   #count = 0
   #withdrawals = 0
-  #isRefreshDue = false
+  /** The collections whose visibility may have changed. Undefined among them stands for all. */
+  readonly #stale = new Set<string | undefined>()
 
   constructor(ports: PublicLibraryPorts) {
     this.#ports = ports
     ports.index.onChanged((section, count) => this.#onRows(section, count))
     ports.index.onDatabaseReset(() => this.#scheduleRefresh())
-    ports.library.onRefresh(() => this.#scheduleRefresh())
+    ports.library.onRefresh(collection => this.#scheduleRefresh(collection))
   }
 
   search(query: ParsedQuery, range: SearchRange): FoundEntries {
@@ -96,9 +102,9 @@ export class PublicLibrary implements OwnCatalogPages {
    * never includes it.
    */
   async rebuildPages(keep: string[]): Promise<PageSet> {
-    const { index, blockedCids } = this.#ports
-    for (;;) {
-      this.#refresh()
+    const { index, blockedCids, clock } = this.#ports
+    this.#refresh()
+    for (let attempt = 1; ; attempt++) {
       // Leave the stored catalog pages unchanged, in case the shares become available again.
       if (this.#count === 0) return []
       const withdrawals = this.#withdrawals
@@ -109,6 +115,9 @@ export class PublicLibrary implements OwnCatalogPages {
       })
       this.#refresh()
       if (withdrawals === this.#withdrawals) return pages
+
+      // In a series of withdrawals, every build but the last is discarded.
+      if (attempt > 1) await sleep(clock, REBUILD_PAUSE_MS, KEEP_ALIVE)
     }
   }
 
@@ -129,22 +138,39 @@ export class PublicLibrary implements OwnCatalogPages {
    * Batches updates of the set of announced shares, because startup adds thousands of shares in one
    * event-loop tick.
    */
-  #scheduleRefresh(): void {
-    if (this.#isRefreshDue) return
-    this.#isRefreshDue = true
-    queueMicrotask(() => this.#refresh())
+  #scheduleRefresh(collection?: string): void {
+    if (this.#stale.size === 0) queueMicrotask(() => this.#refreshStale())
+    this.#stale.add(collection)
   }
 
-  #refresh(): void {
+  #refreshStale(): void {
+    const stale = [...this.#stale]
+    this.#stale.clear()
+
+    const isPartial = stale.every(id => id !== undefined)
+    this.#refresh(isPartial ? stale.flatMap(id => [id, entriesSection(id)]) : undefined)
+  }
+
+  /** @param only - the sections to check; all by default */
+  #refresh(only?: readonly string[]): void {
     const { library, index, onChanged } = this.#ports
-    const before = this.#sections
-    this.#isRefreshDue = false
-    this.#sections = new Map()
-    for (const { id, files } of index.sections()) if (library.isAnnounced(id)) this.#sections.set(id, files)
-    const rowsOnlyIn = (some: Map<string, number>, others: Map<string, number>): number =>
-      some.entries().reduce((sum, [id, files]) => sum + (others.has(id) ? 0 : files), 0)
-    const [added, removed] = [rowsOnlyIn(this.#sections, before), rowsOnlyIn(before, this.#sections)]
-    this.#count = rowsOnlyIn(this.#sections, new Map())
+    const ids = only ?? new Set([...this.#sections.keys(), ...Array.from(index.sections(), ({ id }) => id)])
+
+    let added = 0
+    let removed = 0
+    for (const id of ids) {
+      const section = index.section(id)
+      const before = this.#sections.get(id)
+      const files = section && library.isAnnounced(id) ? section.files : undefined
+      this.#count += (files ?? 0) - (before ?? 0)
+
+      if (files === undefined) this.#sections.delete(id)
+      else this.#sections.set(id, files)
+
+      if (files === undefined) removed += before ?? 0
+      else if (before === undefined) added += files
+    }
+
     if (removed > 0) this.#withdrawals++
     if (added + removed > 0) onChanged(added + removed, removed > 0)
   }

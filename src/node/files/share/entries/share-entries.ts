@@ -104,7 +104,7 @@ export class ShareEntries implements ListedContent {
     this.oldRows = new UnconfirmedRows(this.#section, {
       ...ports,
       privacyRevision: share.privacyRevision,
-      onChange: () => library.refresh()
+      onChange: () => library.refresh(this.#section.id)
     })
     this.folder = new ShareFolder(this.#section, {
       index,

@@ -7,15 +7,24 @@ import type { RootMetadata, SavedShare, ScanOptions } from '../share-ports.ts'
 type Directory = Pick<RootMetadata, 'inode' | 'birthtimeNs'>
 type Outer = Pick<SavedShare, 'to' | 'network' | 'keptOut'>
 
+/** The results of `rootOf`, which every scan needs for every other share. */
+const parsedRoots = new WeakMap<object, { inode: string; born: string; root: string | undefined }>()
+
 /** Returns a directory's identity. Undefined if it has no creation time, because inode numbers are reused. */
 export function identityOf({ inode, birthtimeNs }: Directory): string | undefined {
   return birthtimeNs ? `${BigInt.asUintN(64, inode)}-${birthtimeNs}` : undefined
 }
 
 /** Returns the identity of the directory that a share last found. */
-export function rootOf({ inode = '', born = '' }: Pick<SavedShare, 'inode' | 'born'>): string | undefined {
+export function rootOf(share: Pick<SavedShare, 'inode' | 'born'>): string | undefined {
+  const { inode = '', born = '' } = share
+  const parsed = parsedRoots.get(share)
+  if (parsed?.inode === inode && parsed.born === born) return parsed.root
+
   const isKnown = /^-?\d+ \d+$/.test(`${inode} ${born}`)
-  return isKnown ? identityOf({ inode: BigInt(inode), birthtimeNs: BigInt(born) }) : undefined
+  const root = isKnown ? identityOf({ inode: BigInt(inode), birthtimeNs: BigInt(born) }) : undefined
+  parsedRoots.set(share, { inode, born, root })
+  return root
 }
 
 export function isRootOf(share: SavedShare, directory: Directory): boolean {
@@ -45,8 +54,9 @@ export function restrictedFolderPredicate(
 ): ScanOptions['isRestricted'] {
   const restricted = new Set(outer.keptOut)
   for (const share of all) {
-    const root = rootOf(share)
-    if (root !== undefined) restricted[admitsReadersOf(share, outer) ? 'delete' : 'add'](root)
+    const isAdmitted = admitsReadersOf(share, outer)
+    const root = isAdmitted && restricted.size === 0 ? undefined : rootOf(share)
+    if (root !== undefined) restricted[isAdmitted ? 'delete' : 'add'](root)
   }
   if (restricted.size === 0) return undefined
   return directory => {
