@@ -1155,7 +1155,7 @@ export const en = {
   },
   dropFailed: 'The dropped files could not be added.',
   looseFiles: (limit: number) =>
-    `More than ${f.number(limit)} loose files are shared together, in one folder named by today’s date. Dropped folders are shared separately.`,
+    `More than ${f.number(limit)} loose files are shared together, in one folder named with today’s date. Each dropped folder is shared separately.`,
   dropInto: (folder: string) => `Drop files to add them to ${folder}.`,
   addedTo: (folder: string, n: number) => `${files(n)} added to ${folder}.`,
   hiddenLeftOut: (n: number) => `Hidden or system files left out: ${f.number(n)}.`,
