@@ -4,6 +4,8 @@ import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promis
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
+import { ZipSelections } from '../../src/adapters/http/web-send/zip-selections.ts'
+import { withOverrides } from '../../src/base/with-overrides.ts'
 import { run } from '../../src/cli/main.ts'
 import type { GuestApi, ListingRequest, SelectedFile } from '../../src/node/api/api.ts'
 import { eventually } from '../../src/testnet/index.ts'
@@ -209,6 +211,26 @@ describe('Folders of a peer', function () {
         const rest = await fetch(url, { headers: { range: `bytes=${start}-` } })
         assert.deepEqual(await rest.bytes(), whole.subarray(start))
       }
+    })
+
+    it('fail as a ZIP of an own share if one is edited after the listing, although a peer has the old file', async () => {
+      await writeTree(join(folder, 'Drafts'), { 'a.txt': 'first', 'b.txt': 'other' })
+      await eva.command('share', '--wait', join(folder, 'Drafts'))
+      await finn.command('get', `${eva.peerId}/Drafts`)
+
+      const editing = withOverrides(eva.node, {
+        async selectFiles(selection, options) {
+          const files = await eva.node.selectFiles(selection, options)
+          await writeFile(join(folder, 'Drafts/a.txt'), 'second')
+          return files
+        }
+      })
+      const zips = new ZipSelections()
+      const save = async () => {
+        const target = zips.add({ place: 'shares', path: 'Drafts' })
+        await Array.fromAsync((await zips.open(target, editing, AbortSignal.timeout(20_000)))!.read())
+      }
+      await assert.rejects(save, { code: 'conflict', message: /a\.txt has changed/ })
     })
 
     it('are read in a batch only with the content that was listed, and only for its audience', async () => {

@@ -5,7 +5,7 @@
 import { randomBytes } from 'node:crypto'
 import { setMostRecent } from '../../../base/set-most-recent.ts'
 import type { Content, GuestApi } from '../../../node/api/api.ts'
-import { badContentError, notFoundError } from '../../../node/api/errors.ts'
+import { badContentError, conflictError, hasErrorCode, notFoundError } from '../../../node/api/errors.ts'
 import type { SelectedFile, Selection } from '../../../node/api/listing-shapes.ts'
 import type { WebSendItem } from '../../../node/features/send/send-ports.ts'
 import { BLOCK_BYTES } from '../../../wire/limits.ts'
@@ -61,7 +61,12 @@ function itemsOf(
   signal: AbortSignal
 ): WebSendItem[] {
   async function* stream({ target, size, path }: SelectedFile, range?: Range): AsyncGenerator<Uint8Array> {
-    const content = await node.openContent({ target, preview: true }, { signal })
+    const local = place === 'shares'
+    const content = await node.openContent({ target, preview: true, local }, { signal }).catch(error => {
+      const isChanged = local && hasErrorCode(error, 'conflict')
+      throw isChanged ? conflictError(`${path} has changed or was deleted; save the ZIP file again`) : error
+    })
+
     try {
       if (content.size !== size) throw badContentError(`${path} does not match its listed size`)
       yield* content.read(range)

@@ -38,12 +38,14 @@ export interface ContentPorts {
  * @throws NodeError `no-source`, `busy`, `bad-content`, `disk`, or `bad-input` for a folder
  */
 export async function openContent(
-  { target, timeoutMs, ahead }: Omit<ContentRequest, 'target'> & { target: DownloadTarget },
+  { target, timeoutMs, ahead, local }: Omit<ContentRequest, 'target'> & { target: DownloadTarget },
   ports: ContentPorts,
   signal: AbortSignal
 ): Promise<Content> {
   const { cid } = target
   const own = await openLocalContent(cid, ports, signal)
+  if (own === undefined && local) throw conflictError('the file has changed or was deleted')
+
   return own ?? contentOf(await ports.download(target, { timeoutMs, ahead, signal }), cid, ports, signal)
 }
 
