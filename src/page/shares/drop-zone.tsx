@@ -4,6 +4,7 @@
  */
 
 import { useLayoutEffect, useState } from 'preact/hooks'
+import { isHiddenName } from '../../base/hidden-name.ts'
 import { MAX_SEPARATE_FILES } from '../../base/loose-files.ts'
 import { MAX_INVITATION_BYTES } from '../../typed/invitation-text.ts'
 import { isAdmin, isViewer } from '../api/client.ts'
@@ -89,7 +90,7 @@ export function DropZone() {
     pendingBrowserUploads.value = pendingBrowserUploads.value.filter(each => each !== pending)
   }
   const name = w.items([...new Set(pending?.files.map(({ path }) => path.split('/', 1)[0] as string))])
-  const looseFiles = pending?.files.filter(({ path }) => !path.includes('/')) ?? []
+  const looseFiles = pending?.files.filter(({ path }) => !path.includes('/') && !isHiddenName(path)) ?? []
 
   const answer = (use: (files: readonly DroppedFile[]) => void): void => {
     if (pending !== undefined) use(pending.files)
