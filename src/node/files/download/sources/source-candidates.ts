@@ -57,7 +57,19 @@ export class SourceCandidates {
     this.files = new Set(cids.filter((_, i) => i % step === 0))
   }
 
-  lookUpFileHolders(holdersOf: (cid: string) => readonly PeerKey[]): void {
+  /**
+   * Chooses the peers with the most files. A lookup costs one row per file and holder, so it is skipped if no
+   * peer could be better than the chosen ones.
+   *
+   * @param providers - peers that currently serve the complete download
+   */
+  lookUpFileHolders(
+    holdersOf: (cid: string) => readonly PeerKey[],
+    providers: readonly PeerKey[] = []
+  ): void {
+    const complete = providers.filter(peer => this.#holders.get(peer)?.size === this.files.size)
+    if (complete.length >= MAX_HOLDERS) return
+
     const holders = new Map<PeerKey, Set<string>>()
     for (const cid of this.files)
       for (const peer of holdersOf(cid)) holders.set(peer, (holders.get(peer) ?? new Set<string>()).add(cid))
