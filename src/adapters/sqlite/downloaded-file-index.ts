@@ -236,8 +236,8 @@ export class SqliteDownloadedFileIndex implements DownloadedFileIndex, Placement
   drop(id: string): void {
     using _writing = this.#file.guardWrite()
     const open = this.#openIfExists()
-    const { number } = open?.copies.get(id) ?? {}
-    if (open === undefined || number === undefined) return
+    const { number, copy } = open?.copies.get(id) ?? {}
+    if (open === undefined || number === undefined || copy === undefined) return
     this.#withErrorHandling(() =>
       inTransaction(this.#file.connection, () => {
         for (const from of ['copies where number', 'files where copy', 'nodes where copy'])
@@ -246,7 +246,7 @@ export class SqliteDownloadedFileIndex implements DownloadedFileIndex, Placement
     )
     open.copies.delete(id)
     open.blocks?.forget(number)
-    open.groups = undefined
+    if (open.groups !== undefined) removeFromGroups(open.groups, copy)
   }
 
   placements(): Placement[] {
@@ -454,9 +454,20 @@ function updateCopy(open: OpenState, copy: LocalCopy, next: LocalCopy): void {
     addToGroup(open.groups, `in ${next.share.id}`, copy)
 }
 
+function groupKeysOf({ target, share }: LocalCopy): string[] {
+  return share === undefined ? [`at ${target}`] : [`at ${target}`, `in ${share.id}`]
+}
+
 function addToGroups(groups: Map<string, LocalCopy[]>, copy: LocalCopy): void {
-  addToGroup(groups, `at ${copy.target}`, copy)
-  if (copy.share !== undefined) addToGroup(groups, `in ${copy.share.id}`, copy)
+  for (const key of groupKeysOf(copy)) addToGroup(groups, key, copy)
+}
+
+function removeFromGroups(groups: Map<string, LocalCopy[]>, copy: LocalCopy): void {
+  for (const key of groupKeysOf(copy)) {
+    const rest = groups.get(key)?.filter(each => each !== copy) ?? []
+    if (rest.length > 0) groups.set(key, rest)
+    else groups.delete(key)
+  }
 }
 
 function addToGroup(groups: Map<string, LocalCopy[]>, key: string, copy: LocalCopy): void {

@@ -137,7 +137,7 @@ export class Previews {
   async #deleteBuffer(cid: string): Promise<void> {
     const { downloads, remove } = this.#ports
     this.#uses.delete(cid)
-    for (const { id } of downloads.previews().filter(each => each.cid === cid)) {
+    for (const { id } of downloads.previews(cid)) {
       const { state, path } = await downloads.cancel(id)
       if (state === 'done') await remove(path)
     }

@@ -95,7 +95,7 @@ export class GuestPolicy {
 
   #downloadsOf(cid: string): Download[] {
     const { downloads } = this.#ports
-    return [...downloads.list(cid), ...downloads.previews()].filter(
+    return [...downloads.list(cid), ...downloads.previews(cid)].filter(
       each => each.cid === cid && !each.decrypted
     )
   }
