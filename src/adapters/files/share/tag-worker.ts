@@ -82,8 +82,8 @@ function tagsOf({ common, native, format }: IAudioMetadata, file: RandomAccessFi
       ['TPE1', 'TP1'],
       artists.some(name => credited.includes(name)) ? artists : [credited, ...artists]
     ),
-    ...namesIn(['TPE2', 'TP2'], common.albumArtists ?? [common.albumArtist ?? '']),
-    ...namesIn(['TCOM', 'TCM'], common.composers)
+    ...namesIn(['TPE2', 'TP2'], common.albumartists ?? [common.albumartist ?? '']),
+    ...namesIn(['TCOM', 'TCM'], common.composer)
   ].map(name => oneLine(String(name)))
   const distinct = Map.groupBy(names.filter(Boolean), name => name.toLowerCase()).values()
   const artist = Array.from(distinct, ([name]) => name).join(ARTIST_SEPARATOR)
@@ -96,8 +96,8 @@ function tagsOf({ common, native, format }: IAudioMetadata, file: RandomAccessFi
     ...audioPropertiesOf({
       duration: asUint32(duration),
       bitrate: asUint32(bitrate),
-      disc: asUint32(common.discNumber),
-      track: asUint32(common.trackNumber)
+      disc: asUint32(common.disk.no ?? 0),
+      track: asUint32(common.track.no ?? 0)
     })
   }
 }
