@@ -381,7 +381,7 @@ export function satisfiesRequest(
   if (record.state !== 'done') return true
   // An update always runs, because its work and its report depend on the files currently on disk.
   if (update) return false
-  // A new download decides anew what to do with the files that an update has left in conflict.
+  // An update that left conflicts is not reused, because this request may handle those files differently.
   if (record.updated?.conflicts.length) return false
 
   const wasRenamed =
