@@ -170,6 +170,29 @@ describe('the text of a PDF', () => {
     })
   })
 
+  it('leaves out what lies outside the crop box, also on a rotated page', async () => {
+    const at = (x: number, y: number, word: string): string => `1 0 0 1 ${x} ${y} Tm (${word}) Tj`
+    const outside = [at(20, 300, 'left'), at(600, 300, 'right'), at(200, 600, 'top'), at(200, 20, 'bottom')]
+    const text = [at(98, 300, 'Within'), ...outside].join(' ')
+
+    for (const angle of [0, 90])
+      assert.equal(
+        await read(pdf(text, { pageKeys: `/CropBox [100 100 500 500] /Rotate ${angle}` })),
+        'Within'
+      )
+  })
+
+  it('has the labels of the chosen options, or the value that was typed instead', async () => {
+    const options = '/Opt [[(es) (Spain)] [(pl) (Poland)] [(fr) (France)]]'
+    const objects = ['/Ff 131072 /V (pl)', '/Ff 2097152 /V [(es) (fr)]', '/Ff 393216 /V (Peru)'].map(
+      (keys, i) => `<< /Subtype /Widget /Rect [0 0 99 20] /FT /Ch /T (f${i}) ${options} ${keys} >>`
+    )
+    const fields = '[6 0 R 7 0 R 8 0 R]'
+    const parts = { objects, pageKeys: `/Annots ${fields}`, catalogKeys: `/AcroForm << /Fields ${fields} >>` }
+
+    assert.equal(await read(pdf('(Title) Tj', parts)), 'Title Poland Spain France Peru')
+  })
+
   it('has the values that its form shows', async () => {
     const widget = (keys: string): string =>
       `<< /Type /Annot /Subtype /Widget /Rect [150 695 350 715] ${keys} >>`

@@ -97,7 +97,7 @@ export class PdfReader {
     if (page === 0) return undefined
 
     const text = pdfium.FPDFText_LoadPage(page)
-    const lines = [repairPdfText(this.#drawnText(text))]
+    const lines = [repairPdfText(this.#drawnText(page, text))]
     pdfium.FPDFText_ClosePage(text)
 
     for (let i = 0, count = form === 0 ? 0 : pdfium.FPDFPage_GetAnnotCount(page); i < count; i++) {
@@ -110,14 +110,15 @@ export class PdfReader {
     return lines.join('\n')
   }
 
-  #drawnText(text: Pointer): DrawnText {
+  #drawnText(page: Pointer, text: Pointer): DrawnText {
     const pdfium = this.#pdfium
     const { FPDFText_GetUnicode, FPDFText_GetTextObject } = pdfium
     const codes = new Uint16Array(Math.max(0, pdfium.FPDFText_CountChars(text)))
     const runStarts = new Set<number>()
+    const isCropped = this.#cropTestOf(page, text)
 
     for (let i = 0, last = 0; i < codes.length; i++) {
-      const code = FPDFText_GetUnicode(text, i)
+      const code = isCropped?.(i) ? 0x20 : FPDFText_GetUnicode(text, i)
       const isLineEndHyphen = code === 2 && pdfium.FPDFText_IsHyphen(text, i) === 1
       codes[i] = isLineEndHyphen ? 0xfffe : code > 0xffff ? 0xfffd : code
 
@@ -132,6 +133,22 @@ export class PdfReader {
       glyphAt: i => this.#glyphAt(text, i),
       isGenerated: i => pdfium.FPDFText_IsGenerated(text, i) === 1,
       isUnmapped: i => pdfium.FPDFText_HasUnicodeMapError(text, i) === 1
+    }
+  }
+
+  /** Returns a test for characters that lie wholly outside the page's crop box, if it has one. */
+  #cropTestOf(page: Pointer, text: Pointer): ((index: number) => boolean) | undefined {
+    const [pdfium, at] = [this.#pdfium, this.#scratch]
+    if (pdfium.FPDFPage_GetCropBox(page, at, at, at, at) === 0) return undefined
+
+    // Unlike the crop box itself, this rectangle has its corners in a fixed order.
+    pdfium.FPDF_GetPageBoundingBox(page, at)
+    const [left = 0, top = 0, right = 0, bottom = 0] = new Float32Array(pdfium.memory.buffer, at, 4)
+    const box = new Float64Array(pdfium.memory.buffer, at, 4)
+
+    return index => {
+      pdfium.FPDFText_GetCharBox(text, index, at, at + 8, at + 16, at + 24)
+      return (box[0] ?? 0) > right || (box[1] ?? 0) < left || (box[2] ?? 0) > top || (box[3] ?? 0) < bottom
     }
   }
 
@@ -167,12 +184,26 @@ export class PdfReader {
     )
   }
 
+  /** A combo box or list box shows the labels of its chosen options, which may differ from their values. */
   #valueOf(form: Pointer, annotation: Pointer): string {
+    const pdfium = this.#pdfium
+    const labels: string[] = []
+
+    for (let i = 0, count = pdfium.FPDFAnnot_GetOptionCount(form, annotation); i < count; i++)
+      if (pdfium.FPDFAnnot_IsOptionSelected(form, annotation, i) === 1)
+        labels.push(this.#stringOf((...to) => pdfium.FPDFAnnot_GetOptionLabel(form, annotation, i, ...to)))
+
+    if (labels.length > 0) return labels.join('\n')
+    return this.#stringOf((...to) => pdfium.FPDFAnnot_GetFormFieldValue(form, annotation, ...to))
+  }
+
+  /** @param write - writes a string to a buffer, and returns the bytes that it needs */
+  #stringOf(write: (buffer: Pointer, bytes: number) => number): string {
     using cleanup = new DisposableStack()
-    const bytes = this.#pdfium.FPDFAnnot_GetFormFieldValue(form, annotation, 0, 0)
+    const bytes = write(0, 0)
     const value = this.#allocate(bytes, cleanup)
 
-    this.#pdfium.FPDFAnnot_GetFormFieldValue(form, annotation, value, bytes)
+    write(value, bytes)
     return Buffer.from(this.#pdfium.memory.buffer, value, bytes).toString('utf16le').slice(0, -1)
   }
 

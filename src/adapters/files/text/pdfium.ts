@@ -18,6 +18,8 @@ export interface Pdfium {
   FPDF_CloseDocument(document: Pointer): void
   FPDF_LoadPage(document: Pointer, index: number): Pointer
   FPDF_ClosePage(page: Pointer): void
+  FPDF_GetPageBoundingBox(page: Pointer, rectangle: Pointer): number
+  FPDFPage_GetCropBox(page: Pointer, left: Pointer, bottom: Pointer, right: Pointer, top: Pointer): number
 
   FPDFText_LoadPage(page: Pointer): Pointer
   FPDFText_ClosePage(text: Pointer): void
@@ -49,6 +51,15 @@ export interface Pdfium {
   FPDFAnnot_GetFormFieldType(form: Pointer, annotation: Pointer): number
   FPDFAnnot_GetFormFieldFlags(form: Pointer, annotation: Pointer): number
   FPDFAnnot_GetFormFieldValue(form: Pointer, annotation: Pointer, value: Pointer, bytes: number): number
+  FPDFAnnot_GetOptionCount(form: Pointer, annotation: Pointer): number
+  FPDFAnnot_IsOptionSelected(form: Pointer, annotation: Pointer, index: number): number
+  FPDFAnnot_GetOptionLabel(
+    form: Pointer,
+    annotation: Pointer,
+    index: number,
+    label: Pointer,
+    bytes: number
+  ): number
 }
 
 declare const WebAssembly: {
