@@ -135,6 +135,12 @@ describe(`Search inside documents on the page${chromium === undefined ? ' [skipp
     assert.equal(await page.getByRole('button', { name: 'Notify me' }).count(), 0)
   })
 
+  it('says that the middle of a word does not match', async () => {
+    await searchFor(page, 'ossip')
+    await status().getByText('No results').waitFor()
+    assert.match(await status().innerText(), /Words match from their beginning/)
+  })
+
   it('says when words cannot be searched inside documents', async () => {
     await searchFor(page, 'fin*')
     await status().getByText('Documents were not searched for these words.').waitFor()

@@ -112,6 +112,7 @@ function SearchStatus() {
         )}
       </p>
       {!hasResults.value && <Suggestions />}
+      {isEmpty && <p>{w.wordStartHint}</p>}
       <SearchCoverage />
       <InsideCoverage />
       {isEmpty && !isTextQuery && <SaveSearchPrompt text={search.queryText.value} />}

@@ -613,6 +613,7 @@ export const en = {
   },
   over: (counted: string) => `${counted} found.`,
   none: (text: string) => `No results for “${text}”.`,
+  wordStartHint: 'Words match from their beginning: “molec*” finds “molecular”, but “lecular” does not.',
   noneHelp: 'Get a notification when a matching file becomes available.',
   tellMe: 'Notify me',
   told: 'This page will notify you when a matching file becomes available.',

@@ -609,6 +609,7 @@ export const es: UiStrings = {
   },
   over: counted => `Resultado: ${counted}.`,
   none: text => `No hay resultados para «${text}».`,
+  wordStartHint: 'Las palabras se buscan desde su inicio: «molec*» encuentra «molecular», pero «lecular» no.',
   noneHelp: '¿Quieres saber cuándo aparece?',
   tellMe: 'Avisarme',
   told: 'Esta página te avisará cuando aparezca.',
