@@ -76,7 +76,8 @@ export function splitByMatches(
       if (!isProse) return literal
 
       const forms = `(?:${literal}(?:e?s)?|${literal.replace(/(?<=...)s$/, '').replace(/(?<=...)e$/, 'e?')})`
-      return `(?<!\\p{LC})${word.endsWith('*') ? `${literal}\\p{LC}*` : `${forms}(?!\\p{LC})`}`
+      const pattern = `(?<!\\p{LC})${word.endsWith('*') ? `${literal}\\p{LC}*` : `${forms}(?!\\p{LC})`}`
+      return pattern.replace(/\d/g, digit => `[${digit}${'⁰¹²³⁴⁵⁶⁷⁸⁹'[+digit]}${'₀₁₂₃₄₅₆₇₈₉'[+digit]}]`)
     })
   if (words.length === 0) return [{ part: name, isMatch: false }]
 

@@ -52,6 +52,14 @@ describe('file display in the web interface', () => {
     )
   })
 
+  it('highlights raised and lowered digits in a passage', () => {
+    const parts = splitByMatches('2¹⁰ drops of H₂O', 'text:10 h2o', true)
+    assert.deepEqual(
+      parts.filter(({ isMatch }) => isMatch).map(({ part }) => part),
+      ['¹⁰', 'H₂O']
+    )
+  })
+
   it('highlights the plural and the singular of a word in a passage', () => {
     const parts = splitByMatches('Los nodos, a box, a table.', 'text:nodo boxes tables', true)
     assert.deepEqual(
