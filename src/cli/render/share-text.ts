@@ -31,7 +31,8 @@ export function textNotes(share: Share, shown: (path: string) => string, isTermi
 }
 
 function unreadText(path: string, reason: UnreadReason): string {
-  if (reason === 'cut') return t`text searchable only in part: ${path}: it is too long or partly damaged`
+  if (reason === 'cut')
+    return t`text searchable only in part: ${path}: for example, it is very long or damaged, or a filter hides rows`
 
   const cause = {
     'no-text': t('it has no text, and may be a scan'),

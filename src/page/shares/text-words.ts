@@ -25,7 +25,7 @@ const en = {
     'too-large': 'It is too large.',
     'too-slow': 'Reading it took too long.',
     unsupported: 'Its format is not supported. Save it as PDF or in a current Office format.',
-    cut: 'It is so long that only its first part is searchable.'
+    cut: 'Part of it is not searchable, for example because it is very long or damaged, or a filter hides rows.'
   }
 }
 
@@ -50,7 +50,7 @@ const es: typeof en = {
     'too-large': 'Es demasiado grande.',
     'too-slow': 'Su lectura tardó demasiado.',
     unsupported: 'Su formato no es compatible. Guárdalo como PDF o en un formato actual de Office.',
-    cut: 'Es tan largo que solo se puede buscar en su primera parte.'
+    cut: 'No se puede buscar en una parte, por ejemplo porque es muy largo, está dañado o un filtro oculta filas.'
   }
 }
 

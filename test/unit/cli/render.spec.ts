@@ -8,9 +8,10 @@ import { openProgress, progressText } from '../../../src/cli/render/progress.ts'
 import { displayWidth, escapeForTerminal, jsonLine, shorten } from '../../../src/cli/render/safe-text.ts'
 import { hitLine } from '../../../src/cli/render/search-results.ts'
 import { searchStageNotes, searchStageTable } from '../../../src/cli/render/search-stages.ts'
+import { textNotes } from '../../../src/cli/render/share-text.ts'
 import { table } from '../../../src/cli/render/table.ts'
 import { formatDuration, formatPercent } from '../../../src/cli/render/units.ts'
-import type { Download, StageReport } from '../../../src/node/api/api.ts'
+import type { Download, Share, StageReport } from '../../../src/node/api/api.ts'
 import { eventually } from '../../../src/testnet/index.ts'
 import { peerName } from '../../../src/typed/peer-name.ts'
 import { aDownload, aHit, PEER } from '../../support/api-samples.ts'
@@ -325,5 +326,17 @@ describe('rendering', () => {
         ''
       ])
     })
+  })
+})
+
+describe('the note on a document that is searchable only in part', () => {
+  it('gives its causes as examples, including a filter', () => {
+    const documents = { indexed: 1, unread: [{ path: 'a.xlsx', reason: 'cut' }] }
+    const share = { path: '/docs', state: 'ready', text: true, documents } as Share
+
+    assert.match(
+      textNotes(share, path => path, false).join(''),
+      /a\.xlsx: for example, .* a filter hides rows/
+    )
   })
 })
