@@ -1,5 +1,5 @@
 /**
- * Reading office documents as text on the page.
+ * Reading office documents as text on the page, and opening documents and text files at a passage.
  */
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
@@ -14,7 +14,15 @@ import { commandFor } from '../support/running-daemon.ts'
 const chromium = await findChromium()
 const MARKUP = '<img src=x onerror="throw 1"><style>*{display:none}</style> [a](https://example.org) $x$'
 const FILLER = 'A process has its own address space, which the kernel maps to physical memory page by page.'
+/** Returns 2,000 lines, of which line 1,501 is the given one. */
+const linesWith = (line: string, filler: string): string =>
+  Array.from({ length: 2_000 }, (_, i) => (i === 1_500 ? line : filler)).join('\n')
 const FILES = {
+  'Log.txt': linesWith('The quorum was lost', 'All is well'),
+  'sort.py': linesWith('def heapify(items): return 1', 'x = 1'),
+  'Notes.md': linesWith('A **mutex** [guards](https://example.org/locks) it\n', 'All is well\n'),
+  'Stock.csv': linesWith('7,capacitor', '1,wire'),
+  'Powers.docx': docx([FILLER.repeat(3), 'A kibibyte has 2¹⁰ bytes, H₂O has xⁿ⁺¹']),
   'Report.docx': docx(['Lab report', MARKUP, FILLER]),
   'Letter.rtf': rtf(['Dear class']),
   'Locked.docx': encryptedOfficeFile(),
@@ -73,10 +81,11 @@ describe(`Office documents on the page${chromium === undefined ? ' [skipped: no 
       await page.getByText(name, { exact: true }).click({ timeout: 3_000 })
     }, SOON)
 
-    const passage = page.locator('.as-document mark', { hasText: word })
-    await passage.waitFor()
+    await page.locator('.reader:not([aria-busy=true])').waitFor()
+    const passage = page.locator('.reader mark', { hasText: word })
+    await passage.waitFor({ timeout: 10_000 })
     await eventually(async () => {
-      const [box, frame] = [await passage.boundingBox(), await page.locator('.as-document').boundingBox()]
+      const [box, frame] = [await passage.boundingBox(), await page.locator('.reader section').boundingBox()]
       assert.ok(box && frame && box.y > frame.y && box.y < frame.y + frame.height)
     }, SOON)
     return await passage.textContent()
@@ -113,14 +122,49 @@ describe(`Office documents on the page${chromium === undefined ? ' [skipped: no 
     await inspect(page, 'Marks.xlsx')
   })
 
+  for (const [name, word, layout] of [
+    ['Log.txt', 'quorum', 'code'],
+    ['sort.py', 'heapify', 'code'],
+    ['Notes.md', 'mutex', 'markdown'],
+    ['Stock.csv', 'capacitor', 'table']
+  ] as const)
+    it(`opens ${name} at the passage`, async () => {
+      await openFound(word, name)
+      assert.equal(await page.locator(`.as-${layout}`).count(), 1)
+    })
+
+  it('marks a passage with superscripts and subscripts', async () => {
+    assert.match(
+      (await openFound('kibibyte', 'Powers.docx')) ?? '',
+      /^A kibibyte has 2¹⁰ bytes, H₂O has xⁿ⁺¹$/
+    )
+  })
+
   it('shows a document just within the limit whole, and opens it at its last word', async () => {
+    await page.evaluate(`window.steps = new Map()
+      new MutationObserver(() => {
+        const parts = document.querySelectorAll('.as-document > div').length
+        if (parts > 0 && !document.querySelector('.reader mark'))
+          steps.set(parts, document.querySelector('.reader [role=status]') !== null)
+      }).observe(document, { childList: true, subtree: true })`)
     await openFound('finalword', 'Thesis.docx')
+
+    const saidLoading = await page.evaluate<boolean[]>('[...steps.values()]')
+    assert.ok(
+      saidLoading.length <= 2 && saidLoading.every(Boolean),
+      `steps before the passage: ${saidLoading}`
+    )
+    assert.equal(await page.locator('.reader [role=status]').count(), 0)
     assert.equal(await page.locator('.as-document p').count(), 10_001)
-    assert.equal(await page.getByText('Some text is missing').count(), 0)
+    assert.equal(await page.getByText('Part of this document').count(), 0)
   })
 
   it('opens a long document at the passage, and says that its end is missing', async () => {
     assert.equal(await openFound('semaphore', 'Book.docx'), 'The well-known  semaphore')
-    await page.getByText('Some text is missing').waitFor()
+
+    const notice = page.getByText(/^Part of this document is not shown.*a filter hides rows/)
+    const box = await notice.boundingBox({ timeout: 3_000 })
+    const frame = await page.locator('.as-document').boundingBox()
+    assert.ok(box && frame && box.y > 0 && box.y < frame.y)
   })
 })

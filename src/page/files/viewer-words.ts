@@ -11,13 +11,14 @@ const en = {
   showSource: 'Show source',
   showFormatted: 'Show formatted',
   showMore: 'Show more lines',
+  findingPassage: 'Loading the passage…',
   encoding: 'Encoding',
   omitted: (types: string) => `Output omitted: ${types}`,
   noPicture: 'This picture cannot be shown. It must be a photo or bitmap of up to 10 MiB in the same share.',
   textOnly: 'Text only, without pictures or layout.',
   slide: (n: number) => `Slide ${n}`,
   unread: {
-    cut: 'Some text is missing, because the document is very long or damaged. Download it to read the rest.',
+    cut: 'Part of this document is not shown, for example because it is very long or damaged, or a filter hides rows. Download it to read the rest.',
     'no-text': 'This document contains no text. Download it to see its pictures.',
     encrypted: 'This document is protected by a password. Download it to open it.',
     damaged: 'The text of this document could not be read. The file may be damaged.',
@@ -49,6 +50,7 @@ const es: typeof en = {
   showSource: 'Ver sin formato',
   showFormatted: 'Ver con formato',
   showMore: 'Ver más líneas',
+  findingPassage: 'Cargando el fragmento…',
   encoding: 'Codificación',
   omitted: types => `Salida omitida: ${types}`,
   noPicture:
@@ -56,7 +58,7 @@ const es: typeof en = {
   textOnly: 'Solo el texto, sin imágenes ni formato.',
   slide: n => `Diapositiva ${n}`,
   unread: {
-    cut: 'Falta parte del texto, porque el documento es muy largo o está dañado. Descárgalo para leer el resto.',
+    cut: 'Parte de este documento no se muestra, por ejemplo porque es muy largo, está dañado o un filtro oculta filas. Descárgalo para leer el resto.',
     'no-text': 'Este documento no contiene texto. Descárgalo para ver sus imágenes.',
     encrypted: 'Este documento está protegido con contraseña. Descárgalo para abrirlo.',
     damaged: 'No se pudo leer el texto de este documento. Puede que el archivo esté dañado.',

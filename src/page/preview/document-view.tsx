@@ -6,7 +6,7 @@ import type { TextPreview } from '../../node/api/text-preview.ts'
 import { fetchApi } from '../api/client.ts'
 import type { PreviewedFile } from '../files/previewed-file.ts'
 import { viewerStrings } from '../files/viewer-words.ts'
-import { documentMarkup } from '../reader/document-markup.ts'
+import { documentMarkup, foundPartOf } from '../reader/document-markup.ts'
 import { inParts } from '../reader/markup.ts'
 import { Parts } from '../reader/reader.tsx'
 import { useAsyncValue } from '../ui/async-value.tsx'
@@ -33,9 +33,8 @@ export function DocumentView({ file }: { file: PreviewedFile }) {
 function DocumentText({ file, preview }: { file: PreviewedFile; preview: TextPreview }) {
   const w = viewerStrings.value
   const { parts, foundPart } = useMemo(() => {
-    const { blocks, found } = documentMarkup(preview.sections, file.passage, w.slide)
-    const all = [...inParts(blocks)]
-    return { parts: all.values(), foundPart: all.findIndex(part => part.some(block => block === found)) }
+    const all = [...inParts(documentMarkup(preview.sections, file.passage, w.slide))]
+    return { parts: all.values(), foundPart: foundPartOf(all) }
   }, [preview])
 
   return (

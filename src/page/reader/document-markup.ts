@@ -1,11 +1,11 @@
 /**
  * Turns the extracted text of an office document into paragraphs and tables, and marks the passage that a
- * search found. Pure.
+ * search found in it or in a text file. Pure.
  */
 import { CELL_BREAK, CELL_END } from '../../base/table-text.ts'
 import { tryOrUndefined } from '../../base/try-or-undefined.ts'
 import type { Section } from '../../node/api/text-preview.ts'
-import { element, inParts, type Markup } from './markup.ts'
+import { element, inParts, type Markup, type MarkupElement } from './markup.ts'
 import { tableParts } from './table.ts'
 
 /** A longer paragraph continues in another element. */
@@ -14,6 +14,8 @@ const CELL = new RegExp(`[^${CELL_END}]*${CELL_END}|[^${CELL_END}]+`, 'g')
 /** A passage differs from its document in spacing, hyphens and ellipses, so only its letters and digits count. */
 const SIGNIFICANT = /[\p{L}\p{N}]/gu
 const BETWEEN = '[^\\p{L}\\p{N}]{0,200}'
+/** A passage of Markdown has the addresses of its links, which the formatted text lacks. */
+const LINK_ADDRESS = /\]\([^)]*/g
 
 interface Passage {
   text: string
@@ -33,12 +35,11 @@ interface Span {
   index: number
 }
 
-/** @returns the blocks, and the one at which reading starts if the passage or its slide was found */
 export function documentMarkup(
   sections: readonly Section[],
   passage: Passage | undefined,
   slideTitle: (page: number) => string
-): { blocks: Markup[]; found: Markup | undefined } {
+): Markup[] {
   const place = passage && placeOf(passage, sections)
   const blocks: Markup[] = []
 
@@ -50,7 +51,43 @@ export function documentMarkup(
     for (const rows of runsOf(section.text))
       for (const block of tableOf(rows, here) ?? paragraphsOf(rows, here)) blocks.push(block)
   }
-  return { blocks, found: place && blocks.find(hasPassage) }
+  return blocks
+}
+
+/**
+ * Marks a passage in the parts of a text file.
+ * @param isCut - whether the passage may lie beyond the parts, so that some of its words prove nothing
+ */
+export function withPassage(parts: Markup[][], { text }: Passage, isCut: boolean): Markup[][] {
+  const sections = [{ text: parts.flat().map(textOf).join('') }]
+  const whole = find(text, sections) ?? find(text.replace(LINK_ADDRESS, ''), sections)
+  const place = whole ?? (isCut ? undefined : findLongestRun(text, sections))
+
+  let end = 0
+  const visit = (markup: Markup): Markup => {
+    if (typeof markup !== 'string')
+      return isFormula(markup) ? markup : { ...markup, children: markup.children.map(visit) }
+
+    const span = { text: markup, index: end }
+    end += markup.length
+    return isFound(span, place) ? marked('span', span, place) : markup
+  }
+  return parts.map(part => part.map(visit))
+}
+
+/** Returns the index of the part at which reading starts, or -1 if no passage or slide was found. */
+export function foundPartOf(parts: readonly Markup[][]): number {
+  return parts.findIndex(part => part.some(hasPassage))
+}
+
+function textOf(markup: Markup): string {
+  if (typeof markup === 'string') return markup
+  return isFormula(markup) ? '' : markup.children.map(textOf).join('')
+}
+
+/** A mark would break the layout of a formula. */
+function isFormula({ attributes }: MarkupElement): boolean {
+  return String(attributes.class).startsWith('formula')
 }
 
 /** Yields consecutive lines with equally many cells. */
@@ -106,13 +143,17 @@ function placeOf({ text, page }: Passage, sections: readonly Section[]): Place |
   if (whole !== undefined) return whole
   if (slide !== undefined) return { section: slide, start: 0, end: 0 }
 
-  // A sheet's passage also has second spellings of numbers, and lacks repeated cells. Its longest run of words counts.
+  // A sheet's passage also has second spellings of numbers, and lacks repeated cells.
   const sheets = sections.filter(section => section.text.includes(CELL_END))
+  return findLongestRun(text, sheets)
+}
+
+function findLongestRun(text: string, sections: readonly Section[]): Place | undefined {
   const words = text.split(' ')
   let longest: Place | undefined
 
   for (let start = 0, count = 1; start + count <= words.length;) {
-    const place = find(words.slice(start, start + count).join(' '), sheets)
+    const place = find(words.slice(start, start + count).join(' '), sections)
     longest = place ?? longest
     if (place === undefined) start++
     else count++

@@ -7,6 +7,8 @@ import { type DecodedText, decodeAs } from '../../base/decode-text.ts'
 import { extensionOf, sourceLanguageOf } from '../../base/file-types.ts'
 import type { PreviewedFile } from '../files/previewed-file.ts'
 import { viewerStrings } from '../files/viewer-words.ts'
+import { ActivityIndicator } from '../ui/parts.tsx'
+import { foundPartOf, withPassage } from './document-markup.ts'
 import type { FormatRequest, FormatResponse } from './format-worker.ts'
 import { inParts, type Markup, numberedLines } from './markup.ts'
 import { viewOf } from './markup-view.tsx'
@@ -14,6 +16,8 @@ import { viewOf } from './markup-view.tsx'
 const FORMAT_TIMEOUT_MS = 10_000
 /** The parts that are shown without a click. They hold up to 30,000 lines. */
 const PARTS_PER_STEP = 60
+/** The parts before a passage are out of view and need no layout, so one frame can add many. */
+const SKIPPED_PARTS_PER_FRAME = 30
 
 const ENCODINGS =
   `utf-8 utf-16le utf-16be windows-1250 windows-1251 windows-1252 windows-1253 windows-1254 windows-1255 windows-1256
@@ -41,7 +45,13 @@ export function Reader({ file, bytes, decoded: detected, isCut }: Props) {
   const formatted = useFormatted({ text, layout, language, isCut })
 
   const shown = showsSource ? undefined : formatted
-  const parts = useMemo(() => (shown ? decoded(shown) : inParts(numberedLines([[text]]))), [shown, text])
+  const { parts, foundPart } = useMemo(() => {
+    const unmarked = shown ? decoded(shown) : inParts(numberedLines([[text]]))
+    if (file.passage === undefined) return { parts: unmarked, foundPart: -1 }
+
+    const all = withPassage([...unmarked], file.passage, isCut)
+    return { parts: all.values(), foundPart: foundPartOf(all) }
+  }, [shown, text])
   const isRich = layout !== 'code'
   const shownLayout = shown ? layout.replace('notebook', 'markdown') : 'code'
 
@@ -70,7 +80,7 @@ export function Reader({ file, bytes, decoded: detected, isCut }: Props) {
       {shownLayout === 'markdown' && <link rel="stylesheet" href="formulas.css" />}
       {/* biome-ignore lint/a11y/noNoninteractiveTabindex: a keyboard scrolls only a focused element. */}
       <section class={`as-${shownLayout}`} aria-label={name} tabIndex={0}>
-        <Parts key={shown ?? text} parts={parts} file={file} />
+        <Parts key={shown ?? text} parts={parts} file={file} foundPart={foundPart} />
       </section>
     </div>
   )
@@ -79,12 +89,12 @@ export function Reader({ file, bytes, decoded: detected, isCut }: Props) {
 interface PartsProps {
   parts: Iterator<Markup[]>
   file: PreviewedFile
-  /** The index of the part with a search's passage, which is scrolled into view. */
-  foundPart?: number
+  /** The index of the part with a search's passage, which is scrolled into view, or -1. */
+  foundPart: number
 }
 
 /** Adds one part per frame, so that the page stays responsive. */
-export function Parts({ parts, file, foundPart = -1 }: PartsProps) {
+export function Parts({ parts, file, foundPart }: PartsProps) {
   const withNext = (views: ComponentChild[]): ComponentChild[] => {
     const { done, value } = parts.next()
     if (done) return views
@@ -100,11 +110,20 @@ export function Parts({ parts, file, foundPart = -1 }: PartsProps) {
   const [views, setViews] = useState(() => withNext([]))
   const [limit, setLimit] = useState(foundPart + 1 + PARTS_PER_STEP)
   useEffect(() => {
-    if (views.length <= limit) setViews(withNext(views))
+    if (views.length > limit) return
+
+    let next = withNext(views)
+    for (let i = 1; i < SKIPPED_PARTS_PER_FRAME && next.length <= foundPart; i++) next = withNext(next)
+    setViews(next)
   }, [views, limit])
 
   return (
     <>
+      {views.length <= foundPart && (
+        <p role="status">
+          <ActivityIndicator /> {viewerStrings.value.findingPassage}
+        </p>
+      )}
       {views.slice(0, limit)}
       {views.length > limit && (
         <button type="button" onClick={() => setLimit(limit + PARTS_PER_STEP)}>
