@@ -7,48 +7,29 @@ import { documentSections } from '../../src/adapters/files/text/formats/sections
 import type { Share } from '../../src/node/api/api.ts'
 import type { CollectionText } from '../../src/node/network/library/text-ports.ts'
 import * as documents from '../support/documents.ts'
+import {
+  book,
+  cell,
+  deck,
+  drawn,
+  formats,
+  numbers,
+  open,
+  p,
+  run,
+  shape,
+  sheet,
+  style,
+  word
+} from '../support/markup.ts'
 import { ShareFixture } from './share-fixture.ts'
-import { found, shareDocuments, textOf } from './text-fixture.ts'
+import { found, shareDocuments, textHits, textOf } from './text-fixture.ts'
 
 const { zip, relationships, workbook, binaryWord } = documents
 
 /** A file, the queries that must find it, and those that must not. No file may match `concealed`. */
 type Case = [name: string, content: string | Buffer, finds: string[], misses?: string[]]
 
-const run = (text: string, properties = ''): string =>
-  `<w:r><w:rPr>${properties}</w:rPr><w:t>${text}</w:t></w:r>`
-const word = (body: string, more = {}): Buffer =>
-  zip({ 'word/document.xml': `<w:document><w:body><w:p>${body}</w:p></w:body></w:document>`, ...more })
-const drawn = (text: string): string => `<a:p><a:r><a:t>${text}</a:t></a:r></a:p>`
-const shape = (text: string, properties = '<p:cNvPr/>'): string =>
-  `<p:sp><p:nvSpPr>${properties}</p:nvSpPr><p:txBody>${drawn(text)}</p:txBody></p:sp>`
-const deck = (slides: string[], more = {}): Buffer =>
-  zip({
-    'ppt/presentation.xml': `<p:presentation>${slides.map((_, i) => `<p:sldId id="9" r:id="r${i}"/>`).join('')}</p:presentation>`,
-    'ppt/_rels/presentation.xml.rels': relationships(...slides.map((_, i) => `slides/${i}.xml`)),
-    ...Object.fromEntries(slides.map((slide, i) => [`ppt/slides/${i}.xml`, slide])),
-    ...more
-  })
-const cell = (text: string, attributes = ''): string =>
-  `<c t="inlineStr" ${attributes}><is><t>${text}</t></is></c>`
-const sheet = (content: string, more = {}, properties = ''): Buffer =>
-  zip({
-    ...workbook('<sheet name="Resit candidates" r:id="r0"/>', ['/xl/worksheets/a.xml'], properties),
-    'xl/worksheets/a.xml': `<worksheet>${content}</worksheet>`,
-    'xl/styles.xml': `<styleSheet><numFmts><numFmt numFmtId="164" formatCode="d mmmm yyyy"/><numFmt numFmtId="165" formatCode="000000"/><numFmt numFmtId="166" formatCode="0;0;0;0;0;["/></numFmts><cellXfs>${[0, 164, 4, 165, 14, 10, 166].map(id => `<xf numFmtId="${id}"/>`).join('')}</cellXfs></styleSheet>`,
-    ...more
-  })
-const numbers = (...values: string[]): string =>
-  `<row>${values.map((value, style) => `<c s="${style}"><v>${value}</v></c>`).join('')}</row>`
-const p = (text: string): string => `<text:p>${text}</text:p>`
-const style = (family: string, name: string, properties: string, attributes = ''): string =>
-  `<style:style style:family="${family}" style:name="${name}" ${attributes}><style:any-properties ${properties}/></style:style>`
-const open = (content: string, styles = '', more = {}): Buffer =>
-  zip({
-    'content.xml': `<office:content>${content}</office:content>`,
-    'styles.xml': `<a>${styles}</a>`,
-    ...more
-  })
 const savedAs = (format: typeof documents.docx, extensions: string): Case[] =>
   extensions
     .split(' ')
@@ -265,6 +246,158 @@ const CASES: Record<string, Case[]> = {
       ['"exercise hint"']
     ]
   ],
+  'text that a setting or a style hides is left out': [
+    [
+      'masked.xlsx',
+      sheet(
+        `<row r="1">${cell('concealed', 's="1"')}${cell('concealed', 's="2"')}<c s="3"><v>774411</v></c>${cell('exercise')}${cell('concealed')}</row><row r="2">${cell('concealed', 'r="D2"')}${cell('hint', 'r="F2"')}</row><mergeCell ref="D1:E2"/>`,
+        formats(';;;**', '"";"";"";""', '"***"')
+      ),
+      ['"exercise hint"'],
+      ['774411']
+    ],
+    [
+      'masked.ods',
+      open(
+        `<office:spreadsheet><table:table-row><table:table-cell office:value="774411">${p('***')}</table:table-cell><table:table-cell office:value="774411"><text:p/></table:table-cell></table:table-row>${p('exercise')}</office:spreadsheet>`
+      ),
+      ['exercise'],
+      ['774411']
+    ],
+    [
+      'headers.docx',
+      word(
+        '<w:sectPr><w:headerReference w:type="first" r:id="r0"/><w:headerReference w:type="even" r:id="r0"/><w:footerReference w:type="first" r:id="r1"/></w:sectPr><w:sectPr><w:headerReference w:type="first" r:id="r2"/><w:titlePg/></w:sectPr>',
+        {
+          'word/_rels/document.xml.rels': relationships('header1.xml', 'footer1.xml', 'header2.xml'),
+          'word/header1.xml': run('concealed'),
+          'word/footer1.xml': run('inherited'),
+          'word/header2.xml': run('letterhead')
+        }
+      ),
+      ['inherited', 'letterhead']
+    ],
+    [
+      'headers.xlsx',
+      sheet(
+        '<headerFooter differentFirst="1"><evenHeader>concealed</evenHeader><firstHeader>letterhead</firstHeader></headerFooter>'
+      ),
+      ['letterhead']
+    ],
+    [
+      'headers.rtf',
+      String.raw`{\rtf1\sectd{\headerf concealed}{\footerl concealed}{\headerr usual}\sect\sectd\titlepg{\headerf letterhead}}`,
+      ['usual', 'letterhead']
+    ],
+    [
+      'headers.odt',
+      open(
+        `${style('paragraph', 'P', '', 'style:master-page-name="First"')}<office:body><text:p text:style-name="P"/>${p('body')}</office:body>`,
+        `<style:master-page style:name="Standard">${p('concealed')}</style:master-page><style:master-page style:name="First" style:next-style-name="Rest">${p('letterhead')}</style:master-page><style:master-page style:name="Rest">${p('usual')}</style:master-page>`
+      ),
+      ['usual', 'letterhead']
+    ],
+    [
+      'sheets.html',
+      '<style>@import url("a;b"); .a { display: none }</style><style>/*<![CDATA[*/ p.b { display: none } /*]]>*/</style><p class="a">concealed<p class="b">concealed</p><dialog>concealed</dialog><table><tr><td><p hidden>concealed<td>exercise</table>',
+      ['exercise']
+    ],
+    [
+      'styles.docx',
+      word(
+        `${run('concealed')}</w:p><w:tbl><w:tblPr><w:tblStyle w:val="Hidden"/></w:tblPr><w:p><w:pPr><w:pStyle w:val="Shown"/></w:pPr>${run('concealed')}</w:p></w:tbl><w:p><w:pPr><w:pStyle w:val="Shown"/></w:pPr>${run('exercise')}`,
+        {
+          'word/styles.xml':
+            '<w:styles><w:style w:styleId="Hidden" w:type="paragraph" w:default="1"><w:rPr><w:vanish/></w:rPr></w:style><w:style w:styleId="Shown"/></w:styles>'
+        }
+      ),
+      ['exercise']
+    ],
+    [
+      'styles.rtf',
+      String.raw`{\rtf1{\stylesheet{\*\cs10\v Hidden;}}{\cs10 concealed} exercise{\shp{\*\shpinst{\sp{\sn fHidden}{\sv 1}}{\shptxt concealed}}}{\shp{\*\shpinst{\sp{\sn fHidden}{\sv 0}}{\shptxt hint}}}}`,
+      ['exercise', 'hint'],
+      ['fhidden']
+    ],
+    [
+      'condition.odt',
+      open(
+        `${p('exercise')}<text:section text:display="condition" text:condition="ooow:a==1">${p('concealed')}</text:section>`
+      ),
+      ['exercise']
+    ],
+    [
+      'filtered.xlsx',
+      sheet(
+        `<row hidden="1">${cell('concealed')}</row><autoFilter><filterColumn colId="0"><filters/></filterColumn></autoFilter>`
+      ),
+      ['resit']
+    ],
+    [
+      'filtered-table.xlsx',
+      sheet(`<row hidden="1">${cell('concealed')}</row><tablePart r:id="r0"/>`, {
+        'xl/worksheets/_rels/a.xml.rels': relationships('../table.xml'),
+        'xl/table.xml': '<autoFilter><filterColumn colId="0"><top10/></filterColumn></autoFilter>'
+      }),
+      ['resit']
+    ],
+    [
+      'filtered.ods',
+      open(`${p('exercise')}<table:table-row table:visibility="filter">${p('concealed')}</table:table-row>`),
+      ['exercise']
+    ]
+  ],
+  'text that is stored in a less usual way is found': [
+    [
+      'locales.xlsx',
+      sheet(
+        '<row><c s="1"><v>46613</v></c><c s="2"><v>46613</v></c><c s="3" t="d"><v>2027-05-12T00:00:00</v></c></row>',
+        formats('[$-C0A]d "de" mmmm;@', '[$-FC19]d mmmm', 'd mmmm')
+      ),
+      ['"14 de agosto"', 'августа', '"12 May"', '2027-05-12']
+    ],
+    [
+      'bare.ods',
+      open(
+        '<office:spreadsheet><table:table-cell office:value="4711"/><table:table-cell office:value-type="date" office:date-value="2027-05-12"/></office:spreadsheet>'
+      ),
+      ['4711', '2027-05-12']
+    ],
+    [
+      'strings.xlsx',
+      zip({
+        'xl/workbook.xml': '<sheet r:id="r0"/>',
+        'xl/_rels/workbook.xml.rels': relationships('worksheets/a.xml', 'sharedStrings texts.xml'),
+        'xl/worksheets/a.xml': '<c t="s"><v>0</v></c>',
+        'xl/texts.xml': '<si><t>renamed</t></si>'
+      }),
+      ['renamed']
+    ],
+    [
+      'imported.docx',
+      word('<w:altChunk r:id="r0"/><w:altChunk r:id="r1"/>', {
+        'word/_rels/document.xml.rels': relationships('a.html', 'b.mht'),
+        'word/a.html': '<p>imported</p>'
+      }),
+      ['imported']
+    ],
+    [
+      'initial.docx',
+      word(
+        `<w:pPr><w:framePr w:dropCap="drop"/></w:pPr>${run('I', '<w:position w:val="-9"/>')}</w:p><w:p>${run('nitial')}`
+      ),
+      ['initial']
+    ],
+    ['dos.rtf', String.raw`{\rtf1\pca caf\'82 M\'81ller}`, ['"café Müller"']],
+    ['korean.rtf', String.raw`{\rtf1\ansicpg949 \'8c\'63\'b9\'e6}`, ['똠방']],
+    ['struck.html', `<s>${'word '.repeat(50)}midpoint ${'word '.repeat(50)}</s>`, ['midpoint']],
+    ['cdata.epub', book('<p><![CDATA[literal]]></p>'), ['literal']],
+    [
+      'notations.html',
+      '2<sup>10</sup> bytes, H<sub>2</sub>O, 101<sub>2</sub>, 3<sup>ème</sup>, V<sub>BE</sub>, room <s>old</s>new, <math><msqrt><mn>25</mn></msqrt></math>',
+      ['"2 10 bytes"', '2¹⁰', 'H2O', '101', '3ème', 'VBE', 'new', '25']
+    ]
+  ],
   'one odd item does not hide the rest': [
     [
       'loop.srt',
@@ -382,6 +515,30 @@ describe('text extraction', () => {
         assert.deepEqual(matching, finds)
       })
 
+  const passageOf = (name: string, query: string) =>
+    textHits(text, query).find(hit => hit.names[0] === name)?.text
+
+  it('quotes the notation of a preview, whichever spelling matches', () => {
+    for (const query of ['10', 'H2O', 'bytes'])
+      assert.equal(
+        passageOf('notations.html', query),
+        '2¹⁰ bytes, H₂O, 101₂, 3^(ème), V_(BE), room ~~old~~new, √(25)'
+      )
+  })
+
+  it('quotes each cell once, as formatted', () => {
+    for (const query of ['1250.5', '1.250,50'])
+      assert.equal(passageOf('numbers.ods', query), 'Fees 1.250,50 € 12 mayo')
+    assert.equal(
+      passageOf('numbers.xlsx', '2027-05-12'),
+      'Resit candidates 8.7 12 May 2027 1,250.50 004217 2027/1/1 12.50% 777'
+    )
+  })
+
+  it('marks a passage that starts inside struck-out text', () => {
+    assert.match(passageOf('struck.html', 'midpoint')!, /^…~~(?:word )+midpoint (?:word )+word~~…$/)
+  })
+
   it('keeps the numbers of the slides after a hidden one', () => {
     assert.ok(found(text, 'exercise').includes('hidden.pptx#2'))
   })
@@ -409,7 +566,10 @@ describe('text extraction', () => {
       ...UNREAD,
       ['huge.doc', '', 'too-large'],
       ['partly.pptx', '', 'cut'],
-      ['oversized.epub', '', 'cut']
+      ['oversized.epub', '', 'cut'],
+      ...'condition.odt filtered.xlsx filtered-table.xlsx filtered.ods imported.docx'
+        .split(' ')
+        .map(name => [name, '', 'cut'])
     ].flatMap(([name, , reason]) => (reason ? `${name} ${reason}` : []))
 
     assert.deepEqual(

@@ -6,6 +6,7 @@
  */
 import { MAX_TEXT_LENGTH, type Section, UnreadError } from '../extraction.ts'
 import { openCompoundFile } from './compound-file.ts'
+import { fieldText, objectText, UNKNOWN_SYMBOL } from './notation.ts'
 import { MarkedTables } from './table.ts'
 import { TextBuilder } from './text-builder.ts'
 
@@ -26,18 +27,21 @@ const IS_SINGLE_BYTE = 0x4000_0000
 const STORIES = ['body', 'footnotes', 'headers', 'macros', 'comments', 'endnotes', 'boxes', 'header boxes']
 
 const PAGE_BYTES = 512
-const [DELETED, HIDDEN, RAISED] = [1, 2, 4]
+const [DELETED, HIDDEN, RAISED, LOWERED, STRUCK, DOUBLY_STRUCK, SYMBOL] = [1, 2, 4, 8, 16, 32, 64]
 /** The properties that set each bit of a character's look, and their short codes in a piece's modifier. */
 const PROPERTIES = [
   { bit: DELETED, code: 0x0800, shortCode: 0x41 },
   { bit: HIDDEN, code: 0x083c, shortCode: 0x5c },
-  { bit: RAISED, code: 0x2a48, shortCode: 0x68 }
+  { bit: RAISED | LOWERED, code: 0x2a48, shortCode: 0x68 },
+  { bit: STRUCK, code: 0x0837, shortCode: 0x57 },
+  { bit: DOUBLY_STRUCK, code: 0x2a53, shortCode: 0x73 },
+  { bit: SYMBOL, code: 0x6a09, shortCode: -1 }
 ]
 /** The size of a property's value, by the top three bits of its code. Zero means that a size byte follows. */
 const VALUE_BYTES = [1, 1, 2, 4, 2, 2, 0, 3]
 
 /** An innermost field: its instruction, and then its result. */
-const FIELD = /\cS[^\cS-\cU]*(?:\cT([^\cS-\cU]*))?\cU/g
+const FIELD = /\cS([^\cS-\cU]*)(?:\cT([^\cS-\cU]*))?\cU/g
 const MAX_FIELD_DEPTH = 20
 /** The control characters that stand for text. The others are anchors and optional hyphens. */
 const CONTROLS: Record<number, string> = {
@@ -145,7 +149,7 @@ function charactersOf(
   return { text, looks, marks }
 }
 
-/** Returns for each byte of the main stream whether its direct formatting hides or raises it. */
+/** Returns for each byte of the main stream the look that its direct formatting gives it. */
 function looksOf(main: Buffer, pages: Buffer): Uint8Array {
   const looks = new Uint8Array(main.length)
 
@@ -213,7 +217,7 @@ function modifierChange(modifier: number, lists: readonly Change[]): Change {
   if (modifier & 1) return lists[modifier >> 1] ?? { mask: 0, look: 0 }
 
   const mask = PROPERTIES.find(({ shortCode }) => shortCode === (modifier & 0xff) >> 1)?.bit ?? 0
-  return { mask, look: modifier & 0x100 ? mask : 0 }
+  return { mask, look: lookOf(mask, modifier >> 8) }
 }
 
 function changeOf(properties: Buffer): Change {
@@ -224,10 +228,16 @@ function changeOf(properties: Buffer): Change {
     const value = properties.readUInt8(at + 2)
     const bit = PROPERTIES.find(property => property.code === code)?.bit ?? 0
     mask |= bit
-    look = value & 1 ? look | bit : look & ~bit
+    look = (look & ~bit) | lookOf(bit, value)
     at += 2 + (VALUE_BYTES[code >> 13] || 1 + value)
   }
   return { mask, look }
+}
+
+/** Returns those bits of a property that its value sets. */
+function lookOf(bits: number, value: number): number {
+  if (bits & RAISED) return (value & 3) * RAISED
+  return bits === SYMBOL || value & 1 ? bits : 0
 }
 
 function storyText(
@@ -246,11 +256,25 @@ function storyText(
       const mark = markAt(start + at) ?? last
       return (last === '\r') === (mark === '\v') ? mark : last
     })
-    output.add(look & (DELETED | HIDDEN) ? run.replace(/[^\cS-\cU]/g, '') : run, look === RAISED)
+    const shown = {
+      shift: look & LOWERED ? -1 : look & RAISED,
+      isStruck: (look & (STRUCK | DOUBLY_STRUCK)) > 0
+    }
+
+    if (look & (DELETED | HIDDEN)) output.add(run.replace(/[^\cS-\cU]/g, ''))
+    else if (look & SYMBOL) output.add(run.replaceAll('(', UNKNOWN_SYMBOL))
+    else
+      for (const [i, piece] of run.split(BLOCK_END).entries())
+        output.add(piece, i % 2 === 0 ? shown : undefined)
   }
 
   let text = output.take()
-  for (let i = 0; i < MAX_FIELD_DEPTH && text.includes('\x13'); i++) text = text.replace(FIELD, '$1')
+  for (let i = 0; i < MAX_FIELD_DEPTH && text.includes('\x13'); i++)
+    text = text.replace(
+      FIELD,
+      (_, instruction: string, result = '') =>
+        (fieldText(instruction) || objectText(instruction.split('EMBED')[1])) + result
+    )
   return text
 }
 

@@ -30,7 +30,7 @@ export function* epubSections(archive: Archive, isPreview: boolean): Generator<S
 
   for (const name of names)
     if (encrypted.has(keyOf(name))) archive.failure ??= new UnreadError('encrypted')
-    else yield { text: htmlText(archive.required(name), isPreview) }
+    else yield { text: htmlText(archive.required(name), { isPreview, isXhtml: true }) }
 }
 
 function isMarkup(item: Record<string, string> | undefined): boolean {

@@ -2,39 +2,44 @@
  * Walks HTML and XML without building a tree, which would not fit into the worker's memory for a large file.
  */
 import { Parser } from 'htmlparser2'
+import { Term } from './formula.ts'
+import type { Look } from './notation.ts'
 import { Table } from './table.ts'
 import { TextBuilder } from './text-builder.ts'
 
+const FORMULA = /^(?:oMath|math)$/
+/** The elements of MathML whose text is shown. */
+const MATH_TOKEN = /^m(?:[inos]|text)$/
 const TABLE = /^(?:tbl|table)$/
 const ROW = /^(?:tr|table-row)$/
 const CELL = /^(?:t[cdh]|(?:covered-)?table-cell)$/
 /** The rows of the largest sheet. */
 const MAX_COUNT = 2 ** 20
 
-/** The flags are copied from the parent when an element starts. */
-export interface Element {
+/** The flags and the look are copied from the parent when an element starts. */
+export interface Element extends Look {
   /** The name without its namespace prefix. */
   name: string
   attributes: Record<string, string>
   parent: Element | undefined
   isText: boolean
   isHidden: boolean
-  isRaised: boolean
   /** The length of the output of `markupText` before the element. */
   start: number
 }
 
 interface Visitor {
   isHtml?: boolean
+  /** Whether HTML may contain CDATA sections. */
+  isXhtml?: boolean
   onOpen?(element: Element): void
   onClose?(element: Element): void
   onText?(text: string, element: Element): void
 }
 
-export interface Dialect {
+export interface Dialect extends Pick<Visitor, 'isHtml' | 'isXhtml' | 'onText'> {
   /** Whether cells keep their columns. */
   isPreview?: boolean
-  isHtml?: boolean
   /** Returns what separates an element from its neighbours, or undefined if it may be inside a word. */
   separatorOf(name: string): '\n' | '\t' | undefined
   /** Sets the flags of an element or of its ancestors, and adds any text that the element stands for. */
@@ -42,14 +47,14 @@ export interface Dialect {
   onClose?(element: Element, output: TextBuilder): void
 }
 
-export function walk(markup: string, { isHtml = false, onOpen, onClose, onText }: Visitor): void {
-  const flags = { isText: isHtml, isHidden: false, isRaised: false }
+export function walk(markup: string, { isHtml = false, isXhtml, onOpen, onClose, onText }: Visitor): void {
+  const flags = { isText: isHtml, isHidden: false }
   let current: Element = { name: '', attributes: {}, parent: undefined, start: 0, ...flags }
 
   const onopentag = (tag: string, attributes: Record<string, string>): void => {
-    const { isText, isHidden, isRaised } = current
+    const { isText, isHidden, shift, isStruck, font } = current
     const name = tag.slice(tag.indexOf(':') + 1)
-    current = { name, attributes, parent: current, start: 0, isText, isHidden, isRaised }
+    current = { name, attributes, parent: current, start: 0, isText, isHidden, shift, isStruck, font }
     onOpen?.(current)
   }
   const onclosetag = (): void => {
@@ -59,7 +64,7 @@ export function walk(markup: string, { isHtml = false, onOpen, onClose, onText }
 
   new Parser(
     { onopentag, onclosetag, ontext: text => onText?.(text, current) },
-    { xmlMode: !isHtml, recognizeSelfClosing: true }
+    { xmlMode: !isHtml, recognizeSelfClosing: true, recognizeCDATA: isXhtml }
   ).end(markup)
 }
 
@@ -67,23 +72,43 @@ export function walk(markup: string, { isHtml = false, onOpen, onClose, onText }
 export function markupText(markup: string, dialect: Dialect): string {
   const output = new TextBuilder()
   const tables = dialect.isPreview ? new MarkupTables(output) : undefined
+  /** The innermost open element of a formula. */
+  let term: Term | undefined
 
   walk(markup, {
     isHtml: dialect.isHtml,
+    isXhtml: dialect.isXhtml,
     onOpen(element) {
+      const { name, attributes } = element
+      if (term !== undefined || FORMULA.test(name))
+        term = new Term(name, term, { ...attributes, val: prefixed(element, 'val') })
+
       element.start = output.length
-      dialect.onOpen(element, output)
+      dialect.onOpen(element, term?.output ?? output)
+      if (term !== undefined) {
+        element.isText = name === 't' || MATH_TOKEN.test(name)
+        element.isHidden ||= name === 'mphantom' || name.startsWith('annotation')
+        return
+      }
+
       tables?.onOpen(element)
-      if (!element.isHidden && dialect.separatorOf(element.name)) output.startBlock()
+      if (!element.isHidden && dialect.separatorOf(name)) output.startBlock()
     },
     onClose(element) {
-      dialect.onClose?.(element, output)
+      dialect.onClose?.(element, term?.output ?? output)
+      if (term !== undefined) {
+        if (!element.isHidden || element.name === 'mphantom') term.end(output)
+        term = term.parent
+        return
+      }
+
       tables?.onClose(element)
       const separator = dialect.separatorOf(element.name)
       if (separator && output.length > element.start) output.endBlock(separator)
     },
-    onText(text, { isText, isHidden, isRaised }) {
-      if (isText && !isHidden) output.add(text, isRaised)
+    onText(text, element) {
+      dialect.onText?.(text, element)
+      if (element.isText && !element.isHidden) (term?.output ?? output).add(text, element)
     }
   })
   return output.take()

@@ -1,7 +1,8 @@
 /**
  * Spells a spreadsheet's numbers as its cells show them, and as a user would type them.
  */
-import { format, getFormatInfo } from 'numfmt'
+import { addLocale, format, getFormatInfo, getLocale } from 'numfmt'
+import { OTHER_SPELLING } from '../../../../catalog/text-marks.ts'
 
 /** The formats that a workbook uses without defining them (ECMA-376, part 1, 18.8.30). */
 const BUILT_IN: Record<string, string> = {
@@ -38,22 +39,64 @@ const DAYS_FROM_1900_TO_1904 = 1_462
 /** Spreadsheets show no more digits, although they store more. */
 const SIGNIFICANT_DIGITS = 15
 
+/** A format's locale, as Windows numbers it. Its last ten bits are the language. */
+const LOCALE_ID = /(?<=\[\$[^\]-]*-)[\dA-F]+(?=\])/i
+/** Excel's locale for Russian dates, whose months are in the genitive case. */
+const RUSSIAN_DATE = { id: 0xfc19, name: 'ru-XX' }
+
+addLocale(
+  {
+    ...getLocale('ru'),
+    mmmm: [
+      'января',
+      'февраля',
+      'марта',
+      'апреля',
+      'мая',
+      'июня',
+      'июля',
+      'августа',
+      'сентября',
+      'октября',
+      'ноября',
+      'декабря'
+    ]
+  },
+  RUSSIAN_DATE.name
+)
+
+/** Replaces a locale that the library lacks with the main one of its language. */
+function knownLocale(hex: string): string {
+  const id = Number.parseInt(hex, 16) & 0xffff
+  if (id === RUSSIAN_DATE.id) return RUSSIAN_DATE.name
+  return getLocale(id) ? hex : (0x400 | (id & 0x3ff)).toString(16)
+}
+
+/** Returns a text as its cell shows it. A format's fourth section may hide or replace it. */
+export function formattedText(text: string, code: string): string {
+  return /[;@]/.test(code) && getFormatInfo(code).type !== 'error'
+    ? format(code, text, { throws: false })
+    : text
+}
+
 export function builtInFormat(id: string): string {
   return BUILT_IN[id] ?? LOCAL.find(([ids]) => ids.test(id))?.[1] ?? 'General'
 }
 
 /** The plain spelling of a date is that of ISO 8601. */
-export function numberSpellings(value: number, code: string, isFrom1904 = false): Spellings {
+export function numberSpellings(value: number, pattern: string, isFrom1904 = false): Spellings {
   const plain = plainNumber(value)
-  if (code === 'General') return { shown: plain, plain }
+  if (pattern === 'General') return { shown: plain, plain }
 
+  const code = pattern.includes('[$') ? pattern.replace(LOCALE_ID, knownLocale) : pattern
   const { type } = getFormatInfo(code)
   if (type === 'error') return { shown: plain, plain }
 
   const isDate = type === 'date' || type === 'datetime'
   const serial = isDate && isFrom1904 ? value + DAYS_FROM_1900_TO_1904 : value
   const shown = format(code, serial, { throws: false }).trim()
-  if (type === 'time' || shown === '') return { shown, plain: shown }
+  const isMasked = !isDate && !(/\d/.test(shown) && /[0#?]|general/i.test(code.replace(/"[^"]*"|\\./g, '')))
+  if (type === 'time' || shown === '' || isMasked) return { shown, plain: shown }
 
   return { shown, plain: isDate ? format('yyyy-mm-dd', serial, { throws: false }) : plain }
 }
@@ -67,7 +110,9 @@ export function plainNumber(value: number): string {
   return String(Number(value.toPrecision(SIGNIFICANT_DIGITS)))
 }
 
-/** Whether a search for the plain spelling would miss the shown one. */
-export function needsPlain({ shown, plain }: Spellings): boolean {
-  return shown !== plain && shown !== '' && String(shown.match(/\d+/g)) !== String(plain.match(/\d+/g))
+/** Returns what follows a cell in the text for a search: its plain spelling, if the shown one does not match it. */
+export function otherSpelling({ shown, plain }: Spellings): string {
+  const isNeeded =
+    shown !== plain && shown !== '' && String(shown.match(/\d+/g)) !== String(plain.match(/\d+/g))
+  return isNeeded ? OTHER_SPELLING + plain : ''
 }

@@ -3,12 +3,16 @@
  * charts (ECMA-376).
  */
 import { type Archive, resolveName } from './archive.ts'
+import { DrawingLists } from './drawing-lists.ts'
 import { ancestor, type Dialect, type Element, elementsNamed, markupText, prefixed, walk } from './markup.ts'
+import { objectText } from './notation.ts'
 import { numberSpellings } from './number-format.ts'
 import { joinDistinct, type TextBuilder } from './text-builder.ts'
 
-/** Deleted and moved text, second versions of the same content, and phonetic guides. */
-const HIDDEN = new Set(['del', 'moveFrom', 'Fallback', 'rPh', 'rt'])
+/** Deleted and moved text, former formatting, second versions of the same content, and phonetic guides. */
+const HIDDEN = new Set(['del', 'moveFrom', 'pPrChange', 'sectPrChange', 'Fallback', 'rPh', 'rt'])
+/** In thousandths of a percent of the font size. A smaller shift only aligns the text. */
+const MIN_BASELINE = 10_000
 const SEPARATORS = new Map<string, '\n' | '\t'>([
   ['p', '\n'],
   ['tr', '\n'],
@@ -21,8 +25,7 @@ const CHARACTERS = new Map([
   ['ptab', '\t'],
   ['noBreakHyphen', '-'],
   ['footnoteReference', ' '],
-  ['endnoteReference', ' '],
-  ['den', '/']
+  ['endnoteReference', ' ']
 ])
 /** The longest chain has a slide, a layout, a master, a chart and its shapes. The limit ends circular ones. */
 const MAX_DEPTH = 5
@@ -64,15 +67,16 @@ export class Part {
     return new Part(this.archive, resolveName(this.name, Target), this.#depth + 1)
   }
 
-  /** @param onOpen - applies the rules of one format, after the common ones */
-  text(onOpen?: Dialect['onOpen'], isPreview = false): string {
+  /** @param rules - the rules of one format, which apply after the common ones */
+  text(rules: Partial<Dialect> = {}, lists = new DrawingLists()): string {
     return markupText(this.read(), {
-      isPreview,
+      ...rules,
       separatorOf: name => SEPARATORS.get(name),
       onOpen: (element, output) => {
         applyCommonRules(element, output)
         if (!element.isHidden) this.addGraphic(element, output)
-        onOpen?.(element, output)
+        rules.onOpen?.(element, output)
+        lists.onOpen(element, output)
       }
     })
   }
@@ -105,11 +109,23 @@ function applyCommonRules(element: Element, output: TextBuilder): void {
     const shape = parent.name.startsWith('nv') ? parent.parent : parent
     if (shape !== undefined) shape.isHidden = true
   }
-  if (name === 'rPr' && Number.parseFloat(attributes.baseline ?? '') > 0) parent.isRaised = true
-  if (name === 'sup') element.isRaised = true
+  if (name === 'rPr') applyDrawingLook(parent, attributes)
+  else if (parent.name === 'rPr' && parent.parent && attributes.typeface !== undefined) {
+    if (name === 'latin') parent.parent.font = attributes.typeface
+    if (name === 'sym') parent.parent.privateFont = attributes.typeface
+  } else if (name === 't') element.privateFont = parent.privateFont
+  if (element.isHidden) return
 
   const isTabStop = parent.name === 'tabs' || parent.name === 'tabLst'
-  if (!element.isHidden && !isTabStop) output.add(CHARACTERS.get(name) ?? '')
+  if (!isTabStop) output.add(CHARACTERS.get(name) ?? '')
+  if (name === 'OLEObject' || name === 'oleObj')
+    output.add(objectText(attributes.ProgID ?? attributes.progId))
+}
+
+function applyDrawingLook(run: Element, { baseline = '', strike }: Record<string, string>): void {
+  const shift = Number.parseFloat(baseline) * (baseline.endsWith('%') ? 1_000 : 1)
+  if (Math.abs(shift) >= MIN_BASELINE) run.shift = shift
+  if (strike !== undefined) run.isStruck = strike !== 'noStrike'
 }
 
 /** Returns the names of a chart's series and categories, and the titles that it takes from cells. */

@@ -1,14 +1,14 @@
 /**
- * Named styles, as far as they decide which words a reader sees.
+ * Named styles, as far as they decide what a reader sees.
  */
+import type { Look } from './notation.ts'
 
 /** The limit ends circular inheritance. */
 const MAX_ANCESTORS = 32
 
-export interface Style {
+export interface Style extends Look {
   parent?: string
   isHidden?: boolean
-  isRaised?: boolean
 }
 
 /** Returns a style with the properties that it inherits. */

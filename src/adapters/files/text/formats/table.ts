@@ -2,7 +2,6 @@
  * Keeps the cells of a table in their columns. Only a preview needs this, because a search ignores spacing.
  */
 import { CELL_BREAK, CELL_END } from '../../../../base/table-text.ts'
-import { RAISED_BORDER } from '../../../../catalog/passages.ts'
 import { MAX_PREVIEW_LENGTH } from '../extraction.ts'
 import type { TextBuilder } from './text-builder.ts'
 
@@ -31,7 +30,7 @@ export class Table {
     if (this.#isFull()) return
 
     // A nested table becomes lines with tabs.
-    const lines = content.replaceAll(RAISED_BORDER, '').replaceAll(CELL_END, '\t').trim()
+    const lines = content.replaceAll(CELL_END, '\t').trim()
     const text = lines.replace(/\r\n?|\n/g, CELL_BREAK)
 
     for (let i = 0; text !== '' && i < count && !this.#isFull(); i++) {

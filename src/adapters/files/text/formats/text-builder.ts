@@ -1,21 +1,42 @@
 /**
  * Collects a document's text from its runs.
  */
-import { RAISED_BORDER } from '../../../../catalog/passages.ts'
+import { type Look, marked, withNotation } from './notation.ts'
+
+const WORD_START = /^[\p{L}\p{N}]/u
+const WORD_END = /[\p{L}\p{N}]$/u
 
 export class TextBuilder {
   readonly #pieces: string[] = []
   #separator = ''
-  #isRaised = false
+  #isWordEnd = false
+  /** The label of a list item, which precedes the next text. */
+  label = ''
   /** The number of characters added so far. */
   length = 0
 
-  add(text: string, isRaised = false): void {
+  add(text: string, look?: Look): void {
     if (text === '') return
 
-    if (this.#separator !== '' && this.#pieces.length > 0) this.#push(this.#separator, false)
+    if (this.#separator !== '' && this.#pieces.length > 0) this.#push(this.#separator)
+    else if (this.#isWordEnd && WORD_START.test(text) && WORD_END.test(this.#pieces.at(-1)?.slice(-2) ?? ''))
+      this.#push(' ')
     this.#separator = ''
-    this.#push(text, isRaised)
+    this.#isWordEnd = false
+
+    const isLabelled = this.label !== '' && text.trim() !== ''
+    if (isLabelled) this.#push(this.label)
+    this.#push(marked(isLabelled ? text.trimStart() : text, look ?? {}))
+    if (isLabelled) this.label = ''
+  }
+
+  /** Adds a text that must not run into the letters or digits beside it. */
+  addWord(text: string): void {
+    if (text === '') return
+
+    this.#isWordEnd = true
+    this.add(text)
+    this.#isWordEnd = true
   }
 
   addParagraph(text = ''): void {
@@ -52,18 +73,15 @@ export class TextBuilder {
       this.length -= piece.length
       text = piece + text
     }
-    return text
+    return withNotation(text)
   }
 
   /** Returns the text that has been added since the last call. */
   take(): string {
-    this.#push('', false)
-    return this.#pieces.splice(0).join('')
+    return withNotation(this.#pieces.splice(0).join(''))
   }
 
-  #push(text: string, isRaised: boolean): void {
-    const piece = isRaised === this.#isRaised ? text : RAISED_BORDER + text
-    this.#isRaised = isRaised
+  #push(piece: string): void {
     this.#pieces.push(piece)
     this.length += piece.length
   }

@@ -1,35 +1,53 @@
 /**
  * Extracts the text of an Excel workbook, sheet by sheet (ECMA-376, part 1, 18).
  */
+import { parseDate } from 'numfmt'
 import { MAX_TEXT_LENGTH, type Section, UnreadError } from '../extraction.ts'
 import type { Archive } from './archive.ts'
+import { styleOf } from './docx-styles.ts'
 import { type Element, elementsNamed, prefixed, walk } from './markup.ts'
-import { builtInFormat, needsPlain, numberSpellings, type Spellings } from './number-format.ts'
+import { isSymbolFont, type Look, marked, withNotation } from './notation.ts'
+import {
+  builtInFormat,
+  formattedText,
+  numberSpellings,
+  otherSpelling,
+  type Spellings
+} from './number-format.ts'
 import { isTrue, Part } from './office-xml.ts'
 import { Table } from './table.ts'
 import { TextBuilder } from './text-builder.ts'
 
 export const WORKSHEET = /^xl\/(?:work|chart)sheets\/[^/]+\.xml$/
 const MAX_COLUMNS = 16_384
-/** The number format that hides a cell's value. */
-const INVISIBLE = ';;;'
+const MERGE = /mergeCell\s+ref=["']([A-Z]+)(\d+):([A-Z]+)(\d+)/g
+/** A filter's column with a condition, or an advanced filter. */
+const ACTIVE_FILTER = /filterColumn\b[^<>]*[^/<>]>\s*<\w|filterMode=["'](?:1|true)/
 const MARGIN = /^(?:odd|even|first)(?:Header|Footer)$/
 /** The codes in a header or footer: a font, a size, a colour, or one character. */
 const MARGIN_CODE = /&(?:"[^"]*"|\d+|K[\dA-F+-]{6}|(.))/gi
 
 interface Workbook {
-  strings: string[]
-  /** The number format of each cell style. */
-  formats: string[]
+  strings: CellText[]
+  styles: CellStyle[]
   isFrom1904: boolean
 }
+
+interface CellStyle {
+  code: string
+  font?: Look
+}
+
+/** The font of a cell applies only to `plain`, the text before the first run with a font of its own. */
+type CellText = string | { plain: string; rest: string }
 
 export function* xlsxSections(archive: Archive, isPreview: boolean): Generator<Section> {
   const main = new Part(archive, 'xl/workbook.xml')
   const xml = archive.optional(main.name)
+  const read = (type: string): string => archive.optional(main.related(type)?.name ?? `xl/${type}.xml`)
   const workbook: Workbook = {
-    strings: sharedStrings(archive.optional('xl/sharedStrings.xml')),
-    formats: numberFormats(archive.optional('xl/styles.xml')),
+    strings: sharedStrings(read('sharedStrings')),
+    styles: cellStyles(read('styles')),
     isFrom1904: elementsNamed(xml, 'workbookPr').some(({ attributes }) => isTrue(attributes.date1904))
   }
 
@@ -49,14 +67,14 @@ export function* xlsxSections(archive: Archive, isPreview: boolean): Generator<S
   }
 }
 
-/** For a search, a row's cells are followed by the plain spellings of its formatted numbers. */
 function sheetText(sheet: Part, workbook: Workbook, isPreview: boolean): string {
+  const xml = sheet.read()
   const output = new TextBuilder()
   const table = isPreview ? new Table(output) : undefined
-  const content = new TextBuilder()
+  const content = new CellReader()
   const hiddenColumns = new Uint8Array(MAX_COLUMNS + 1)
-  const plainSpellings: string[] = []
-  let column = 0
+  const isCovered = coveredCellsOf(xml)
+  let [row, column, hasHiddenRow] = [0, 0, false]
 
   const addCell = (text: string): void => {
     if (text === '') return
@@ -67,89 +85,157 @@ function sheetText(sheet: Part, workbook: Workbook, isPreview: boolean): string 
     output.endBlock('\t')
   }
 
+  const checkFilter = (source: string): void => {
+    if (hasHiddenRow && ACTIVE_FILTER.test(source)) sheet.archive.failure ??= new UnreadError('cut')
+  }
+
   const onOpen = (element: Element): void => {
-    const { name, attributes } = element
-    applyStringRules(element)
+    const { name, attributes, parent } = element
+    content.onOpen(element)
 
     if (name === 'c') {
       column = attributes.r === undefined ? column + 1 : columnOf(attributes.r)
-      element.isHidden ||= hiddenColumns[column] === 1
+      element.isHidden ||= hiddenColumns[column] === 1 || isCovered(row, column)
     } else if (name === 'row') {
-      column = 0
+      ;[row, column] = [Number(attributes.r ?? row + 1), 0]
       element.isHidden = isTrue(attributes.hidden)
+      hasHiddenRow ||= element.isHidden
     } else if (name === 'col' && isTrue(attributes.hidden))
       hiddenColumns.fill(1, Number(attributes.min), Number(attributes.max) + 1)
-    else if (name === 'v' || MARGIN.test(name)) element.isText = true
-    else if (name === 'customSheetViews' || name === 'extLst') element.isHidden = true
+    else if (name === 'v') element.isText = true
+    else if (MARGIN.test(name)) {
+      const { differentFirst, differentOddEven } = parent?.attributes ?? {}
+      element.isText =
+        name.startsWith('odd') || isTrue(name.startsWith('even') ? differentOddEven : differentFirst)
+    } else if (name === 'customSheetViews' || name === 'extLst') element.isHidden = true
+    else if (name === 'tablePart' && hasHiddenRow)
+      checkFilter(sheet.related(prefixed(element, 'id'))?.read() ?? '')
     else sheet.addGraphic(element, output)
   }
 
   const onClose = (element: Element): void => {
     if (element.name === 'c') {
       const spellings = cellSpellings(element, content.take(), workbook)
-      if (table === undefined) addCell(spellings.shown)
+      if (table === undefined) addCell(spellings.shown + otherSpelling(spellings))
       else table.addCell(column, spellings.shown)
-      if (!isPreview && needsPlain(spellings)) plainSpellings.push(spellings.plain)
     } else if (element.name === 'row') {
-      for (const plain of plainSpellings.splice(0)) addCell(plain)
       table?.endRow()
       output.endBlock()
     } else if (element.name === 'sheetData') table?.end()
-    else if (MARGIN.test(element.name)) output.addParagraph(marginText(content.take()))
+    else if (MARGIN.test(element.name)) output.addParagraph(marginText(textIn(content.take())))
   }
 
-  walk(sheet.read(), { onOpen, onClose, onText: (text, element) => addVisible(content, text, element) })
+  walk(xml, { onOpen, onClose, onText: (text, element) => content.onText(text, element) })
+  checkFilter(xml)
   return output.take()
 }
 
-function cellSpellings({ attributes }: Element, value: string, workbook: Workbook): Spellings {
-  const { t: type = 'n', s: style = '0' } = attributes
-  const code = workbook.formats[Number(style)] ?? 'General'
-  if (value === '' || code === INVISIBLE) return { shown: '', plain: '' }
+/** Returns a test for the cells under a merged cell. It must be called in the order of the rows. */
+function coveredCellsOf(xml: string): (row: number, column: number) => boolean {
+  const merges = Array.from(xml.matchAll(MERGE), ([, left = '', top, right = '', bottom]) => ({
+    ...{ left: columnOf(left), right: columnOf(right) },
+    ...{ top: Number(top), bottom: Number(bottom) }
+  })).sort((a, b) => b.top - a.top)
+  const lastByColumn: Array<(typeof merges)[number] | undefined> = new Array(merges.length && MAX_COLUMNS + 1)
 
-  if (type === 'n' && Number.isFinite(Number(value)))
-    return numberSpellings(Number(value), code, workbook.isFrom1904)
+  return (row, column) => {
+    for (let next = merges.at(-1); next && next.top <= row; merges.pop(), next = merges.at(-1))
+      lastByColumn.fill(next, next.left, next.right + 1)
 
-  let text = unescaped(value)
-  if (type === 's') text = workbook.strings[Number(value)] ?? ''
-  if (type === 'b') text = isTrue(value) ? 'TRUE' : 'FALSE'
-  return { shown: text, plain: text }
+    const merge = lastByColumn[column]
+    return merge !== undefined && row <= merge.bottom && (row > merge.top || column > merge.left)
+  }
 }
 
-function sharedStrings(xml: string): string[] {
-  const strings: string[] = []
-  const content = new TextBuilder()
+function cellSpellings({ attributes }: Element, content: CellText, workbook: Workbook): Spellings {
+  const { t: type = 'n', s: style = '0' } = attributes
+  const { code = 'General', font } = workbook.styles[Number(style)] ?? {}
+  const value = textIn(content)
+  if (value === '') return { shown: '', plain: '' }
+
+  const number =
+    type === 'd' ? parseDate(value.replace('T', ' ').replace('Z', ''))?.value : type === 'n' && Number(value)
+  if (typeof number === 'number' && Number.isFinite(number)) {
+    const pattern = type === 'd' && code === 'General' ? 'yyyy-mm-dd' : code
+    const { shown, plain } = numberSpellings(number, pattern, type === 'n' && workbook.isFrom1904)
+    return { shown: textIn(shown, font), plain: shown === plain ? textIn(shown, font) : plain }
+  }
+
+  let text = content
+  if (type === 's') text = workbook.strings[Number(value)] ?? ''
+  if (type === 'b') text = isTrue(value) ? 'TRUE' : 'FALSE'
+  const shown = formattedText(textIn(text, font), code)
+  return { shown, plain: shown }
+}
+
+function textIn(text: CellText, font?: Look): string {
+  if (typeof text !== 'string') return textIn(text.plain, font) + text.rest
+  return font === undefined || text === '' ? text : withNotation(marked(text, font))
+}
+
+/** Collects the text of a cell or of a shared string. */
+class CellReader {
+  readonly #rest = new TextBuilder()
+  #plain = ''
+  #hasOwnFont = false
+
+  onOpen(element: Element): void {
+    const { name, parent } = element
+    element.isText = name === 't'
+    if (name === 'rPh') element.isHidden = true
+    if (name === 'rPr') this.#hasOwnFont = true
+    if (parent?.name === 'rPr' && parent.parent) Object.assign(parent.parent, styleOf(element))
+  }
+
+  onText(text: string, element: Element): void {
+    if (!element.isText || element.isHidden) return
+
+    if (this.#hasOwnFont) this.#rest.add(unescaped(text), element)
+    else this.#plain += text
+  }
+
+  take(): CellText {
+    const plain = unescaped(this.#plain)
+    const text = this.#hasOwnFont ? { plain, rest: this.#rest.take() } : plain
+    ;[this.#plain, this.#hasOwnFont] = ['', false]
+    return text
+  }
+}
+
+function sharedStrings(xml: string): CellText[] {
+  const strings: CellText[] = []
+  const content = new CellReader()
 
   walk(xml, {
-    onOpen: applyStringRules,
-    onText: (text, element) => addVisible(content, text, element),
-    onClose: ({ name }) => void (name === 'si' && strings.push(unescaped(content.take())))
+    onOpen: element => content.onOpen(element),
+    onText: (text, element) => content.onText(text, element),
+    onClose: ({ name }) => void (name === 'si' && strings.push(content.take()))
   })
   return strings
 }
 
-function applyStringRules(element: Element): void {
-  const { name, attributes, parent } = element
-  element.isText = name === 't'
-  if (name === 'rPh') element.isHidden = true
-  if (name === 'vertAlign' && parent?.parent) parent.parent.isRaised = attributes.val === 'superscript'
-}
-
-function addVisible(content: TextBuilder, text: string, { isText, isHidden, isRaised }: Element): void {
-  if (isText && !isHidden) content.add(text, isRaised)
-}
-
-function numberFormats(styles: string): string[] {
+function cellStyles(xml: string): CellStyle[] {
   const codes = new Map<string | undefined, string | undefined>()
-  const formats: string[] = []
+  const fonts: Look[] = []
+  const styles: CellStyle[] = []
 
-  walk(styles, {
-    onOpen({ attributes: { numFmtId = '0', formatCode }, parent }) {
+  walk(xml, {
+    onOpen(element) {
+      const {
+        attributes: { numFmtId = '0', formatCode, fontId = '0' },
+        parent
+      } = element
       if (parent?.name === 'numFmts') codes.set(numFmtId, formatCode)
-      if (parent?.name === 'cellXfs') formats.push(codes.get(numFmtId) || builtInFormat(numFmtId))
+      if (parent?.name === 'fonts') fonts.push({})
+      if (parent?.parent?.name === 'fonts') Object.assign(fonts.at(-1) ?? {}, styleOf(element))
+      if (parent?.name !== 'cellXfs') return
+
+      const font = fonts[Number(fontId)] ?? {}
+      const isPlain = !font.shift && !font.isStruck && !isSymbolFont(font.font)
+      styles.push({ code: codes.get(numFmtId) || builtInFormat(numFmtId), font: isPlain ? undefined : font })
     }
   })
-  return formats
+  return styles
 }
 
 /** Returns the number, from 1, of the column in a reference such as `AB12`. */
@@ -160,7 +246,13 @@ function columnOf(reference: string): number {
 }
 
 function marginText(source: string): string {
-  return unescaped(source).replace(MARGIN_CODE, (_, code = 'B') => {
+  const withLooks = source.replace(
+    /&&|&([SXY])(.*?)(?=&[LCR]|$|&\1)(?:&\1)?/gs,
+    (whole, code?: string, text = '') =>
+      code ? textIn(text, { isStruck: code === 'S', shift: { X: 1, Y: -1 }[code] }) : whole
+  )
+
+  return withLooks.replace(MARGIN_CODE, (_, code = 'B') => {
     if (code === '&') return code
     // The other codes start a section or insert a value, such as the page number.
     return 'BEHIOSUXY'.includes(code) ? '' : ' '
