@@ -94,7 +94,7 @@ describe(`Search inside documents on the page${chromium === undefined ? ' [skipp
     await status().getByText('Searched 15 documents on 1 computer.').waitFor()
     assert.match(
       await status().innerText(),
-      /1 computer shares no searchable text\. 1 document could not be read\./
+      /1 computer shares no searchable text\. 1 document could not be fully read\./
     )
 
     await page.getByRole('heading', { name: 'Inside documents' }).waitFor()

@@ -40,7 +40,7 @@ export function searchCoverageLine(done: SearchDone, request: SearchQuery): stri
     ...(providersWithoutText > 0
       ? [t`no text is shared by ${formatCount(providersWithoutText, 'node')}`]
       : []),
-    ...(unread > 0 ? [t`${formatCount(unread, 'document')} could not be read`] : [])
+    ...(unread > 0 ? [t`${formatCount(unread, 'document')} could not be fully read`] : [])
   ].join('; ')
 }
 

@@ -18,7 +18,7 @@ const en = {
   textOnly: 'Text only, without pictures or layout.',
   slide: (n: number) => `Slide ${n}`,
   unread: {
-    cut: 'Part of this document is not shown, for example because it is very long or damaged, or a filter hides rows. Download it to read the rest.',
+    cut: 'Part of this document is not shown, for example because it is very long or damaged, or a filter hides rows. Download the document to read all of it.',
     'no-text': 'This document contains no text. Download it to see its pictures.',
     encrypted: 'This document is protected by a password. Download it to open it.',
     damaged: 'The text of this document could not be read. The file may be damaged.',
@@ -58,7 +58,7 @@ const es: typeof en = {
   textOnly: 'Solo el texto, sin imágenes ni formato.',
   slide: n => `Diapositiva ${n}`,
   unread: {
-    cut: 'Parte de este documento no se muestra, por ejemplo porque es muy largo, está dañado o un filtro oculta filas. Descárgalo para leer el resto.',
+    cut: 'Parte de este documento no se muestra, por ejemplo porque es muy largo, está dañado o un filtro oculta filas. Descarga el documento para leerlo entero.',
     'no-text': 'Este documento no contiene texto. Descárgalo para ver sus imágenes.',
     encrypted: 'Este documento está protegido con contraseña. Descárgalo para abrirlo.',
     damaged: 'No se pudo leer el texto de este documento. Puede que el archivo esté dañado.',

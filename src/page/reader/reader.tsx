@@ -99,13 +99,15 @@ export function Parts({ parts, file, foundPart }: PartsProps) {
     const { done, value } = parts.next()
     if (done) return views
 
-    const ref = views.length === foundPart ? scrollToPassage : null
-    return [
+    const isFound = views.length === foundPart
+    const longer = [
       ...views,
-      <div key={views.length} ref={ref}>
+      <div key={views.length} ref={isFound ? scrollToPassage : null}>
         {value.map(block => viewOf(block, file))}
       </div>
     ]
+    // A passage at the end of its part can be centred only if text follows it.
+    return isFound ? withNext(longer) : longer
   }
   const [views, setViews] = useState(() => withNext([]))
   const [limit, setLimit] = useState(foundPart + 1 + PARTS_PER_STEP)

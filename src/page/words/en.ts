@@ -706,7 +706,7 @@ export const en = {
       `Offline: ${who}. ${hasCopies ? 'Your copies of their documents were searched instead.' : 'Their documents can be searched when they return.'}`,
     yourCopy: (owner: string) => `Your copy from ${owner}`,
     withoutText: (n: number) => `${computers(n)} ${n === 1 ? 'shares' : 'share'} no searchable text.`,
-    unread: (n: number) => `${documents(n)} could not be read.`,
+    unread: (n: number) => `${documents(n)} could not be fully read.`,
     stillReading: (who: string) => `Documents on ${who} are still being read.`,
     leftOut: (who: string) => `Documents on ${who} were not searched.`,
     searchAll: 'Search them too'

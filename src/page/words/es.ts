@@ -712,7 +712,7 @@ export const es: UiStrings = {
     yourCopy: owner => `Tu copia de ${owner}`,
     withoutText: n =>
       `${n === 1 ? '1 equipo no permite' : `${f.number(n)} equipos no permiten`} buscar en sus documentos.`,
-    unread: n => `No se ${n === 1 ? 'pudo' : 'pudieron'} leer ${documents(n)}.`,
+    unread: n => `No se ${n === 1 ? 'pudo' : 'pudieron'} leer por completo ${documents(n)}.`,
     stillReading: who => `Aún se están leyendo los documentos de ${who}.`,
     leftOut: who => `No se buscó en los documentos de ${who}.`,
     searchAll: 'Buscar también en ellos'

@@ -5,7 +5,7 @@ import assert from 'node:assert/strict'
 import * as fc from 'fast-check'
 import { documentSections } from '../../../src/adapters/files/text/formats/sections.ts'
 import { binaryWord, relationships } from '../../support/documents.ts'
-import { book, deck, open, p, run, sheet, style, word } from '../../support/markup.ts'
+import { book, deck, formats, open, p, run, sheet, style, word } from '../../support/markup.ts'
 
 async function previewOf(bytes: Buffer | string): Promise<string> {
   const sections = await Array.fromAsync(documentSections('doc', Buffer.from(bytes), true))
@@ -79,7 +79,7 @@ describe('the formatting of a run', () => {
     ),
     rtf: `{\\rtf1{\\fonttbl{\\f1\\fcharset2 Symbol;}}${each({ up: '\\super ', down: '\\dn6 ', out: '\\strike ', sign: '\\f1 ' }, (text, look) => `{${look}${text}}`)}}`,
     'HTML elements': book(
-      each({ up: 'sup', down: 'sub', out: 'del', sign: 'font face="Symbol"' }, (text, look) =>
+      each({ up: 'sup', down: 'sub', out: 'del', sign: 'font face=Symbol,serif' }, (text, look) =>
         look ? `<${look}>${text}</${look.split(' ')[0]}>` : text
       )
     ),
@@ -92,7 +92,8 @@ describe('the formatting of a run', () => {
   itShows('2¹⁰ H₂O ~~1~~4 5 \ufffdg', {
     doc: binaryWord([
       ['2'],
-      ['10', '482a01'],
+      ['1', '482a01'],
+      ['0', '45480600'],
       [' H'],
       ['2', '482a02'],
       ['O '],
@@ -160,6 +161,21 @@ describe('a symbol, a check box or an embedded formula', () => {
   })
 })
 
+describe('a note, a choice or a coloured number', () => {
+  itShows('25¹ euros\nWith lunch.', {
+    odt: open(
+      p(`25<note><note-citation>1</note-citation><note-body>${p('With lunch.')}</note-body></note> euros`)
+    ),
+    epub: book('<p>25<a epub:type="noteref">1</a> euros</p><aside>With lunch.</aside>')
+  })
+
+  itShows('red\n☒ blue', { html: book('<select><option>red<option selected>blue</select>') })
+  itShows('-7', {
+    ods: open(tag('spreadsheet', `<table-cell o:value="-7">${p('7')}</table-cell>`)),
+    xlsx: sheet('<sheetData><c s="1"><v>-7</v></c></sheetData>', formats('0;[Red]0'))
+  })
+})
+
 describe('an automatic list', () => {
   const ITEMS = [
     [0, 'weigh'],
@@ -201,7 +217,10 @@ describe('an automatic list', () => {
       openList('', 'weigh', 'tare', 'fill') + openList('t:continue-numbering="true"', 'heat', 'stir'),
       OPEN_STYLE
     ),
-    odp: open(tag('page', openList('', 'weigh', 'tare', 'fill'), openList('', 'heat', 'stir')), OPEN_STYLE)
+    odp: open(
+      tag('page', openList('', 'weigh', 'tare', 'fill'), p(''), openList('', 'heat', 'stir')),
+      OPEN_STYLE
+    )
   })
 
   itShows('IV a\nIV.01 b\nIX c\nd\nX e', {

@@ -6,6 +6,7 @@
  */
 import { MAX_TEXT_LENGTH, type Section, UnreadError } from '../extraction.ts'
 import { openCompoundFile } from './compound-file.ts'
+import { MIN_POSITION } from './docx-styles.ts'
 import { fieldText, objectText, UNKNOWN_SYMBOL } from './notation.ts'
 import { MarkedTables } from './table.ts'
 import { TextBuilder } from './text-builder.ts'
@@ -37,6 +38,8 @@ const PROPERTIES = [
   { bit: DOUBLY_STRUCK, code: 0x2a53, shortCode: 0x73 },
   { bit: SYMBOL, code: 0x6a09, shortCode: -1 }
 ]
+/** The property that raises or lowers text by some half points. */
+const POSITION = 0x4845
 /** The size of a property's value, by the top three bits of its code. Zero means that a size byte follows. */
 const VALUE_BYTES = [1, 1, 2, 4, 2, 2, 0, 3]
 
@@ -226,6 +229,9 @@ function changeOf(properties: Buffer): Change {
   for (let at = 0; at + 2 < properties.length;) {
     const code = properties.readUInt16LE(at)
     const value = properties.readUInt8(at + 2)
+    const position = code === POSITION ? properties.readInt16LE(at + 2) : 0
+    if (Math.abs(position) >= MIN_POSITION) look |= position > 0 ? RAISED : LOWERED
+
     const bit = PROPERTIES.find(property => property.code === code)?.bit ?? 0
     mask |= bit
     look = (look & ~bit) | lookOf(bit, value)

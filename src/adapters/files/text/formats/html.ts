@@ -55,19 +55,22 @@ export function htmlText(html: string, options: Pick<Dialect, 'isPreview' | 'isX
 
       const style = styleOf(element, sheets.declarations)
       if (style !== '' || element.name === 'font') Object.assign(element, lookOf(element, style))
+      // A reading system raises the references to notes by itself.
+      if ((element.attributes['epub:type'] ?? element.attributes.role)?.includes('noteref')) element.shift = 1
       lists.onOpen(element, style, output)
       addReplacedContent(element, output)
     },
     onClose({ name }, output) {
-      if (name === 'li') output.label = ''
+      if (name === 'li' || name === 'option') output.label = ''
     }
   })
 }
 
 /** Adds what a form control shows, and the source of a formula that is a picture. */
 function addReplacedContent({ name, attributes }: Element, output: TextBuilder): void {
-  const { type = '', value, checked, alt, class: classes = '' } = attributes
+  const { type = '', value, checked, selected, alt, class: classes = '' } = attributes
 
+  if (name === 'option') output.label = selected === undefined ? '' : `${checkBox(true)} `
   if (name === 'img' && /math|latex|equation|formula/i.test(classes)) output.add(alt || UNREAD_FORMULA)
   if (name !== 'input' || WITHOUT_VALUE.test(type)) return
 
@@ -136,7 +139,7 @@ function lookOf({ attributes, shift, isStruck, font }: Element, style: string): 
   return {
     shift: position === undefined ? shift : /super/i.test(position) ? 1 : -1,
     isStruck: isStruck || /line-through/i.test(style),
-    font: family?.trim() ?? font
+    font: family?.split(',', 1)[0]?.trim() ?? font
   }
 }
 

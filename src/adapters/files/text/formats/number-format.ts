@@ -94,11 +94,17 @@ export function numberSpellings(value: number, pattern: string, isFrom1904 = fal
 
   const isDate = type === 'date' || type === 'datetime'
   const serial = isDate && isFrom1904 ? value + DAYS_FROM_1900_TO_1904 : value
-  const shown = format(code, serial, { throws: false }).trim()
+  const digits = format(code, serial, { throws: false }).trim()
+  const shown = lacksSign(value, digits) ? `-${digits}` : digits
   const isMasked = !isDate && !(/\d/.test(shown) && /[0#?]|general/i.test(code.replace(/"[^"]*"|\\./g, '')))
   if (type === 'time' || shown === '' || isMasked) return { shown, plain: shown }
 
   return { shown, plain: isDate ? format('yyyy-mm-dd', serial, { throws: false }) : plain }
+}
+
+/** Whether a format shows that a number is negative only by its colour. */
+export function lacksSign(value: number, shown: string): boolean {
+  return value < 0 && /[1-9]/.test(shown) && /^[\d\s.,'%\p{Sc}]+$/u.test(shown)
 }
 
 export interface Spellings {

@@ -54,7 +54,11 @@ export class OpenDocumentLists {
     }
 
     if (parent.name === 'list-item' && name !== 'soft-page-break') this.#started.add(parent)
-    if (name === 'p') this.#shapes.delete(parent)
+  }
+
+  /** Text between two lists of a shape ends the first. */
+  onParagraphWithText({ parent }: Element): void {
+    if (parent !== undefined) this.#shapes.delete(parent)
   }
 
   #defineLevel(element: Element): void {

@@ -5,7 +5,7 @@ import { type Section, UnreadError } from '../extraction.ts'
 import { type Archive, resolveName } from './archive.ts'
 import { ancestor, type Dialect, type Element, markupText, prefixed } from './markup.ts'
 import { checkBox, type Look, UNREAD_FORMULA } from './notation.ts'
-import { otherSpelling, plainNumber } from './number-format.ts'
+import { lacksSign, otherSpelling, plainNumber } from './number-format.ts'
 import { fontOf, OpenDocumentLists } from './open-document-lists.ts'
 import { inheritedStyle, type Style } from './styles.ts'
 import { joinDistinct, type TextBuilder } from './text-builder.ts'
@@ -61,13 +61,15 @@ export function* openDocumentSections(archive: Archive, isPreview: boolean): Gen
   const text = markupText(archive.required('content.xml'), reader)
 
   if (reader.slides.length > 0) yield* reader.slides.map((text, i) => ({ page: i + 1, text }))
-  else yield { text: joinDistinct([text, ...reader.margins()]) }
+  else yield { text: joinDistinct([text, ...reader.notes, ...reader.margins()]) }
 }
 
 /** Reads the styles and master pages, and then the content that uses them. */
 class OpenDocumentReader implements Dialect {
   readonly isPreview: boolean
   readonly slides: string[] = []
+  /** The footnotes and endnotes, which would otherwise interrupt their sentences. */
+  readonly notes: string[] = []
   /** Undefined inside an embedded object, whose own objects are not read. */
   readonly #archive: Archive | undefined
   /** By family and name. */
@@ -146,7 +148,11 @@ class OpenDocumentReader implements Dialect {
       this.#templates.set(`${name} ${prefixed(element, 'name')}`, output.take())
     else if (name === 'page') this.slides.push(this.#slideText(element, output.take()))
     else if (name === 'table-cell') this.#onCellEnd(element, output)
-    else if (name === 'p' || name === 'h') {
+    else if (name === 'note-body') {
+      this.notes.push(output.cut(element.start).trim())
+      output.endBlock('')
+    } else if (name === 'p' || name === 'h') {
+      if (output.length > element.start) this.#lists.onParagraphWithText(element)
       this.#lastParagraph = element
       output.label = ''
     }
@@ -240,10 +246,13 @@ class OpenDocumentReader implements Dialect {
 
     // A format that hides the value leaves an empty paragraph.
     if (this.#lastParagraph?.parent !== cell) output.addParagraph(bareValue(cell))
+
+    const value = prefixed(cell, 'value')
+    if (Number(value) < 0 && lacksSign(Number(value), output.since(cell.start)))
+      output.addParagraph(`-${output.cut(cell.start).trim()}`)
     if (this.isPreview) return
 
     const shown = output.since(cell.start).trim()
-    const value = prefixed(cell, 'value')
     const number = value !== undefined && /\d/.test(shown) ? plainNumber(Number(value)) : undefined
     const plain = number ?? prefixed(cell, 'date-value')?.slice(0, 10)
     if (plain !== undefined) output.add(otherSpelling({ shown, plain }))

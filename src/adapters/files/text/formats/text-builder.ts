@@ -52,8 +52,8 @@ export class TextBuilder {
     this.#separator ||= '\n'
   }
 
-  /** Ends a paragraph, or with a tab, a cell. The last call before more text applies. */
-  endBlock(separator: '\n' | '\t' = '\n'): void {
+  /** Ends a paragraph, or with a tab, a cell. An empty separator continues the line. The last call before more text applies. */
+  endBlock(separator: '\n' | '\t' | '' = '\n'): void {
     this.#separator = separator
   }
 
