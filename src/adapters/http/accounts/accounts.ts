@@ -109,16 +109,24 @@ export class Accounts {
    * @param address - the client's IP address
    * @throws HttpError `not-authorised`, `too-many-tries`
    */
-  async login(name: string, password: string, address: string): Promise<Account> {
+  async login(typedName: string, password: string, address: string): Promise<Account> {
+    // A phone's keyboard capitalises the name, and adds a space to it.
+    const name = typedName.trim()
+    const alike = this.#accounts.filter(account => account.name.toLowerCase() === name.toLowerCase())
+    const saved = alike.length === 1 ? alike[0] : alike.find(account => account.name === name)
+
     const now = this.#now()
-    const buckets = [this.#byAccount.forPeer(name, now), this.#byAddress.forPeer(networkOf(address), now)]
+    const buckets = [
+      this.#byAccount.forPeer(name.toLowerCase(), now),
+      this.#byAddress.forPeer(networkOf(address), now)
+    ]
     const waitMs = Math.max(...buckets.map(bucket => bucket.waitMs(1, now)))
     if (waitMs > 0) {
       const seconds = Math.ceil(waitMs / 1_000)
       throw new HttpError('too-many-tries', `too many wrong passwords: try again in ${seconds} s`)
     }
     for (const bucket of buckets) bucket.take(1, now)
-    const saved = this.#accounts.find(account => account.name === name)
+
     const digest = createHmac('sha256', this.#key).update(password).digest()
     const known = saved && this.#verified.get(saved)
     const isCorrect =

@@ -67,7 +67,7 @@ describe('the account system of the HTTP API', () => {
     await add('ana', 'user')
     await add('bob', 'user')
     const [first, other] = [
-      (await login('ana', PASSWORD)).json().token,
+      (await login('Ana', PASSWORD)).json().token,
       (await login('bob', PASSWORD)).json()
     ]
     const changed = await asOwner('PUT', '/users/ana/password', { password: 'another one' })
@@ -81,6 +81,15 @@ describe('the account system of the HTTP API', () => {
     assert.deepEqual(
       (await asOwner('GET', '/users')).json().users.map(({ name }: { name: string }) => name),
       ['bob']
+    )
+  })
+
+  it('accepts a name in another case, unless two accounts differ only in case', async () => {
+    for (const name of ['ana', 'Bob', 'bob']) await add(name, name === 'Bob' ? 'admin' : 'user')
+    const answers = await Promise.all(['Ana ', 'Bob', 'bob', 'BOB'].map(name => login(name, PASSWORD)))
+    assert.deepEqual(
+      answers.map(answer => answer.json().role),
+      ['user', 'admin', 'user', undefined]
     )
   })
 
