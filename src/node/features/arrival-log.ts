@@ -67,7 +67,7 @@ export class ArrivalLog {
     let folder: string | undefined
     for await (const event of events) {
       if (event.type === 'ready') folder = event.folder
-      if (event.type === 'received')
+      if (event.type === 'received' && !event.duplicate)
         this.#addArrival({
           kind: 'upload',
           name: basename(event.path),

@@ -58,13 +58,14 @@ describe('the log of recently received files', () => {
     ])
   })
 
-  it('still lists the files uploaded to this node after a restart', async () => {
+  it('still lists the files uploaded to this node after a restart, without duplicates', async () => {
     async function* upload(): AsyncGenerator<ReceiveEvent> {
       yield { type: 'ready', url: '', folder: '/in' }
       for (const name of ['a.jpg', 'b.jpg']) yield { type: 'received', name, path: `/in/${name}`, size: 1 }
+      yield { type: 'received', name: 'a.jpg', path: '/in/a.jpg', size: 1, duplicate: true }
       yield { type: 'refused', name: 'c.jpg', message: '' }
     }
-    assert.equal((await Array.fromAsync(arrivals.recordUploads(upload()))).length, 4)
+    assert.equal((await Array.fromAsync(arrivals.recordUploads(upload()))).length, 5)
     await arrivals.stop()
     await start()
     assert.deepEqual(arrivals.list(), [{ kind: 'upload', name: 'b.jpg', path: '/in', files: 2, at: 1 }])
