@@ -104,6 +104,7 @@ export const REASONS = [
   'group-folder-name',
   'group-folder-place',
   'follow-loop',
+  'followed-folder',
   'follow-needs-attention',
   'existing-files',
   'own-subfolder-unshared',

@@ -13,6 +13,7 @@ import { useErrorCapture } from './ui/attempt.ts'
 import { MessageList } from './ui/lines.tsx'
 import { Option, Options } from './ui/option.tsx'
 import { pathTo } from './ui/routes.ts'
+import { useUnfinishedWork } from './ui/unfinished-work.ts'
 import { Notice } from './ui/view.tsx'
 import { uiStrings } from './words/ui-strings.ts'
 
@@ -30,6 +31,8 @@ export function Accounts() {
     set(listed, (await callApi('GET /users')).users)
   }
   useEffect(() => attempt(refresh()), [])
+
+  useUnfinishedWork(name !== '' && w.work.text, 'view')
 
   const isKnown = users.some(user => user.name === name)
   const save = async (event: SubmitEvent): Promise<void> => {

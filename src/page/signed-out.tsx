@@ -3,7 +3,7 @@
  */
 
 import { useEffect, useState } from 'preact/hooks'
-import { ApiError, absoluteUrl, isLocalhost, logIn } from './api/client.ts'
+import { ApiError, absoluteUrl, hasSessionEnded, isLocalhost, logIn } from './api/client.ts'
 import { ErrorMessage } from './ui/async-value.tsx'
 import { type ErrorText, explainError } from './ui/attempt.ts'
 import { uiStrings } from './words/ui-strings.ts'
@@ -14,6 +14,7 @@ export function SignedOut() {
     <main class="closed">
       <img src="icon.svg" width="64" height="64" alt="" />
       <h1>{isLocalhost ? w.closed : w.closedElsewhere}</h1>
+      {hasSessionEnded() && <p role="status">{w.sessionEnded}</p>}
       {isLocalhost ? (
         <>
           <p>{w.closedHelp}</p>

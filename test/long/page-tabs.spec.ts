@@ -235,7 +235,7 @@ describe(`the web UI in a browser${chromium === undefined ? ' [skipped: no chrom
     const viewer = await logIn('viewer')
     assert.equal(await viewer.locator('main a, main button').count(), 0)
     await viewer.goto(`${own.api}/#/browse?at=shares`)
-    await viewer.getByRole('heading', { name: 'Permission denied' }).waitFor()
+    await viewer.getByRole('heading', { name: 'You do not have permission for this' }).waitFor()
     const refused = [...forAdmins, 'GET /listing?place=shares', 'POST /archives']
     assert.deepEqual(new Set(await statusOf(viewer, refused)), new Set([403]))
   })

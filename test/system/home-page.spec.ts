@@ -5,6 +5,8 @@ import assert from 'node:assert/strict'
 import { readFile, rename, rm } from 'node:fs/promises'
 import type { Page } from 'playwright-core'
 import { followConflictError } from '../../src/node/files/download/owners.ts'
+import { en } from '../../src/page/words/en.ts'
+import { es } from '../../src/page/words/es.ts'
 import { eventually, type ProcessNode } from '../../src/testnet/index.ts'
 import { findChromium, post, searchFor } from '../support/chromium.ts'
 import { button, GroupPages, inspect, SOON } from '../support/group-pages.ts'
@@ -182,21 +184,22 @@ describe(`Home${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}
     assert.equal(await button(row, 'Download again: letter.txt').count(), 0)
   })
 
-  it('shows the cause of a refusal in both languages, without its command', async () => {
+  it('shows the cause of a refusal in both languages, and its command only on request', async () => {
     await rename(pages.path(1, 'downloads/Notes'), pages.path(1, 'Elsewhere too'))
-    const { code, message } = followConflictError('/Notes')
+    const { code, message, reason } = followConflictError('/Notes')
 
-    for (const [locale, again, start] of [
-      ['en', 'Download again', 'This action is not possible'],
-      ['es', 'Descargar de nuevo', 'Esta acción no es posible']
-    ] as const) {
+    for (const [locale, w] of Object.entries({ en, es })) {
       const tab = await pages.open(1, { bypassCSP: true, locale })
-      await tab.route('**/downloads', route => route.fulfill({ status: 409, json: { code, message } }))
+      await tab.route('**/downloads', route =>
+        route.fulfill({ status: 409, json: { code, message, reason } })
+      )
       await tab.goto(`${ben.api}/#/transfers`)
-      await button(tab, `${again}: Notes`).click()
+      await button(tab, `${w.saved.again}: Notes`).click()
 
-      await tab.getByText(`${start}: /Notes is a followed folder`).waitFor()
+      await tab.getByText(w.causeOf('followed-folder')!).waitFor()
       assert.equal(await tab.getByText('unfollow').count(), 0)
+      await button(tab.locator('.toast'), w.original).click()
+      await tab.getByText(message).waitFor()
       await inspect(tab, `transfers-refusal-${locale}`)
       await tab.close()
     }

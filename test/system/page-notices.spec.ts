@@ -35,7 +35,9 @@ describe(`the notices of the web interface${chromium === undefined ? ' [skipped:
     await ben.getByRole('dialog').getByRole('textbox').fill('hello')
     await ben.getByRole('dialog').locator('button.main').click()
 
-    await ben.getByText(REMARK).waitFor({ timeout: 10_000 })
+    await ben
+      .getByText('The rule “Dairy/” in line 1 of Papers: .p2pignore excludes nothing')
+      .waitFor({ timeout: 10_000 })
   })
 
   it('say that a one-time code is spent after the user declines to join', async () => {

@@ -40,7 +40,7 @@ const ENGLISH = {
   failedCount: 'Failed: {n}.',
   omittedCount: 'Left out: {n}.',
   offline:
-    'The connection was lost, or the computer has stopped receiving. Keep this page open: uploads resume when the computer is available again.',
+    'The connection was lost, or the computer has stopped receiving. Uploads resume if this address works again. If the computer shows a new code, scan it and choose the waiting files again.',
   hasExpired: 'This address has expired. To send more, ask for a new one.',
   folder: 'Folder',
   item: 'Dropped item',
@@ -96,7 +96,7 @@ export const UPLOAD_STRINGS: Record<'en' | 'es', UploadStrings> = {
     failedCount: 'Con error: {n}.',
     omittedCount: 'Omitidos: {n}.',
     offline:
-      'Se perdió la conexión o el ordenador dejó de recibir. Deja esta página abierta: continuará cuando el ordenador vuelva.',
+      'Se perdió la conexión o el ordenador dejó de recibir. El envío continuará si esta dirección vuelve a funcionar. Si el ordenador muestra un código nuevo, escanéalo y elige de nuevo los archivos en espera.',
     hasExpired: 'Esta dirección ha caducado. Para enviar más, pide una nueva.',
     folder: 'Carpeta',
     item: 'Elemento arrastrado',

@@ -47,7 +47,9 @@ export function FolderNotices({ at, view }: { at: string; view: FolderView }) {
       )}
       {listing?.owner && (
         <Notice class="others">
-          <bdi>{w.saved.copyOf(peerDisplayName(listing.owner), w.f.date(listing.owner.asOf))}</bdi>
+          <bdi>
+            {w.saved.copyOf(peerDisplayName(listing.owner), w.f.shortDate(listing.owner.asOf, 'minute'))}
+          </bdi>
         </Notice>
       )}
       {listing?.incomplete && !listing.offlineOwner && (

@@ -5,7 +5,8 @@ import { folderRow, isPeerLocation, outermostRows } from '../files/rows.ts'
 import { albumStrings } from '../files/words.ts'
 import { FollowButton, followOf } from '../follow/follow-button.tsx'
 import { queueDownloads, saveZip } from '../list/actions.tsx'
-import { LocalCopyLink } from '../list/download-button.tsx'
+import { downloadChipOf, LocalCopyLink } from '../list/download-button.tsx'
+import { pendingDownloadOf } from '../list/row-downloads.ts'
 import type { RowSelection } from '../list/selection.ts'
 import { SelectionBar } from '../list/selection-bar.tsx'
 import { SortMenu, type SortOrder } from '../list/sort-menu.tsx'
@@ -105,6 +106,7 @@ function FolderActions({
   const isFullyFollowed = follow !== undefined && follow.only === undefined
   const hasAll = folder.items.length >= folder.total && folder.items.every(({ have }) => have)
   const isSaved = folder.have === true && row.update === undefined
+  const running = pendingDownloadOf(row) && downloadChipOf(row)
   const getLabel = offlineOwner ? w.getLater : w.getFolder
 
   return (
@@ -119,7 +121,8 @@ function FolderActions({
           {row.target !== null && (
             <>
               {!isFullyFollowed && isSaved && <LocalCopyLink row={row} download={undefined} />}
-              {!isFullyFollowed && !isSaved && (
+              {!isFullyFollowed && !isSaved && running}
+              {!isFullyFollowed && !isSaved && !running && (
                 <button
                   type="button"
                   class={hasAll && !row.update ? '' : 'main'}

@@ -23,6 +23,7 @@ import { initialsOf } from '../ui/monogram.ts'
 import { onlineCount } from '../ui/people.tsx'
 import { pathTo } from '../ui/routes.ts'
 import { showErrorToast } from '../ui/toast.tsx'
+import { leavePage } from '../ui/unfinished-work.ts'
 import { uiStrings } from '../words/ui-strings.ts'
 
 export function Switcher({ class: className, children }: { class: string; children: ComponentChildren }) {
@@ -74,18 +75,29 @@ function Choice({ node: { name, group, peers, problem } }: { node: GroupNode }) 
 
   const retry = async (): Promise<void> => {
     await callApi('POST /groups', { body: { name }, node: MAIN_NODE })
-    location.assign(urlOfNode(name))
+    leavePage(urlOfNode(name))
   }
   if (problem)
     return (
-      <button type="button" class="net" title={problem.message} onClick={() => retry().catch(showErrorToast)}>
+      <button
+        type="button"
+        class="net"
+        title={w.causeOf(problem.reason ?? '')}
+        onClick={() => retry().catch(showErrorToast)}
+      >
         {label(group?.name ?? name, `${w.groups.notRunning} · ${w.retry}`)}
         <Icon of={RotateCw} />
       </button>
     )
 
+  const url = urlOfNode(name) + pathTo('find')
+  const onClick = (event: MouseEvent): void => {
+    if (isCurrent || event.ctrlKey || event.metaKey || event.shiftKey) return
+    event.preventDefault()
+    leavePage(url)
+  }
   return (
-    <a class="net" href={urlOfNode(name) + pathTo('find')} aria-current={isCurrent || undefined}>
+    <a class="net" href={url} aria-current={isCurrent || undefined} onClick={onClick}>
       {label(
         group ? distinctGroupName(group.name, name) : w.frame.openNetwork,
         online > 0 ? w.home.online(online) : w.frame.nobody

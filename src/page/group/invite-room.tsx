@@ -17,7 +17,7 @@ interface RoomState extends Partial<RoomProgress> {
 }
 
 export function InviteRoom({ onClose }: { onClose(): void }) {
-  const { group, close } = uiStrings.value
+  const { group, close, work } = uiStrings.value
   const w = group.room
   const [{ code, devices = [], reason, problem }, setState] = useState<RoomState>({})
 
@@ -34,7 +34,12 @@ export function InviteRoom({ onClose }: { onClose(): void }) {
 
   const joined = devices.filter(({ hasJoined }) => hasJoined)
   return (
-    <Dialog title={w.title} class="invitation" onClose={onClose}>
+    <Dialog
+      title={w.title}
+      class="invitation"
+      work={reason === undefined && problem === undefined && work.room}
+      onClose={onClose}
+    >
       <h2>{w.title}</h2>
       <div role="status">
         {reason !== undefined && <p>{w.ended[reason]}</p>}

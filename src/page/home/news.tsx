@@ -220,8 +220,9 @@ function FolderLine({ row, checkbox }: FolderProps) {
   const w = uiStrings.value
   const chip = downloadChipOf(row)
   const isPartlySaved = row.hasPart && row.update === undefined
-  const parent = baseNameOf(folderOf(row.path))
   const { owner, changes } = row
+  // The path of an offline owner's folder is that of a peer's copy.
+  const parent = owner ? '' : baseNameOf(folderOf(row.path))
   const date = dateText(row)
   const isWide = isWideViewport.value
   const content = changes
@@ -271,7 +272,7 @@ function signedCopyText(
   hasChip: boolean
 ): string {
   const { list, group, f } = uiStrings.value
-  const asOf = list.asOf(f.shortDate(modified))
+  const asOf = list.asOf(f.shortDate(modified, 'minute'))
   if (!isWideViewport.value) return `${peerNameOf(owner)} (${group.offline}) · ${asOf}`
 
   return holder && !hasChip ? list.availableFrom(peerNameOf(holder.peerId)) : asOf
@@ -290,7 +291,7 @@ function changesText({ files, named }: NonNullable<NewFolderRow['changes']>, max
 /** Returns the date of a folder's last change, or else of its sharing. Undefined for an undated update. */
 function dateText({ owner, changes, update, modified }: NewFolderRow): string | undefined {
   const { list, f } = uiStrings.value
-  if (owner) return list.asOf(f.shortDate(owner.asOf))
+  if (owner) return list.asOf(f.shortDate(owner.asOf, 'minute'))
   if (changes?.at !== undefined) return dayOf(changes.at)
 
   return update ? undefined : dayOf(modified)

@@ -51,11 +51,15 @@ export function downloadChipOf(listed: FileListRow): VNode | undefined {
   const mayConfirm = row.update !== undefined && pending?.confirmation !== undefined
   if (pending === undefined || pending.state === 'done' || mayConfirm) return undefined
 
+  // The progress of a folder or a selection says nothing about one of its items.
   const { state } = pending
+  const isPart = pending !== download || (pending.names?.length ?? 0) > 1
   return (
     <a class="chip-link" href={pathTo('transfers')} title={downloadProgressText(pending, w)}>
       {state === 'downloading' || state === 'verifying' ? (
-        <Chip tone="busy">{Math.floor(fractionDone(pending) * 100)} %</Chip>
+        <Chip tone="busy">
+          {isPart ? w.saved.withFolder : `${Math.floor(fractionDone(pending) * 100)} %`}
+        </Chip>
       ) : (
         <Chip tone={TONES[state]}>{w.list.states[state]}</Chip>
       )}

@@ -23,6 +23,7 @@ import { Fold, Option, Options } from '../ui/option.tsx'
 import { ActivityIndicator } from '../ui/parts.tsx'
 import { pathTo } from '../ui/routes.ts'
 import { showErrorToast, showToast } from '../ui/toast.tsx'
+import { useUnfinishedWork } from '../ui/unfinished-work.ts'
 import { Title } from '../ui/view.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
 import { BlockedPeerList, LanTrustList } from './access.tsx'
@@ -88,7 +89,10 @@ function AdminSettings() {
     advanced = []
   } = Object.groupBy(all, ({ name }): string => SECTIONS[name] ?? 'advanced')
 
-  const save = async (settings: readonly SettingView[], texts: typeof drafts): Promise<void> => {
+  useUnfinishedWork(changed.length > 0 && w.work.settings, 'view')
+
+  /** Resolves with whether the node has accepted every field. */
+  const save = async (settings: readonly SettingView[], texts: typeof drafts): Promise<boolean> => {
     const failed: Record<string, ErrorText> = {}
     for (const setting of settings)
       await saveSetting(setting, texts[setting.name] ?? '').catch(error => {
@@ -104,10 +108,13 @@ function AdminSettings() {
     )
     setProblems(failed)
     setState(Object.keys(failed).length < settings.length ? 'saved' : 'editing')
+    return Object.keys(failed).length === 0
   }
 
   const restart = async (): Promise<void> => {
     if (state === 'restarting') return
+
+    if (changed.length > 0 && !(await save(changed, drafts))) return
 
     setState('restarting')
     await callApi('POST /restart').finally(() => setState('editing'))
@@ -182,7 +189,7 @@ function AdminSettings() {
           {state === 'saved' && changed.some(({ name }) => name in problems) && (
             <b>{w.manage.savedPartly} </b>
           )}
-          {state !== 'saved' && changed.length > 0 && `${w.manage.unsaved} `}
+          {changed.length > 0 && `${w.manage.unsaved} `}
           {needsRestart && w.manage.restartHelp}
         </p>
         {needsRestart && (

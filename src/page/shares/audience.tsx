@@ -238,6 +238,7 @@ export function AudienceDialog({
           </label>
         ))}
       </fieldset>
+      {people.length === 0 && isAdmin.value && <p>{w.audience.nobody}</p>}
       {chosen === 'lan' && <LanReach />}
       {text !== undefined && (
         <label class="choice">

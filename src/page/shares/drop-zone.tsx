@@ -92,11 +92,6 @@ export function DropZone() {
   const name = w.items([...new Set(pending?.files.map(({ path }) => path.split('/', 1)[0] as string))])
   const looseFiles = pending?.files.filter(({ path }) => !path.includes('/') && !isHiddenName(path)) ?? []
 
-  const answer = (use: (files: readonly DroppedFile[]) => void): void => {
-    if (pending !== undefined) use(pending.files)
-    next()
-  }
-
   return (
     <>
       {hovered !== undefined && (
@@ -111,8 +106,15 @@ export function DropZone() {
           key={pending.id}
           name={name}
           note={looseFiles.length > MAX_SEPARATE_FILES ? w.looseFiles(MAX_SEPARATE_FILES) : undefined}
-          onShare={async to => answer(files => shareDroppedFiles(files, to))}
-          onSend={isAdmin.value ? () => answer(sendDroppedFiles) : undefined}
+          onShare={async to => {
+            shareDroppedFiles(pending.files, to)
+            next()
+          }}
+          onSend={
+            isAdmin.value
+              ? () => void sendDroppedFiles(pending.files).then(isSent => isSent && next())
+              : undefined
+          }
           onClose={next}
         />
       )}

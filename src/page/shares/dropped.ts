@@ -13,6 +13,7 @@ import { upload } from '../api/upload.ts'
 import { type Answer, ask, choose } from '../ui/ask.tsx'
 import { type ErrorText, explainError, prefixErrorText } from '../ui/attempt.ts'
 import { navigate } from '../ui/routes.ts'
+import { holdWork } from '../ui/unfinished-work.ts'
 import { uiStrings } from '../words/ui-strings.ts'
 import { confirmReplacingSend, consumeRecipientScope, send, type TargetDevice } from './sending.ts'
 
@@ -109,7 +110,10 @@ export function shareDroppedFiles(files: readonly DroppedFile[], to: Audience): 
 
 function askDespiteWarnings(warnings: readonly string[]): Promise<boolean> {
   const w = uiStrings.value
-  return ask(`${w.ask.ruleHelp} (${warnings.join('; ')})`, w.received.release)
+  return ask(
+    `${w.ask.ruleHelp} ${warnings.map(each => `${w.remarkOf(each)}.`).join(' ')}`,
+    w.received.release
+  )
 }
 
 export function addDroppedFiles(files: readonly DroppedFile[], { id, name, isInbox }: TargetFolder): void {
@@ -140,9 +144,11 @@ export function addDroppedFiles(files: readonly DroppedFile[], { id, name, isInb
         const savedAs = added.path.replace(/^.*[\\/]/s, '')
         if (savedAs.normalize() !== file.name.normalize()) renamed.push({ name: file.name, savedAs })
       } catch (error) {
-        signal.throwIfAborted()
+        // The files before this one stay, even if the user has cancelled.
+        const stopped = uiStrings.value.dropStopped(path, done, visible.length)
+        if (signal.aborted && done === 0) return
         return showBrowserUploadErrorText(
-          prefixErrorText(uiStrings.value.dropStopped(path, done, visible.length), explainError(error))
+          signal.aborted ? stopped : prefixErrorText(stopped, explainError(error))
         )
       }
     }
@@ -190,14 +196,20 @@ async function askToReplace(id: string, files: readonly DroppedFile[]): Promise<
   return await choose({ title: w.existsTitle, text, action: w.replace, alternative: w.keepBoth })
 }
 
-export async function sendDroppedFiles(files: readonly DroppedFile[], device?: TargetDevice): Promise<void> {
-  if (!(await confirmReplacingSend())) return
+/** Resolves with false if the user has chosen to keep the running send instead. */
+export async function sendDroppedFiles(
+  files: readonly DroppedFile[],
+  device?: TargetDevice
+): Promise<boolean> {
+  if (!(await confirmReplacingSend())) return false
+
   const to = device ?? consumeRecipientScope()
   enqueue(files, async ({ items, close }) => {
     browserUploadStatus.value = undefined
     navigate('myShares')
     void send(items, to).finally(close)
   })
+  return true
 }
 
 export function stopUploads(): void {
@@ -225,9 +237,11 @@ function enqueue(files: readonly DroppedFile[], use: (drop: BrowserUpload) => Pr
 
 function runQueued(work: (signal: AbortSignal) => Promise<void>): void {
   const { signal } = uploads
+  const release = holdWork(uiStrings.value.work.upload)
   queue = queue
     .then(() => work(signal))
     .catch(error => (signal.aborted ? undefined : showBrowserUploadError(error)))
+    .finally(release)
 }
 
 /** Uploads a text, without showing its progress. */

@@ -6,11 +6,11 @@ import { useEffect, useState } from 'preact/hooks'
 import type { ReceiveRequest } from '../../node/api/api.ts'
 import type { EventOf } from '../../node/api/operations.ts'
 import { ApiError, streamEvents } from '../api/client.ts'
-import { ifAgreed } from '../ui/ask.tsx'
 import { type ErrorText, explainError, explainWarning } from '../ui/attempt.ts'
 import { GroupChip } from '../ui/current-group.tsx'
 import { ActivityIndicator, Dialog, ProgressBar } from '../ui/parts.tsx'
 import { Qr } from '../ui/qr.tsx'
+import { ifMayEnd } from '../ui/unfinished-work.ts'
 import { uiStrings } from '../words/ui-strings.ts'
 import { OtherUrls } from './other-urls.tsx'
 
@@ -92,13 +92,12 @@ export function ReceiveDialog({
     setLinks(links + 1)
   }
 
-  const close = (): void => {
-    if (running.length === 0) onClose()
-    else void ifAgreed(w.receive.stopSure, w.receive.stop, onClose)
-  }
+  // A phone may be between two uploads, and would wait in vain for this address.
+  const work = failure === undefined && { question: w.receive.stopSure, action: w.receive.stop }
+  const close = (): void => ifMayEnd(running.length > 0 && work, onClose)
 
   return (
-    <Dialog title={title} class="receive" onClose={close}>
+    <Dialog title={title} class="receive" work={work} onClose={onClose}>
       <h2>
         <bdi>{title}</bdi>
       </h2>

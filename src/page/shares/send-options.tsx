@@ -40,17 +40,16 @@ export function RecipientChoice() {
 
 export function TextDialog({ device, onClose }: { device: TargetDevice | undefined; onClose(): void }) {
   const w = uiStrings.value
-  const submit = (event: SubmitEvent): void => {
+  const submit = async (event: SubmitEvent): Promise<void> => {
     event.preventDefault()
     const text = String(new FormData(event.target as HTMLFormElement).get('text'))
-    void sendDroppedFiles([{ file: new File([text], w.textFile), path: w.textFile }], device)
-    onClose()
+    if (await sendDroppedFiles([{ file: new File([text], w.textFile), path: w.textFile }], device)) onClose()
   }
   return (
     <Dialog title={w.sendText} onClose={onClose}>
       <h2>{w.sendText}</h2>
       <GroupChip />
-      <form onSubmit={submit}>
+      <form onSubmit={event => void submit(event)}>
         <label>
           {w.textHelp(w.textFile)}
           <textarea name="text" rows={6} required />

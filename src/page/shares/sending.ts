@@ -3,12 +3,13 @@
  * transfer's event stream is open, so closing the tab ends the transfer.
  */
 
-import { signal } from '@preact/signals'
+import { effect, signal } from '@preact/signals'
 import type { SendProgress, ShareError } from '../../node/api/api.ts'
 import { ApiError, streamEvents } from '../api/client.ts'
 import { status } from '../api/live.ts'
 import { ask } from '../ui/ask.tsx'
 import { type ErrorText, explainError, explainWarning } from '../ui/attempt.ts'
+import { holdWork, type Work } from '../ui/unfinished-work.ts'
 import { uiStrings } from '../words/ui-strings.ts'
 
 /**
@@ -49,9 +50,15 @@ let running: AbortController | undefined
 /** The recipient to resend the files to. Set when `resend` stops the running transfer. */
 let nextRecipient: RecipientScope | undefined
 
-addEventListener('beforeunload', event => {
-  if (runningSendName() !== undefined) event.preventDefault()
+effect(() => {
+  const name = runningSendName()
+  return name === undefined ? undefined : holdWork(workOfSend(name))
 })
+
+function workOfSend(name: string): Work {
+  const w = uiStrings.value
+  return { question: w.sure(`${w.stopSending} ${name}`), action: w.stopSending }
+}
 
 function runningSendName(): string | undefined {
   const { name, isOver, failure } = currentSend.value ?? {}
@@ -77,9 +84,9 @@ export function consumeRecipientScope(): RecipientScope {
  * replacing a running transfer.
  */
 export async function confirmReplacingSend(): Promise<boolean> {
-  const w = uiStrings.value
   const name = runningSendName()
-  return name === undefined || (await ask(w.sure(`${w.stopSending} ${name}`), w.stopSending))
+  const work = name === undefined ? undefined : workOfSend(name)
+  return work === undefined || (await ask(work.question, work.action))
 }
 
 /** Sends the files. Resolves when they are no longer needed, i.e. after any `resend` has ended too. */

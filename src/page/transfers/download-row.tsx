@@ -109,6 +109,12 @@ function pendingParts(download: Download, name: string, isWaiting: boolean): Row
       <ActionButton icon={RotateCw} label={w.retry} name={name} run={change('resume')} />
     ))
 
+  const cancel = async (): Promise<void> => {
+    const keepsFiles = Boolean(download.isFolder) && download.bytesDone > 0
+    if (!keepsFiles || (await ask(w.work.cancelFolder(name, path), w.work.cancelNow)))
+      await cancelDownload(id)
+  }
+
   const all = [restart, startNext, pause].filter(Boolean)
   // No button helps a download that is waiting for a source.
   const [action, ...others] = download.waitReason === 'no-source' && !restart ? [undefined, ...all] : all
@@ -121,7 +127,7 @@ function pendingParts(download: Download, name: string, isWaiting: boolean): Row
     menu: !readOnly && (
       <>
         {others}
-        <ActionButton icon={X} label={w.cancel} name={name} run={() => cancelDownload(id)} />
+        <ActionButton icon={X} label={w.cancel} name={name} run={cancel} />
       </>
     ),
     isOpenAtFirst: error !== null,
@@ -165,7 +171,7 @@ function savedParts(download: TransferRow, name: string, isFolder: boolean): Row
   const mayResolve = conflicts.length > 0 && isAdmin.value
   const change = conflicts.length > 0 ? keptEditsText(conflicts) : updated && updateSummary(updated, asOf)
   const holder = forwardedBy && (forwardedBy.nickname || peerNameOf(forwardedBy.peerId))
-  const version = asOf !== undefined && holder && w.queue.forwarded(w.f.shortDate(asOf), holder)
+  const version = asOf !== undefined && holder && w.queue.forwarded(w.f.shortDate(asOf, 'minute'), holder)
   const lacksFiles = skipped.length > 0 || Boolean(waitingFiles || updated?.isOwnerUnavailable)
   const link = isFolder ? pastedLinks.get(id) : undefined
 

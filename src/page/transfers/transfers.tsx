@@ -175,6 +175,7 @@ function GroupActions({ group: { stage, peer, folder, items } }: { group: Transf
           <p>
             <bdi>{w.items(cancelled.map(each => each.name))}</bdi>
           </p>
+          {cancelled.some(each => each.isFolder && each.bytesDone > 0) && <p>{w.work.filesStay}</p>}
         </Confirm>
       )}
     </>

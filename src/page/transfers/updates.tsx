@@ -43,7 +43,11 @@ function forget(id: string): void {
 
 export async function startUpdate({ path: _, ...options }: GetRequest & { path: string }): Promise<Download> {
   const request: GetRequest = { ...options, update: true }
-  const started = await download(request.target, request)
+  const started = await download(request.target, request).catch(error => {
+    const isUnshared =
+      error instanceof ApiError && error.code === 'not-found' && error.reason === 'path-missing'
+    throw isUnshared ? new TranslatedError(uiStrings.value.saved.unshared) : error
+  })
   requests.value = new Map(requests.value).set(started.id, request)
   return started
 }

@@ -1,9 +1,10 @@
 /**
  * Asks the user a question in a dialog.
  */
-import { signal } from '@preact/signals'
+import { effect, signal } from '@preact/signals'
 import { Confirm } from './confirm.tsx'
 import { GroupChip } from './current-group.tsx'
+import { workInQuestion } from './unfinished-work.ts'
 
 interface Question {
   title: string
@@ -36,6 +37,11 @@ export async function ask(text: string, action: string): Promise<boolean> {
 export async function ifAgreed(text: string, action: string, work: () => unknown): Promise<void> {
   if (await ask(text, action)) await work()
 }
+
+effect(() => {
+  const work = workInQuestion.value
+  if (work !== undefined) queueMicrotask(() => void ifAgreed(work.question, work.action, work.proceed))
+})
 
 export function CurrentQuestion() {
   const { value } = question

@@ -4,10 +4,9 @@
 
 import { Fragment, h, type VNode } from 'preact'
 import { useState } from 'preact/hooks'
-import { type Problem, problemOf, type Warning } from '../../base/reasons.ts'
+import { problemOf, type Warning } from '../../base/reasons.ts'
 import { ApiError } from '../api/client.ts'
-import { language, uiStrings } from '../words/ui-strings.ts'
-import { CLI_COMMAND_PATTERN, withoutAdvice } from './commands.ts'
+import { uiStrings } from '../words/ui-strings.ts'
 import { SuggestedFixLink, UntranslatedMessage } from './message-parts.tsx'
 
 /** An error whose message is already complete and translated. */
@@ -20,60 +19,27 @@ export class TranslatedError extends Error {}
 export type ErrorText = string | VNode
 
 /**
- * Returns the translated cause of an error, or else a description of its error code. In English, the node's
- * own message follows that description. A conflict always shows its cause, because its code says neither what
- * is wrong nor whether waiting helps.
+ * Returns a sentence that states the cause of an error, or else the meaning of its code. The node's own message
+ * is English, and may quote the system or advise a command, so it is shown only on request.
  */
 export function explainError(error: unknown): ErrorText {
   if (error instanceof TranslatedError) return error.message
+
   const { errors } = uiStrings.value
   const code = error instanceof ApiError && error.code in errors ? error.code : 'unexpected'
-  const meaning = errors[code as keyof typeof errors]
-  const problem = problemOf(error)
-  if (code === 'conflict' && problem.message !== '' && causeOf(problem) === undefined)
-    return prefixErrorText(`${meaning}:`, untranslatedCause(problem))
-
-  const text = explainWarning(problem, meaning)
-  return isShownAsWritten(problem) ? prefixErrorText(`${meaning}:`, text) : text
+  return explainWarning(problemOf(error), errors[code as keyof typeof errors])
 }
 
 /**
- * Explains a message from the node that has no error code.
- * @param otherwise - used when its cause has no translation
+ * Like `explainError`, for a message from the node that has no error code.
+ * @param otherwise - used when it has no known reason
  */
 export function explainWarning(warning: Warning, otherwise: string = uiStrings.value.nodeReports): ErrorText {
-  const problem = problemOf(warning)
-  const { message } = problem
-  const cause = `${causeOf(problem) ?? otherwise}.`
-  const remedy = h(SuggestedFixLink, { reason: problem.reason })
-  if (message === '') return h(Fragment, null, cause, remedy)
-  if (isShownAsWritten(problem)) return h(Fragment, null, message, remedy)
-  return h(Fragment, null, cause, remedy, h(UntranslatedMessage, { key: message, text: message }))
-}
+  const { message, reason } = problemOf(warning)
+  const cause = uiStrings.value.causeOf(reason ?? '') ?? otherwise
+  const details = message !== '' && h(UntranslatedMessage, { key: message, text: message })
 
-/**
- * A message that advises a command, or is in another language, stays whole behind a button. Its reason names
- * the cause.
- */
-function isShownAsWritten({ message }: Problem): boolean {
-  return language.value === 'en' && message !== '' && !CLI_COMMAND_PATTERN.test(message)
-}
-
-function untranslatedCause({ message, reason }: Problem): VNode {
-  const cause = withoutAdvice(message)
-  const whole = cause !== message && h(UntranslatedMessage, { key: message, text: message })
-
-  return h(
-    Fragment,
-    null,
-    h('bdi', { lang: 'en' }, whole ? `${cause}.` : cause),
-    h(SuggestedFixLink, { reason }),
-    whole
-  )
-}
-
-function causeOf({ reason }: Problem): string | undefined {
-  return reason === undefined ? undefined : uiStrings.value.causeOf(reason)
+  return h(Fragment, null, `${cause}.`, h(SuggestedFixLink, { reason }), details)
 }
 
 export function prefixErrorText(first: string, second: ErrorText): ErrorText {

@@ -2,7 +2,10 @@
  * Small components that several views use.
  */
 import type { ComponentChildren } from 'preact'
-import { useLayoutEffect, useRef } from 'preact/hooks'
+import { useLayoutEffect, useRef, useState } from 'preact/hooks'
+import { uiStrings } from '../words/ui-strings.ts'
+import { openDialogs } from './routes.ts'
+import { ifMayEnd, useUnfinishedWork, type Work } from './unfinished-work.ts'
 
 /** The bar is decorative, because the progress is also given as text. @param fraction - from 0 to 1 */
 export function ProgressBar({ fraction }: { fraction: number }) {
@@ -18,27 +21,44 @@ export function ActivityIndicator() {
   )
 }
 
-/** A modal dialog. Escape or a click on the backdrop closes it, and the focus returns to where it was. */
+/**
+ * A modal dialog. Escape, Back or a click on the backdrop dismisses it, and the focus returns to where it was. It
+ * asks first if that would end its `work`, or discard typed text.
+ */
 export function Dialog({
   title,
   class: className,
+  work,
   onClose,
   children
 }: {
   title: string
   class?: string
+  work?: Work | false
   onClose(): void
   children: ComponentChildren
 }) {
   const dialog = useRef<HTMLDialogElement>(null)
+  const [hasText, setHasText] = useState(false)
+  const unfinished = work || (hasText && uiStrings.value.work.text)
+  useUnfinishedWork(unfinished)
+
   const close = useRef(onClose)
-  close.current = onClose
+  close.current = () => ifMayEnd(unfinished, onClose)
   useLayoutEffect(() => {
     const { current } = dialog
     const { activeElement: before } = document
     current?.showModal()
-    current?.addEventListener('click', ({ target }) => target === current && close.current())
+
+    // Selecting text can end on the backdrop too, so the press must have started there.
+    let pressed: EventTarget | null = null
+    const dismiss = (): void => close.current()
+    current?.addEventListener('pointerdown', ({ target }) => (pressed = target))
+    current?.addEventListener('click', ({ target }) => target === current && pressed === current && dismiss())
+    openDialogs.add(dismiss)
+
     return () => {
+      openDialogs.delete(dismiss)
       current?.close()
       // The browser restores the focus itself only for a dialog that stays in the DOM.
       if (before instanceof HTMLElement) before.focus()
@@ -51,10 +71,21 @@ export function Dialog({
       class={className}
       onCancel={event => {
         event.preventDefault()
-        onClose()
+        if (event.target === event.currentTarget) close.current()
       }}
+      // Chromium closes a dialog at the second Escape, whatever the page says.
+      onClose={({ currentTarget }) => currentTarget.isConnected && dialog.current?.showModal()}
+      onInput={({ currentTarget }) => setHasText(hasTypedText(currentTarget))}
+      onSubmit={() => setHasText(false)}
     >
       <div class="inside">{children}</div>
     </dialog>
   )
+}
+
+function hasTypedText(dialog: HTMLElement): boolean {
+  const fields = dialog.querySelectorAll<HTMLInputElement>(
+    ':is(textarea, input:not([type]), input[type=text], input[type=password]):not([readonly])'
+  )
+  return [...fields].some(field => field.closest('dialog') === dialog && field.value.trim() !== '')
 }

@@ -1,9 +1,10 @@
 /**
- * The causes of the errors and warnings whose English message advises a command.
+ * The causes of errors and warnings in English. The node's own messages are written for a terminal.
  */
 import type { Reason } from '../../base/reasons.ts'
+import type { RemarkTexts } from './remarks.ts'
 
-export const CAUSES: Readonly<Partial<Record<Reason, string>>> = {
+export const CAUSES: Readonly<Record<Reason, string>> = {
   'unknown-code': 'This code is mistyped, used or cancelled. Check it, or ask for a new one',
   'sender-not-found':
     'The sender was not found. If they are on another network, ask for a code for “Anywhere”',
@@ -19,7 +20,7 @@ export const CAUSES: Readonly<Partial<Record<Reason, string>>> = {
   'blocked-content': 'This content is blocked on this computer',
   'path-missing': 'A file or folder is missing. It may have been moved or deleted',
   'part-deleted': 'The unfinished file was deleted, so it is downloaded again',
-  'not-a-folder': 'This path is not a folder',
+  'not-a-folder': 'This path is not a folder, or leads through a file',
   'too-many-files': 'This folder has too many files to keep up to date: choose its subfolders',
   'already-shared': 'This is already shared',
   'not-shared': 'This is not shared',
@@ -51,5 +52,107 @@ export const CAUSES: Readonly<Partial<Record<Reason, string>>> = {
   'public-network-trusted': 'A public network is trusted, and may include unknown devices',
   'duplicate-identity': 'Another running node has the same identity as this one: stop one of them',
   'removed-from-group':
-    'The founder has removed this computer from the group: join with a new invitation, or leave'
+    'The founder has removed this computer from the group: join with a new invitation, or leave',
+  'wrong-code': 'The code is wrong. Check its last two words',
+  'misspelled-code': 'A word of the code is misspelled',
+  'incomplete-code': 'A code has four digits and three words, or four words if it is for the Internet',
+  'code-used': 'Someone else has used this code. Ask for a new one',
+  'code-expired': 'This code no longer works. Ask for a new one',
+  'invitation-code': 'This code carries an invitation to a group',
+  'code-busy': 'Others are trying this code. Try again',
+  'sender-stopped': 'The sender has stopped sending',
+  'sent-file-changed': 'A file changed while it was being sent, so it must be sent again',
+  'receiver-failed': 'The download failed. The recipient can try again with the same code',
+  'offer-declined': 'The recipient declined the files',
+  'recipient-excluded': 'That device is blocked, or one of you is no longer in the group',
+  'recipient-disk-full': 'The recipient’s disk is full',
+  'recipient-failed': 'The recipient’s download failed or was cancelled',
+  'invalid-link': 'This link is incomplete or not valid. Copy it again',
+  'invalid-invitation': 'This is not an invitation to a group',
+  'search-expired': 'This search has expired. Search again',
+  'no-more-results': 'There are no more results',
+  'unconfirmed-version': 'The owner has not confirmed this version',
+  'row-not-shown': 'The search did not show that row',
+  'switching-networks': 'This computer is changing networks. Try again in a few seconds',
+  'invalid-address': 'This address is not valid. Use the form 192.168.1.5:4801',
+  'connection-failed':
+    'This address did not answer. Check it, and check that p2pnode runs there and that its firewall allows it',
+  'peer-unreachable': 'That computer cannot be reached',
+  'peer-outdated': 'That computer runs a version of p2pnode before 0.10.0, and must be upgraded',
+  'corrupt-sources': 'Every source sent damaged data',
+  'not-offered': 'The file has changed, or is not shared with you. Search for it again',
+  'not-at-relay': 'The source cannot be reached through your relay',
+  'rendezvous-not-installed':
+    'Connections over the Internet need the optional package hyperdht, which is not installed',
+  'rendezvous-unreachable': 'The public directory cannot be reached. Check the Internet connection',
+  'udp-blocked': 'This network seems to block UDP, which connections over the Internet need',
+  'random-ports': 'The routers of both computers use random ports, which prevents a direct connection',
+  'invalid-rate': 'A speed limit must be at least 8 KiB/s',
+  'invalid-size': 'This size is not valid. Type a size such as 10MB',
+  'relative-path': 'Type the full path, from the top of the disk',
+  'invalid-node-name':
+    'This name is empty or too long. Use up to 64 Latin letters, or about 20 characters in scripts such as Japanese',
+  'invalid-user-name': 'A name has 1 to 32 letters or digits, and no spaces',
+  'short-password': 'A password needs at least 8 characters',
+  'invalid-block-target': 'Type the name of a computer, a PeerId, a subnet or a cid',
+  'invalid-number': 'This is not a number. Type a number such as -3.5',
+  'disk-full': 'The disk is full. Free some space',
+  'disk-low': 'The disk is almost full',
+  'disk-read-only': 'The disk is read-only',
+  'disk-failing': 'The disk is failing',
+  'disk-not-responding': 'The disk is not responding',
+  'permission-denied': 'p2pnode has no permission to use this file or folder',
+  'file-in-use': 'Another program has the file open, or it is write-protected',
+  'name-too-long': 'The name is too long for this disk',
+  'file-too-large': 'The file is too large for this disk',
+  'data-folder': 'The data folder of p2pnode cannot be used here. Choose another folder',
+  'data-folder-lost': 'The data folder was deleted, moved or replaced, so p2pnode has stopped',
+  'left-out': 'This is left out of its shared folder',
+  ignored: 'An ignore rule leaves this out',
+  'no-missing-disk': 'No shared folder is waiting for a disk at this path',
+  'possible-secret': 'This was left out, because it seems to contain a secret',
+  'restricted-folder': 'This was left out, because its folder was shared with fewer people',
+  'other-group-folder': 'This was left out, because it belongs to another of your groups',
+  'other-group-unreadable':
+    'The list of another group’s folders is damaged, so new files are withheld until you confirm them',
+  'overlaps-other-group': 'This folder overlaps a folder of another of your groups. Choose a separate folder',
+  'unrelated-folder': 'This folder contains none of the shared files',
+  'different-kind': 'Choose a folder if you shared a folder, and a file if you shared a file',
+  'device-online': 'This device is online, so it cannot be hidden',
+  'group-folder-name': 'The group already has a folder with this name',
+  'followed-folder':
+    'This folder is kept up to date automatically. Choose another folder, or stop its updates',
+  'follow-needs-attention': 'A folder that you keep up to date is not being updated',
+  'inbox-closed': 'The creator of this inbox has left it, so nobody receives your files',
+  'other-group': 'This computer is already in another group',
+  'already-in-group': 'This computer is already in this group',
+  'unknown-group-node': 'This computer is not in that group',
+  'group-node-stopped': 'One of your groups could not start',
+  'group-node-used': 'This name belongs to a group that you have left',
+  'inbox-trash-large':
+    'Earlier versions of hand-ins take up more than 10 GiB, and are never deleted automatically',
+  'downloads-on-hold': 'Downloads are on hold, because their folder is not available',
+  'strangers-on-lan': 'You share nothing with the computers on this network, because it is not trusted',
+  'strangers-on-internet':
+    'You share nothing with the computers on this network that share with the Internet',
+  'refused-as-stranger':
+    'Another computer shares nothing with this one, because it has not joined your network',
+  'refused-by-named-peer': 'The computer that you have joined shares nothing with this one',
+  'lan-blocked':
+    'The system or a firewall prevents p2pnode from finding other computers on the local network',
+  'address-gone': 'This computer no longer has the address on which p2pnode listens. Reconnect that network',
+  'copies-lost': 'The replicas of a file were lost'
+}
+
+export const REMARKS: RemarkTexts = {
+  unmatchedRule: (file, line, rule) => `The rule “${rule}” in line ${line} of ${file} excludes nothing`,
+  hiddenRule: (file, line) => `Line ${line} of ${file} names a hidden item that is never shared`,
+  otherRule: () => 'A rule in .p2pignore may exclude nothing',
+  alsoPublic: () => 'The same content is also shared with everyone',
+  receivedPrivately: () => 'It contains files that were received privately',
+  systemData: () => 'Deleted files and system data are not shared',
+  hiddenShared: () => 'Files with the hidden attribute are shared, because that attribute cannot be read',
+  withEdits: () => 'Your changes to this download are shared too',
+  downloadsUnshared: () => 'The downloads inside it are no longer shared either',
+  other: () => 'There is a note about one of its files'
 }

@@ -1,7 +1,21 @@
 /**
- * The English strings of Home, the search results and the state of a saved folder.
+ * The English strings of Home, the search results, the state of a saved folder, and unfinished work.
  */
 export const EN_VIEWS = {
+  sessionEnded: 'Your session has ended, for example because your password was changed.',
+  work: {
+    text: { question: 'Discard what you have typed?', action: 'Discard' },
+    settings: { question: 'Leave Settings and discard your unsaved changes?', action: 'Discard' },
+    upload: {
+      question: 'Files are still being copied. If you leave now, the rest are not added.',
+      action: 'Stop copying'
+    },
+    room: { question: 'Close the invitation? Its code stops working.', action: 'Close the invitation' },
+    cancelFolder: (name: string, path: string): string =>
+      `Cancel the download of ${name}? The files that have already arrived stay in ${path}.`,
+    cancelNow: 'Cancel the download',
+    filesStay: 'The files that have already arrived stay on this computer.'
+  },
   start: {
     attention: 'Needs your attention',
     media: 'Pictures and music',
@@ -37,6 +51,8 @@ export const EN_VIEWS = {
     conflictsStay:
       'It has unresolved conflicts. Your files stay on this computer, and the conflicts stay open.',
     again: 'Download again',
+    withFolder: 'In progress',
+    unshared: 'Its owner no longer shares this folder, or has renamed it. Your copy has not changed.',
     outdated: 'Update available'
   }
 }

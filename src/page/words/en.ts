@@ -2,9 +2,10 @@
  * The English strings of the web interface. Other languages use the same keys.
  */
 import type { Reason } from '../../base/reasons.ts'
-import { CAUSES } from './en-causes.ts'
+import { CAUSES, REMARKS } from './en-causes.ts'
 import { EN_VIEWS } from './en-views.ts'
 import { formatterFor } from './format.ts'
+import { remarkText } from './remarks.ts'
 
 const f = formatterFor('en')
 const files = (n: number): string => (n === 1 ? '1 file' : `${f.number(n)} files`)
@@ -97,31 +98,28 @@ export const en = {
   /** Translates the reason code of an error or warning. */
   causeOf: (reason: string): string | undefined => CAUSES[reason as Reason],
   /** Translates a remark about a share. */
-  remarkOf: (remark: string): string | undefined =>
-    remark.includes('also shared with everyone')
-      ? 'The same content is also shared with everyone'
-      : undefined,
+  remarkOf: (remark: string): string => remarkText(remark, REMARKS),
   nodeReports: 'p2pnode reports a problem',
   original: 'Details',
   remedies: { settings: 'Open the settings', myShares: 'Review the files', group: 'Open the group’s page' },
   newLink: 'New link',
   /** Error descriptions, keyed by error code. The node's own message is shown after the description. */
   errors: {
-    'bad-input': 'Invalid input',
+    'bad-input': 'This input is not valid',
     'not-authorised': 'You are not logged in',
-    forbidden: 'Permission denied',
-    'not-found': 'Not found',
+    forbidden: 'You do not have permission for this',
+    'not-found': 'This was not found',
     conflict: 'This action is not possible',
     incomplete: 'The transfer is incomplete',
-    'too-large': 'Too large',
-    'unsupported-type': 'Unsupported type',
-    'too-many-tries': 'Too many attempts; try again later',
+    'too-large': 'This is too large',
+    'unsupported-type': 'This type of file is not supported',
+    'too-many-tries': 'There were too many attempts. Try again in a minute',
     'bad-content': 'The received data is damaged',
-    busy: 'Busy; try again later',
+    busy: 'p2pnode is busy. Try again later',
     stopping: 'The node is stopping',
     'no-source': 'No source is available',
-    unreachable: 'Could not connect',
-    disk: 'Disk error',
+    unreachable: 'The other computer could not be reached',
+    disk: 'The disk reported an error',
     offline: 'The connection to p2pnode was lost',
     'too-many-streams': 'Too many sends are open in this browser. Stop one in another tab first',
     unexpected: 'Something went wrong'
@@ -867,7 +865,7 @@ export const en = {
     refused: (name: string) => `${name} was not saved:`,
     stopped: 'Receiving ended because the node stopped.',
     stop: 'Stop receiving',
-    stopSure: 'Stop receiving? Unfinished uploads are discarded.'
+    stopSure: 'Stop receiving? This address stops working, and unfinished uploads are discarded.'
   },
 
   manage: {
@@ -1061,6 +1059,7 @@ export const en = {
     more: (n: number) => `${f.number(n)} more`
   },
   audience: {
+    nobody: 'You can also share with only some people. They are listed here while they are online.',
     all: 'Everyone',
     lan: 'Local network',
     some: 'Or only these people:',
@@ -1177,8 +1176,8 @@ export const en = {
   alreadyPublic: (name: string) => `${name}: This file is already shared with everyone.`,
   leftOut: {
     because: (name: string, reason: string) => `${name} was left out because ${reason}.`,
-    other: (name: string, message: string | undefined, cause = 'It cannot be shared') =>
-      `${name} was left out: ${message ?? cause}`,
+    other: (name: string, cause = 'It cannot be read, or is not a regular file') =>
+      `${name} was left out. ${cause}.`,
     secret: 'it looks like a secret',
     /** Why a file was excluded, keyed by the node's reason code. */
     reasons: {

@@ -2,6 +2,7 @@
  * The causes of errors and warnings in Spanish. The node reports in English, with a reason code.
  */
 import { asReason, type Reason } from '../../base/reasons.ts'
+import type { RemarkTexts } from './remarks.ts'
 
 const CAUSES: Readonly<Record<Reason, string>> = {
   'wrong-code': 'El código es incorrecto: revisa las dos últimas palabras',
@@ -55,7 +56,8 @@ const CAUSES: Readonly<Record<Reason, string>> = {
   'invalid-rate': 'La velocidad debe ser de al menos 8 KiB/s',
   'invalid-size': 'El tamaño no es válido: escribe, por ejemplo, 10MB',
   'relative-path': 'La ruta debe ser absoluta, desde la raíz del disco',
-  'invalid-node-name': 'El nombre debe ocupar de 1 a 64 bytes, sin caracteres de control',
+  'invalid-node-name':
+    'El nombre está vacío o es demasiado largo: usa hasta 64 letras latinas, o unos 20 caracteres en escrituras como la japonesa',
   'invalid-user-name': 'El nombre debe tener de 1 a 32 letras o cifras, sin espacios',
   'short-password': 'La contraseña debe tener al menos 8 caracteres',
   'invalid-block-target': 'Escribe el nombre de un nodo, un PeerId, una subred o un cid',
@@ -108,6 +110,7 @@ const CAUSES: Readonly<Record<Reason, string>> = {
   'group-folder-name': 'El grupo ya tiene una carpeta con ese nombre',
   'group-folder-place':
     'Esa ubicación pertenece a otra carpeta del grupo, a una carpeta seguida o a las descargas',
+  'followed-folder': 'Esa carpeta se mantiene al día automáticamente: elige otra, o deja de actualizarla',
   'follow-needs-attention': 'Una carpeta que sigues no se está actualizando',
   'follow-loop':
     'Seguir esta carpeta aquí forma un bucle: su autor también recibe archivos de ella, y las copias se multiplicarían. Deja de seguir una de las carpetas. Para intercambiar archivos en ambos sentidos, usa una carpeta del grupo',
@@ -146,12 +149,16 @@ export function translateReason(reason: string): string | undefined {
   return known === undefined ? undefined : CAUSES[known]
 }
 
-/** Translates a remark about a share by matching its English text, because remarks have no reason code. */
-export function translateShareRemark(remark: string): string {
-  if (remark.includes('also shared with everyone')) return 'El mismo contenido también se comparte con todos'
-  if (remark.includes('received privately')) return 'Contiene archivos que se recibieron en privado'
-  if (remark.includes(', does not include '))
-    return 'Una regla de .p2pignore nombra un elemento oculto que nunca se comparte'
-  if (remark.includes('.p2pignore')) return 'Es posible que una regla de .p2pignore no excluya nada'
-  return 'Hay una observación sobre uno de sus archivos'
+export const REMARKS: RemarkTexts = {
+  unmatchedRule: (file, line, rule) => `La regla «${rule}» de la línea ${line} de ${file} no excluye nada`,
+  hiddenRule: (file, line) => `La línea ${line} de ${file} nombra un elemento oculto que nunca se comparte`,
+  otherRule: () => 'Es posible que una regla de .p2pignore no excluya nada',
+  alsoPublic: () => 'El mismo contenido también se comparte con todos',
+  receivedPrivately: () => 'Contiene archivos que se recibieron en privado',
+  systemData: () => 'Los archivos eliminados y los datos del sistema no se comparten',
+  hiddenShared: () =>
+    'Los archivos con el atributo oculto se comparten, porque no se puede leer ese atributo',
+  withEdits: () => 'También se comparten tus cambios en esta descarga',
+  downloadsUnshared: () => 'Las descargas que contiene tampoco se comparten ya',
+  other: () => 'Hay una observación sobre uno de sus archivos'
 }

@@ -1,9 +1,26 @@
 /**
- * The Spanish strings of Home, the search results and the state of a saved folder.
+ * The Spanish strings of Home, the search results, the state of a saved folder, and unfinished work.
  */
 import type { EN_VIEWS } from './en-views.ts'
 
 export const ES_VIEWS: typeof EN_VIEWS = {
+  sessionEnded: 'Tu sesión ha terminado, por ejemplo porque se cambió tu contraseña.',
+  work: {
+    text: { question: '¿Descartar lo que has escrito?', action: 'Descartar' },
+    settings: { question: '¿Salir de los ajustes y descartar los cambios sin guardar?', action: 'Descartar' },
+    upload: {
+      question: 'Aún se están copiando archivos. Si sales ahora, los demás no se añadirán.',
+      action: 'Dejar de copiar'
+    },
+    room: {
+      question: '¿Cerrar la invitación? Su código dejará de funcionar.',
+      action: 'Cerrar la invitación'
+    },
+    cancelFolder: (name, path) =>
+      `¿Cancelar la descarga de ${name}? Los archivos que ya han llegado se quedan en ${path}.`,
+    cancelNow: 'Cancelar la descarga',
+    filesStay: 'Los archivos que ya han llegado se quedan en este equipo.'
+  },
   start: {
     attention: 'Requiere tu atención',
     media: 'Fotos y música',
@@ -38,6 +55,9 @@ export const ES_VIEWS: typeof EN_VIEWS = {
     removeSure: (name: string): string => `¿Quitar ${name} de la lista?`,
     conflictsStay:
       'Tiene conflictos sin resolver. Tus archivos se quedan en este equipo y los conflictos siguen abiertos.',
+    withFolder: 'En curso',
+    unshared:
+      'Su propietario ya no comparte esta carpeta o le ha cambiado el nombre. Tu copia no ha cambiado.',
     again: 'Descargar de nuevo',
     outdated: 'Hay cambios'
   }

@@ -2,9 +2,10 @@
  * The Spanish strings of the web interface.
  */
 import type { UiStrings } from './en.ts'
-import { translateReason, translateShareRemark } from './es-causes.ts'
+import { REMARKS, translateReason } from './es-causes.ts'
 import { ES_VIEWS } from './es-views.ts'
 import { formatterFor } from './format.ts'
+import { remarkText } from './remarks.ts'
 
 const f = formatterFor('es')
 const files = (n: number): string => (n === 1 ? '1 archivo' : `${f.number(n)} archivos`)
@@ -92,7 +93,7 @@ export const es: UiStrings = {
   reload: 'Recargar',
   copyByHand: 'El navegador bloqueó el portapapeles. Copia el texto desde aquí:',
   causeOf: translateReason,
-  remarkOf: translateShareRemark,
+  remarkOf: remark => remarkText(remark, REMARKS),
   nodeReports: 'p2pnode informa de un problema',
   original: 'Detalles en inglés',
   remedies: {
@@ -102,21 +103,21 @@ export const es: UiStrings = {
   },
   newLink: 'Nuevo enlace',
   errors: {
-    'bad-input': 'Entrada no válida',
+    'bad-input': 'Este dato no es válido',
     'not-authorised': 'No has iniciado sesión',
-    forbidden: 'Permiso denegado',
+    forbidden: 'No tienes permiso para esto',
     'not-found': 'No se encontró',
     conflict: 'Esta acción no es posible',
     incomplete: 'La transferencia está incompleta',
-    'too-large': 'Demasiado grande',
-    'unsupported-type': 'Tipo no admitido',
-    'too-many-tries': 'Demasiados intentos; prueba más tarde',
+    'too-large': 'Esto es demasiado grande',
+    'unsupported-type': 'Este tipo de archivo no se admite',
+    'too-many-tries': 'Ha habido demasiados intentos. Prueba dentro de un minuto',
     'bad-content': 'Los datos recibidos están dañados',
-    busy: 'Ocupado; prueba más tarde',
+    busy: 'p2pnode está ocupado. Prueba más tarde',
     stopping: 'El nodo se está deteniendo',
     'no-source': 'No hay ninguna fuente disponible',
-    unreachable: 'No se pudo conectar',
-    disk: 'Error de disco',
+    unreachable: 'No se pudo conectar con el otro equipo',
+    disk: 'El disco ha dado un error',
     offline: 'Se perdió la conexión con p2pnode',
     'too-many-streams': 'Hay demasiados envíos abiertos en este navegador. Detén antes uno en otra pestaña',
     unexpected: 'Algo salió mal'
@@ -873,7 +874,8 @@ export const es: UiStrings = {
     refused: name => `${name} no se guardó:`,
     stopped: 'La recepción terminó porque el nodo se detuvo.',
     stop: 'Dejar de recibir',
-    stopSure: '¿Dejar de recibir? Las subidas sin terminar se descartan.'
+    stopSure:
+      '¿Dejar de recibir? Esta dirección dejará de funcionar y se descartarán las subidas sin terminar.'
   },
 
   manage: {
@@ -1078,6 +1080,7 @@ export const es: UiStrings = {
     more: n => `${f.number(n)} más`
   },
   audience: {
+    nobody: 'También puedes compartir solo con algunas personas. Aparecen aquí mientras están en línea.',
     all: 'Todos',
     lan: 'Red local',
     some: 'O solo estas personas:',
@@ -1196,8 +1199,7 @@ export const es: UiStrings = {
   alreadyPublic: name => `${name}: Este archivo ya se comparte con todos.`,
   leftOut: {
     because: (name, reason) => `Se omitió ${name} porque ${reason}.`,
-    other: (name, _message, cause = 'No se puede leer o no es un archivo normal') =>
-      `Se omitió ${name}. ${cause}.`,
+    other: (name, cause = 'No se puede leer o no es un archivo normal') => `Se omitió ${name}. ${cause}.`,
     secret: 'parece confidencial',
     reasons: {
       hidden: 'está oculto',

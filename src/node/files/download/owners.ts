@@ -28,6 +28,7 @@ export function cameFrom({ peers = [], sources }: DownloadRecord, peer: PeerKey)
 
 export function followConflictError(path: string, alternative = 'choose another folder with -o'): NodeError {
   return conflictError(
-    `${path} is a followed folder; ${alternative}, or stop following it with: p2pnode unfollow NAME`
+    `${path} is a followed folder; ${alternative}, or stop following it with: p2pnode unfollow NAME`,
+    'followed-folder'
   )
 }
