@@ -3,7 +3,7 @@
  * folder.
  */
 import assert from 'node:assert/strict'
-import { mkdir, writeFile } from 'node:fs/promises'
+import { mkdir, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { RunningNode } from '../../src/daemon.ts'
 import type { ContentRequest } from '../../src/node/api/api.ts'
@@ -70,6 +70,15 @@ describe('a photo album', function () {
       return items.map(({ path, author }) => `${path} by ${author?.name}`)
     }
     const all = ['ben/day 1/b.jpg by ben', 'ana/a.jpg by ana', 'ben/a.jpg by ben']
+    await eventually(async () => assert.deepEqual(await album(), all), within)
+
+    const { size } = await ana.node.list({ place, album: true }, never)
+    await writeFiles(own!.path, { 'copy.jpg': photo(1) })
+    await eventually(async () => {
+      const listing = await ana.node.list({ place, album: true, sort: 'modified' }, never)
+      assert.deepEqual([listing.total, listing.size, listing.items[0]?.alsoBy], [3, size, ['ben']])
+    }, within)
+    await rm(join(own!.path, 'copy.jpg'))
     await eventually(async () => assert.deepEqual(await album(), all), within)
 
     await mkdir(join(path!, 'other'))

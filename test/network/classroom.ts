@@ -68,11 +68,11 @@ export class Classroom implements AsyncDisposable {
   }
 
   /** Waits until Ana's disk and list both match, and no update is running. */
-  expect(expected: Inbox): Promise<void> {
+  expect(expected: Inbox, folder: string = HERS): Promise<void> {
     return eventually(async () => {
       const { received, follow } = await this.member()
       const states = new Map(received?.files.map(({ path, state }) => [path, state]))
-      const found = Object.entries(await this.net.read(HERS))
+      const found = Object.entries(await this.net.read(folder))
         .filter(([path]) => !path.includes('.p2pnode-trash'))
         .map(([path, text]) => [path, `${states.get(path) ?? 'own'} ${text}`])
 

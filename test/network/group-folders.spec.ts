@@ -431,7 +431,8 @@ describe('a group folder', function () {
       for (const { node } of [ana, ben])
         await eventually(async () => {
           const { items, files } = await node.list({ place: `group-folder:${id}`, album: true }, { signal })
-          assert.deepEqual([files, ...items.map(({ name }) => name)], [4, 'hill.jpg', 'lake.jpg', 'sea.jpg'])
+          assert.deepEqual([files, ...items.map(({ name }) => name)], [3, 'hill.jpg', 'lake.jpg', 'sea.jpg'])
+          assert.equal(items[0]?.alsoBy?.length, 1)
         }, within)
       assert.deepEqual(
         ben.node.follows

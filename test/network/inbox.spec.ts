@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { readFile, rm, truncate, writeFile } from 'node:fs/promises'
+import { cp, readFile, rm, truncate, writeFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { Readable } from 'node:stream'
 import * as fc from 'fast-check'
@@ -224,11 +224,9 @@ describe('an inbox', function () {
     await room.whileAnaIsOffline(async () => {})
     await room.ana.node.groupFolders.join('Homework')
 
-    assert.deepEqual((await room.member()).received?.trash, {
-      path: trash,
-      files: 7,
-      bytes: 11 * 2 ** 30 + 18
-    })
+    const { latest, ...usage } = (await room.member()).received?.trash ?? assert.fail('no trash')
+    assert.deepEqual(usage, { path: trash, files: 7, bytes: 11 * 2 ** 30 + 18 })
+    assert.equal(latest.length, 7)
     const isWarned = () => room.ana.node.status().warnings.some(each => each.endsWith(`empty ${trash}`))
     assert.ok(isWarned())
     assert.equal((await room.ana.node.groupFolders.list())[0]?.warning?.reason, 'inbox-trash-large')
@@ -306,6 +304,70 @@ describe('an inbox', function () {
 
     await eventually(async () => assert.equal((await room.member()).received?.withdrawn, 2), WITHIN)
     assert.deepEqual(await room.net.read('Marking/ben'), { a: 'one', b: 'two' })
+  })
+
+  it('marks every file in its listing, and opens earlier versions', async () => {
+    await using room = await Classroom.start()
+    await room.handIn({ essay: 'draft', maths: 'one', notes: 'first' })
+    await room.expect({ essay: 'received draft', maths: 'received one', notes: 'received first' })
+    await room.net.write(`${HERS}/essay`, 'with comments')
+    await room.net.write(`${HERS}/marks`, 'good')
+    await room.remove('maths')
+    await room.handIn({ essay: 'final', notes: 'second' })
+
+    const place = `group-folder:${(await room.ana.node.groupFolders.list())[0]?.id}`
+    await eventually(async () => {
+      const { items } = await room.ana.node.list({ place, path: 'ben' }, { signal })
+      assert.deepEqual(Object.fromEntries(items.map(({ name, handIn }) => [name, handIn])), {
+        essay: 'conflict',
+        'essay (2)': 'current',
+        marks: 'other',
+        maths: 'withdrawn',
+        notes: 'current'
+      })
+    }, WITHIN)
+
+    const [version] = (await room.member()).received?.trash?.latest ?? []
+    const open = (path = '') => room.ana.node.openContent({ target: `${place}/ben/${path}` }, { signal })
+    assert.equal(version?.path, 'notes')
+    assert.equal(String(await Array.fromAsync((await open(version.savedAs)).read({}), Buffer.from)), 'first')
+    await assert.rejects(open('.p2pnode-trash/.p2pignore'), { code: 'not-found' })
+  })
+
+  it('keeps its marks and settled conflicts after a restore on another computer', async () => {
+    await using room = await Classroom.start()
+    await room.handIn({ essay: 'draft', maths: 'one', notes: 'first' })
+    await room.expect({ essay: 'received draft', maths: 'received one', notes: 'received first' })
+    await room.net.write(`${HERS}/essay`, 'with comments')
+    await room.remove('maths')
+    await room.handIn({ essay: 'final' })
+    await eventually(async () => (await room.member()).follow?.conflicts.length === 1, WITHIN)
+    await room.ana.node.follows.resolve({ path: room.net.path(`${HERS}/essay`), keep: 'mine' })
+    const marked = { essay: 'received with comments', maths: 'withdrawn one', notes: 'received first' }
+    await room.expect(marked)
+    await room.ana.node.group.backup(room.net.path('backup'))
+
+    await room.handIn({ late: 'after the backup' })
+    await room.expect({ ...marked, late: 'received after the backup' })
+    await room.remove('late')
+    await room.expect({ ...marked, late: 'withdrawn after the backup' })
+    await room.ben.stop()
+    await room.ana.stop()
+    await room.move(dirname(HERS), 'stick')
+
+    room.ana = await room.net.start('new', [], { dial: true })
+    await room.ana.node.group.restore(room.net.path('backup'))
+    assert.equal((await room.ana.node.groupFolders.list())[0]?.isMissing, true)
+    await cp(room.net.path('stick'), room.net.path('Marking'), { recursive: true })
+    await room.ana.node.groupFolders.join('Homework', { output: room.net.path('Marking') })
+    const restored = { ...marked, late: 'own after the backup' }
+    await room.expect(restored, 'Marking/ben')
+
+    await room.handIn({ notes: 'second' })
+    await room.restartBen()
+    await room.expect({ ...restored, notes: 'received second' }, 'Marking/ben')
+    const { follow, received } = await room.member()
+    assert.deepEqual([follow?.conflicts, follow?.kept ?? [], received?.others], [[], [], ['late']])
   })
 
   it('keeps a deleted file after the list of group folders was lost', async () => {

@@ -6,6 +6,7 @@
 import { existsSync } from 'node:fs'
 import { basename, join as joinPath } from 'node:path'
 import type { Command } from 'commander'
+import { formatPathList } from '../../node/api/errors.ts'
 import type { GroupFolder, GroupFolderLocation, InboxSubmission } from '../../node/api/group-folder-shapes.ts'
 import { shortFolderId } from '../../node/features/group-folders/folder-rules.ts'
 import { peerName } from '../../typed/peer-name.ts'
@@ -227,13 +228,14 @@ function memberLines(member: GroupFolder['members'][number]): string[] {
 }
 
 function receivedLines({ received }: GroupFolder['members'][number]): string[] {
-  if (received === undefined || (received.total === 0 && !received.trash)) return []
+  if (received === undefined || (received.total === 0 && !received.trash && !received.others)) return []
 
-  const { files, total, withdrawn, lastAt, trash } = received
-  const withdrawals = withdrawn === 0 ? '' : `, ${withdrawn} withdrawn by the member but kept here`
-  const count = formatCount(total, 'file')
+  const { files, total, withdrawn, lastAt, trash, others = [] } = received
+  const withdrawals = withdrawn === 0 ? '' : `, and ${withdrawn} withdrawn by the member but kept here`
   const isAllWithdrawn = total > 0 && withdrawn === total
-  const summary = isAllWithdrawn ? `the member withdrew everything; ${count} kept here` : count + withdrawals
+  const summary = isAllWithdrawn
+    ? `the member withdrew everything; ${formatCount(total, 'file')} kept here`
+    : `${formatCount(total - withdrawn, 'file')} handed in${withdrawals}`
   // The Swedish locale writes ISO 8601 in local time.
   const arrival = lastAt === null ? '' : `; the last one arrived ${new Date(lastAt).toLocaleString('sv')}`
   const shown = files.slice(0, MAX_SHOWN_RECEIVED_FILES)
@@ -242,6 +244,7 @@ function receivedLines({ received }: GroupFolder['members'][number]): string[] {
     `  ${summary}${arrival}`,
     ...shown.map(({ path, state }) => `    ${state}: ${path}`),
     ...(total > shown.length ? [`    and ${total - shown.length} more; use --json for a longer list`] : []),
+    ...(others.length > 0 ? [`  not part of the hand-in: ${formatPathList(others)}`] : []),
     ...(trash ? [`  ${formatCount(trash.files, 'earlier version')} in ${trash.path}`] : [])
   ]
 }

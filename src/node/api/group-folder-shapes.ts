@@ -77,7 +77,17 @@ export type InboxSubmission = z.infer<typeof handInSchema>
 /** Limits the size of a response. `total` counts the rest. */
 export const MAX_LISTED_RECEIVED_FILES = 1_000
 
-const trashUsageSchema = z.object({ path: z.string(), files: z.number(), bytes: z.number() })
+export const MAX_LISTED_VERSIONS = 100
+
+const trashUsageSchema = z.object({
+  path: z.string(),
+  files: z.number(),
+  bytes: z.number(),
+  /** The 100 newest files. `path` (the former one) and `savedAs` are inside the member's subfolder. */
+  latest: z.array(
+    z.object({ path: z.string(), savedAs: z.string(), size: z.number(), replacedAt: z.number() })
+  )
+})
 export type InboxTrashUsage = z.infer<typeof trashUsageSchema>
 
 const receivedSchema = z.object({
@@ -89,9 +99,16 @@ const receivedSchema = z.object({
       /** The size at which the file was received, in bytes. */
       size: z.number(),
       /** `withdrawn`: the member has deleted the file, or moved it out of the subfolder. */
-      state: z.enum(['received', 'withdrawn'])
+      state: z.enum(['received', 'withdrawn']),
+      /** Set if the creator has edited the received file. */
+      isEdited: z.boolean().optional()
     })
   ),
+  /**
+   * The paths of the subfolder's files that are not known to be the member's, such as the creator's own. At
+   * most 1,000, and absent if there are none.
+   */
+  others: z.array(z.string()).optional(),
   /** The number of files, including those that are withdrawn or not listed. */
   total: z.number(),
   /** The number of withdrawn files. */
@@ -151,6 +168,8 @@ export const groupFolderSchema = z
     strays: z.array(z.string()),
     /** The error that prevents this device from adding files. Joining again resolves it. */
     problem: problemSchema.optional(),
+    /** Set if the `problem` is that the directory or `own` is missing. */
+    isMissing: z.boolean().optional(),
     /** Set for the creator of an inbox whose trash is large. */
     warning: problemSchema.optional()
   })

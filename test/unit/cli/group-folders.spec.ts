@@ -81,7 +81,7 @@ describe('group folder ls', () => {
     assert.match(out, /receives them, and keeps them even if you delete them/)
     assert.match(
       out,
-      /5 files, 1 withdrawn by the member but kept here; the last one arrived 2026-03-01 09:30/
+      /4 files handed in, and 1 withdrawn by the member but kept here; the last one arrived 2026-03-01 09:30/
     )
     assert.match(out, /withdrawn: draft.txt\n +received: essay.txt\n +and 3 more/)
   })

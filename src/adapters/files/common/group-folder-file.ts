@@ -5,6 +5,21 @@ import * as z from 'zod'
 import type { SavedGroupFolder } from '../../../node/features/group-folders/folder-ports.ts'
 import { JsonList, type StateFileOptions } from './state-files.ts'
 
+const ROW_SCHEMA = z.object({
+  source: z.string(),
+  path: z.string(),
+  isRenamed: z.boolean(),
+  savedAs: z.string().nullable(),
+  cid: z.string(),
+  size: z.number(),
+  origin: z.union([z.enum(['public', 'local', 'changed']), z.templateLiteral(['from ', z.string()])]),
+  isUsers: z.boolean(),
+  state: z
+    .enum(['pending', 'waiting', 'edited', 'conflict', 'orphan', 'skipped', 'unavailable', 'kept'])
+    .nullable(),
+  note: z.string().nullable()
+})
+
 export const GROUP_FOLDER_SCHEMA = z.object({
   id: z.string(),
   name: z.string(),
@@ -16,7 +31,14 @@ export const GROUP_FOLDER_SCHEMA = z.object({
   isJoined: z.boolean(),
   share: z.string().optional(),
   forgottenShare: z.string().optional(),
-  subfolders: z.array(z.object({ peer: z.string(), name: z.string(), arrivedAt: z.number().optional() })),
+  subfolders: z.array(
+    z.object({
+      peer: z.string(),
+      name: z.string(),
+      arrivedAt: z.number().optional(),
+      files: z.array(ROW_SCHEMA).optional()
+    })
+  ),
   receipt: z.string().optional()
 })
 

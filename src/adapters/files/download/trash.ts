@@ -6,6 +6,7 @@
 import type { Stats } from 'node:fs'
 import { dirname, join, relative, sep } from 'node:path'
 import { conflictError } from '../../../node/api/errors.ts'
+import { type InboxTrashUsage, MAX_LISTED_VERSIONS } from '../../../node/api/group-folder-shapes.ts'
 import type { DiscardedFile, ReplacedFile, Trash } from '../../../node/files/saving/ports.ts'
 import {
   expiredFiles,
@@ -37,11 +38,13 @@ const STAT_BLOCK_BYTES = 512
 
 type ListedFile = TrashedFile & { absolute: string }
 
+type Usage = Omit<InboxTrashUsage, 'path'>
+
 export class DiskTrash implements Trash {
   /** The time and total size of the last listing of each large trash, by root. */
   readonly #listed = new Map<string, { at: number; bytes: number }>()
   /** The last measurement of each large trash, by root. Each update changes the trash's mtime. */
-  readonly #measured = new Map<string, { at: number; mtimeMs: number; files: number; bytes: number }>()
+  readonly #measured = new Map<string, { at: number; mtimeMs: number; usage: Usage }>()
   readonly #thread: WriteThread
 
   constructor(thread: WriteThread) {
@@ -135,21 +138,29 @@ export class DiskTrash implements Trash {
     if (files.length > 0) this.#measured.delete(root)
   }
 
-  async measure(root: string, now: number): Promise<{ files: number; bytes: number }> {
+  async measure(root: string, now: number): Promise<Usage> {
     const trash = join(root, TRASH_FOLDER)
     try {
       const stats = await lstat(trash)
       const known = this.#measured.get(root)
-      if (known?.mtimeMs === stats.mtimeMs && Math.abs(now - known.at) < RELIST_MS)
-        return { files: known.files, bytes: known.bytes }
+      if (known?.mtimeMs === stats.mtimeMs && Math.abs(now - known.at) < RELIST_MS) return known.usage
 
       const files = await listFiles(root)
-      const usage = { files: files.length, bytes: totalOf(files, 'size') }
+      const latest = files
+        .sort((a, b) => b.at - a.at)
+        .slice(0, MAX_LISTED_VERSIONS)
+        .map(({ path, absolute, size, at }) => ({
+          path: path.replaceAll(sep, '/'),
+          savedAs: relative(root, absolute).replaceAll(sep, '/'),
+          size,
+          replacedAt: at
+        }))
+      const usage = { files: files.length, bytes: totalOf(files, 'size'), latest }
       if (usage.files > SMALL_TRASH_FILES)
-        this.#measured.set(root, { at: now, mtimeMs: stats.mtimeMs, ...usage })
+        this.#measured.set(root, { at: now, mtimeMs: stats.mtimeMs, usage })
       return usage
     } catch (error) {
-      if (isMissing(error)) return { files: 0, bytes: 0 }
+      if (isMissing(error)) return { files: 0, bytes: 0, latest: [] }
       throw diskError(error, 'read', trash)
     }
   }

@@ -7,6 +7,7 @@ import { basename, dirname, join, posix } from 'node:path'
 import { setImmediate as yieldTurn } from 'node:timers/promises'
 import {
   type DownloadedFileRow,
+  fromPortableRow,
   isFolderRow,
   LOST_IN_RESTORE_NOTE,
   type LocalCopy,
@@ -16,6 +17,7 @@ import {
   UNKNOWN_SHARE
 } from '../../files/downloaded-files/downloaded-file-index.ts'
 import { hasMoved } from '../../files/downloaded-files/moved-files.ts'
+import type { Destinations } from '../../files/placement/destinations.ts'
 import { compareLocations, type Origin, originOf } from '../../files/placement/origin.ts'
 import { ownedFolderOf } from '../../files/placement/placements.ts'
 import { entriesIn } from '../../files/saving/local-changes.ts'
@@ -38,7 +40,7 @@ export type ClaimPorts = TakeOverPorts
 export async function claimCopy(
   saved: SavedFollow,
   version: SignedVersion,
-  ports: ClaimPorts & { backup: TreeBackup },
+  ports: ClaimPorts & { backup: TreeBackup; destinations: Pick<Destinations, 'inboxes'> },
   signal: AbortSignal
 ): Promise<LocalCopy> {
   const { downloadedFiles, placements, files } = ports
@@ -104,10 +106,16 @@ export async function claimCopy(
     const other = downloadedFiles
       .copies()
       .findLast(each => saved.isNew && each.follow !== undefined && isSame(each))
-    const known = whole === undefined ? await recognisedRows(saved, { version, other }, ports, signal) : []
+    const inbox = ports.destinations.inboxes.find(({ path }) => path === dirname(saved.path))
+    const recorded = inbox?.subfolders.find(({ name }) => name === basename(saved.path))?.files ?? []
+    const known = whole === undefined ? recorded.map(fromPortableRow) : []
+    if (whole === undefined && known.length === 0)
+      for (const row of await recognisedRows(saved, { version, other }, ports, signal)) known.push(row)
+
     for (const row of known.filter(({ source }) => downloadedFiles.row(id, source) === undefined))
       rows.push(row)
-    if (saved.groupFolder !== undefined)
+    // An inbox lists unknown files itself, without attributing them to the member.
+    if (saved.groupFolder !== undefined && inbox === undefined)
       for await (const row of unknownFileRows(
         saved.path,
         [...known, ...downloadedFiles.rows(id)],

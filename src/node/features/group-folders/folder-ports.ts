@@ -4,7 +4,7 @@
 
 import type { Clock, PeerKey, Random } from '../../../base/ports.ts'
 import type { Arrival } from '../../api/arrival-shapes.ts'
-import type { DownloadedFileIndex } from '../../files/downloaded-files/downloaded-file-index.ts'
+import type { DownloadedFileIndex, PortableRow } from '../../files/downloaded-files/downloaded-file-index.ts'
 import type { Destinations } from '../../files/placement/destinations.ts'
 import type { DataFolderGuard } from '../../files/placement/guard.ts'
 import type { PartFiles } from '../../files/saving/ports.ts'
@@ -43,6 +43,11 @@ export interface Subfolder {
   name: string
   /** When the device's latest file arrived in this node's inbox, in ms since the epoch. */
   arrivedAt?: number | undefined
+  /**
+   * The files received in an inbox that was restored or moved. Set until the downloaded-file index has them at
+   * the new path, which needs the device to be online.
+   */
+  files?: PortableRow[] | undefined
 }
 
 export interface GroupFolderPorts {

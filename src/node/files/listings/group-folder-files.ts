@@ -5,6 +5,7 @@
 
 import { basename, join } from 'node:path'
 import { mayHaveCaptureDate, readCaptureDate } from '../../../base/capture-date.ts'
+import { getOrInsert } from '../../../base/get-or-insert.ts'
 import { isHiddenName, isHiddenPath } from '../../../base/hidden-name.ts'
 import { setMostRecent } from '../../../base/set-most-recent.ts'
 import { cidText, sha256 } from '../../../content/index.ts'
@@ -14,7 +15,7 @@ import { forbiddenError, notFoundError } from '../../api/errors.ts'
 import type { GroupFolder } from '../../api/group-folder-shapes.ts'
 import type { ListingItem } from '../../api/listing-shapes.ts'
 import { FOLDER_MIME } from '../../network/library/folder-pages.ts'
-import { isInside } from '../../paths.ts'
+import { isInside, pathInside } from '../../paths.ts'
 import { forEachLimit } from '../../timing/for-each-limit.ts'
 import {
   type DownloadedFileIndex,
@@ -42,9 +43,13 @@ export interface GroupFolderFilePorts {
   onError(error: unknown): void
 }
 
+type Member = GroupFolder['members'][number]
+
 interface Subfolder {
   path: string
-  author: ListingItem['author']
+  author: NonNullable<ListingItem['author']>
+  /** The member, in an inbox that this node has created. */
+  sender: Member | undefined
 }
 
 /** A member's file. `content` is its cid, if an index has it. */
@@ -61,7 +66,7 @@ export class GroupFolderFiles {
 
   /**
    * Lists the members' files. A stray file in a member's subfolder is omitted, because that member is not its
-   * author.
+   * author. An inbox lists every file, and marks it.
    *
    * @throws NodeError `not-found`, `forbidden`
    */
@@ -69,20 +74,21 @@ export class GroupFolderFiles {
     const folder = await this.#requireJoinedFolder(id, isGuest)
     const strays = new Set(folder.strays)
     const entries: TreeEntry[] = []
-    const shown = new Set<string>()
-    for (const { path: root, author } of this.#subfoldersOf(folder)) {
+    const shown = new Map<string, TreeEntry>()
+    for (const { path: root, author, sender } of this.#subfoldersOf(folder)) {
       const top = basename(root).normalize()
       const inside = [...strays].filter(stray => isInside(root, stray))
-      const files = (await this.#filesIn(root)).filter(
-        ({ file }) => !inside.some(stray => isInside(stray, file.absolute))
-      )
+      const found: MemberFile[] = await (sender ? this.#scan(root) : this.#filesIn(root))
+      const marks = sender && marksOf(root, sender)
+      const files = found.filter(({ file }) => !inside.some(stray => isInside(stray, file.absolute)))
       entries.push({ cid: '', name: top, path: top, size: 0, modified: 0, mime: FOLDER_MIME })
       await forEachLimit(files, CONCURRENT_READS, async ({ path, file, content }) => {
         const name = path.slice(path.lastIndexOf('/') + 1)
         const mime = this.#ports.mimeOf(name)
         const taken = mayHaveCaptureDate(mime) ? await this.#dateOf(file) : null
         const modified = taken ?? Number(file.mtimeNs / 1_000_000n)
-        entries.push({
+        const handIn = marks?.get(path.normalize())
+        const entry: TreeEntry = {
           cid: versionOf(file),
           name,
           path: `${top}/${path}`,
@@ -90,10 +96,16 @@ export class GroupFolderFiles {
           modified,
           mime,
           author,
-          ...(content && shown.has(content) && { isRepeat: true })
-        })
+          ...(handIn && { handIn })
+        }
+        entries.push(entry)
+
+        // Nothing records who added a picture first, so each of those members is named.
+        const first = content ? getOrInsert(shown, content, () => entry) : entry
+        if (first.author === author) return
+        entry.isRepeat = true
+        first.alsoBy = [...new Set([...(first.alsoBy ?? []), author.name])]
       })
-      for (const { content } of files) if (content) shown.add(content)
     }
     return entries
   }
@@ -103,12 +115,18 @@ export class GroupFolderFiles {
     const { scanner, read, mimeOf } = this.#ports
     const subfolders = this.#subfoldersOf(await this.#requireJoinedFolder(id, isGuest))
     const [top, ...parts] = path.split('/')
-    const root = subfolders.find(each => basename(each.path).normalize() === top)?.path
+    const { path: root, sender } = subfolders.find(each => basename(each.path).normalize() === top) ?? {}
     const isPlain =
       parts.length > 0 && parts.every(part => part !== '' && !isHiddenName(part) && !/\0|\\\.\./.test(part))
     const inside = parts.join('/')
     const found = root !== undefined && isPlain ? await this.#scan(root, inside) : []
-    const file = found.find(each => each.path === inside)?.file
+    const earlier = sender?.received?.trash?.latest.find(
+      ({ savedAs }) => savedAs.normalize() === inside.normalize()
+    )
+    const file =
+      root && earlier
+        ? await scanner.metadata(join(root, earlier.savedAs))
+        : found.find(each => each.path === inside)?.file
     const message = `${path} was not found; it may have been changed or removed`
     const missingError = notFoundError(message, 'path-missing')
     if (file === undefined) throw missingError
@@ -149,7 +167,8 @@ export class GroupFolderFiles {
     return all.flatMap(({ peerId, nickname, path }) => {
       if (path === null) return []
       const isUnique = nickname && byName.get(nickname.toLowerCase())?.length === 1
-      return { path, author: { peerId, name: isUnique ? nickname : basename(path) } }
+      const sender = members.find(member => member.peerId === peerId && member.received !== undefined)
+      return { path, author: { peerId, name: isUnique ? nickname : basename(path) }, sender }
     })
   }
 
@@ -218,6 +237,16 @@ export class GroupFolderFiles {
     setMostRecent(this.#dates, key, date, MAX_CACHED_DATES)
     return date
   }
+}
+
+/** Returns what each file in a member's subfolder of an inbox is, by its path in NFC. */
+function marksOf(root: string, { received, follow }: Member): Map<string, ListingItem['handIn']> {
+  const marks = new Map<string, ListingItem['handIn']>()
+  for (const path of received?.others ?? []) marks.set(path.normalize(), 'other')
+  for (const { path } of follow?.conflicts ?? []) marks.set(pathInside(root, path).normalize(), 'conflict')
+  for (const { path, state, isEdited } of received?.files ?? [])
+    marks.set(path.normalize(), state === 'withdrawn' ? state : isEdited ? 'edited' : 'current')
+  return marks
 }
 
 /** Returns a substitute for the cid, which would require reading the entire file. */

@@ -13,7 +13,7 @@ import { FOLDER_MIME } from '../../network/library/folder-pages.ts'
 const KINDS = ['image', 'audio', 'video'] as const
 
 export type TreeEntry = ListedEntry &
-  Pick<ListingItem, 'author' | 'tags'> & {
+  Pick<ListingItem, 'author' | 'alsoBy' | 'handIn' | 'tags'> & {
     /**
      * Set if another member of the group folder has the same content, in which case the album view shows only
      * that member's file.
@@ -138,6 +138,12 @@ export class TreeFolder {
     const [image = 0, audio = 0, video = 0] = KINDS.map(kind => this.#filesOf(kind, isDeep).length)
     if (isDeep) return { folders: 0, files: this.#filesOf(undefined, true).length, image, audio, video }
     return { folders: this.#folders.size, files: this.#files.size, image, audio, video }
+  }
+
+  /** Returns the totals of the files at any depth, without those that repeat another member's. */
+  distinctTotals(): Pick<Totals, 'files' | 'size'> {
+    const files = this.#filesOf(undefined, true)
+    return { files: files.length, size: files.reduce((sum, { size }) => sum + size, 0) }
   }
 
   *allFiles(): Generator<TreeEntry> {

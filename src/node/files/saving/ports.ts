@@ -7,6 +7,7 @@ import type { Manifest } from '../../../content/index.ts'
 import type { FileAttributes } from '../../../wire/file-message.ts'
 import type { DownloadSource, OnExists, UpdateReport } from '../../api/api.ts'
 import type { NodeError } from '../../api/errors.ts'
+import type { InboxTrashUsage } from '../../api/group-folder-shapes.ts'
 import type { LocalContentRegistry } from '../../network/local-content/local-content-registry.ts'
 import type { DownloadedFileIndex, LocalCopy } from '../downloaded-files/downloaded-file-index.ts'
 import type { Destinations } from '../placement/destinations.ts'
@@ -199,7 +200,7 @@ export interface Trash {
   makeRoom(root: string, bytes: number): Promise<{ freed: number; spare: number }>
   /** Deletes trashed files, unless they have been edited. Also removes the trash folder if it becomes empty. */
   discard(root: string, files: readonly DiscardedFile[]): Promise<void>
-  measure(root: string, now: number): Promise<{ files: number; bytes: number }>
+  measure(root: string, now: number): Promise<Omit<InboxTrashUsage, 'path'>>
 }
 
 export interface Disk {
