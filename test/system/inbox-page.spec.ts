@@ -2,7 +2,7 @@
  * An inbox on the page, and the layout of every view with long names.
  */
 import assert from 'node:assert/strict'
-import { readdir, readFile, rm } from 'node:fs/promises'
+import { readdir, readFile, rename, rm } from 'node:fs/promises'
 import type { Locator, Page } from 'playwright-core'
 import { eventually, type ProcessNode } from '../../src/testnet/index.ts'
 import { findChromium, PHONE } from '../support/chromium.ts'
@@ -10,7 +10,7 @@ import { button, GroupPages, inspect, SOON } from '../support/group-pages.ts'
 import { writeFiles } from '../support/page-samples.ts'
 
 const chromium = await findChromium()
-const [TEACHER, BEN, ABSENT] = [0, 1, 2]
+const [TEACHER, BEN, ABSENT, NAMESAKE, RESTORED] = [0, 1, 2, 3, 4]
 const NAMES = ['Prof. Rivera de la Fuente y Sol', 'ben', 'Wolfeschlegelsteinhausenberger']
 const LONG = 'Donaudampfschifffahrtsgesellschaftskapitänspatentprüfungsordnung'
 
@@ -85,14 +85,16 @@ describe(`an inbox in the web interface${chromium === undefined ? ' [skipped: no
     await teacher.goto(node(TEACHER).api + inbox)
 
     await teacher.getByText('1 of 2 has handed in').waitFor()
-    for (const text of ['2 files', 'essay.txt · Withdrawn, but still on this computer: essay (2).txt'])
+    for (const text of ['1 file', 'Withdrawn: essay (2).txt'])
       await row(teacher, 'ben').getByText(text).waitFor()
     for (const text of ['Nothing yet', 'Has not joined this inbox'])
       await row(teacher, NAMES[ABSENT]!).getByText(text).waitFor()
     await inspect(teacher, 'inbox-teacher')
 
     await row(teacher, 'ben').getByRole('link', { name: 'ben' }).click()
-    await teacher.getByLabel('Select essay.txt', { exact: true }).waitFor()
+    await teacher.locator('.line', { hasText: 'essay.txt' }).getByText('Handed in').waitFor()
+    await teacher.locator('.line', { hasText: 'essay (2).txt' }).getByText('Withdrawn').waitFor()
+    await inspect(teacher, 'inbox-member')
   })
 
   it('names the files that a hand-in leaves out, whether saved or uploaded', async () => {
@@ -107,7 +109,13 @@ describe(`an inbox in the web interface${chromium === undefined ? ' [skipped: no
     await handIn('.env', 'd')
     await pupil.getByText('.env was left out because it is hidden.').waitFor()
     await inspect(pupil, 'inbox-left-out')
+
+    await handIn('.npmrc', 'e')
+    await pupil.getByText('.npmrc was left out').waitFor()
     await pupil.reload()
+    await pupil.getByText('.env was left out').waitFor()
+    await button(pupil.locator('.inbox .notice'), 'Dismiss').click()
+    await pupil.getByText('.env was left out').waitFor({ state: 'detached' })
   })
 
   it('withdraws a file from its row, and does not count a member who withdrew everything', async () => {
@@ -126,9 +134,12 @@ describe(`an inbox in the web interface${chromium === undefined ? ' [skipped: no
 
     await button(pupil, 'Undo').click()
     await teacher.getByText('1 of 2 has handed in').waitFor()
+
+    await handIn('.env', 'd')
+    await pupil.locator('.trashed').waitFor({ state: 'detached' })
   })
 
-  it('shows its creator where the earlier versions are, and warns if they are large', async () => {
+  it('shows its creator the earlier versions, and warns if they are large', async () => {
     await using teacher = await pages.open(TEACHER, { bypassCSP: true })
     await teacher.route('**/group/folders', async route => {
       const { folders } = await (await route.fetch()).json()
@@ -143,6 +154,21 @@ describe(`an inbox in the web interface${chromium === undefined ? ' [skipped: no
     await teacher.getByText(/never deleted automatically.*ben.\.p2pnode-trash/).waitFor()
     await inspect(teacher, 'inbox-trash')
     await teacher.unrouteAll({ behavior: 'wait' })
+
+    await button(row(teacher, 'ben'), 'essay.txt').click()
+    await teacher.getByRole('dialog').getByText('draft', { exact: true }).waitFor()
+  })
+
+  it("shows a conflict in the member's row, and resolves it there", async () => {
+    await writeFiles(pages.path(TEACHER, 'downloads/Homework 1/ben'), { 'essay.txt': 'with comments' })
+    await writeFiles(pages.path(BEN, 'downloads/Homework 1/ben'), { 'essay.txt': 'final' })
+    await using teacher = await pages.open(TEACHER, { bypassCSP: true })
+    await teacher.goto(node(TEACHER).api + inbox)
+
+    await row(teacher, 'ben').getByText('1 conflict').waitFor()
+    await inspect(teacher, 'inbox-conflict')
+    await button(teacher, 'Keep mine: essay.txt').click()
+    await row(teacher, 'ben').getByText('1 file', { exact: true }).waitFor()
   })
 
   it('forwards every hand-in from My shares, to named devices only', async () => {
@@ -227,11 +253,26 @@ describe(`an inbox in the web interface${chromium === undefined ? ' [skipped: no
   })
 
   it('says that a file has not arrived while its creator is offline', async () => {
+    await node(TEACHER).group.backup(pages.path(TEACHER, 'backup.key'))
     await node(TEACHER).stop()
     await handIn('late.txt', 'late')
 
     await pupil.getByText(/is offline/).waitFor()
     await row(pupil, 'late.txt').getByText('Not received yet').waitFor()
+  })
+
+  it('offers to locate a restored inbox, and names its members, while they are offline', async () => {
+    for (const i of [BEN, ABSENT, NAMESAKE]) await node(i).stop()
+    await rename(pages.path(TEACHER, 'downloads/Homework 1'), pages.path(TEACHER, 'stick'))
+    const restored = await pages.net.add([], {})
+    await restored.group.restore(pages.path(TEACHER, 'backup.key'))
+    await using teacher = await pages.open(RESTORED, { bypassCSP: true })
+
+    await button(teacher, 'Locate it: Homework 1').waitFor()
+    await teacher.goto((restored as ProcessNode).api + inbox)
+    await button(teacher.locator('.inbox'), 'Locate it: Homework 1').waitFor()
+    await row(teacher, 'pupil 1').waitFor()
+    await inspect(teacher, 'inbox-restored')
   })
 })
 

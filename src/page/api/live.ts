@@ -406,7 +406,7 @@ const sharedNicknames = computed(() => {
 
 /**
  * Returns a peer's nickname. The last four characters of its id follow if another peer has that nickname, or
- * stand alone if it has none.
+ * stand alone if neither a nickname nor the name of its invitation is known.
  */
 export function peerDisplayName({
   peerId,
@@ -415,7 +415,7 @@ export function peerDisplayName({
   peerId: string
   nickname?: string | null | undefined
 }): string {
-  if (!nickname) return peerId.slice(-4)
+  if (!nickname) return invitedNameOf(peerId) ?? peerId.slice(-4)
   return sharedNicknames.value.has(nickname) ? peerName({ peerId, nickname }) : nickname
 }
 

@@ -22,6 +22,7 @@ import { FolderTools } from './folder-tools.tsx'
 import { type FolderLocation, useFolderView } from './folder-view.ts'
 import { GROUP_FOLDER_PREFIX, GroupFolderActions, useGroupFolder } from './group-folder.tsx'
 import { Inbox } from './inbox/inbox.tsx'
+import { MemberSummary } from './inbox/member-parts.tsx'
 import { SavedFolderState } from './saved-folder.tsx'
 import { useFolderSelection } from './tracking.ts'
 import { DeletionResult, useTrash } from './trash.tsx'
@@ -98,6 +99,7 @@ function Folder({ at, place, path, open }: FolderLocation & { at: string; open: 
         {isGroupRoot && groupFolder !== undefined && <GroupFolderActions folder={groupFolder} />}
       </Heading>
       {saved !== undefined && saved.follow === undefined && <SavedFolderState folder={saved} pager={pager} />}
+      {groupFolder && <MemberSummary place={place} path={path} folder={groupFolder} />}
       <FolderTools view={view} selection={selection} trash={trash} />
       {viewed === undefined && <DeletionResult trash={trash} />}
       <ErrorMessage text={problem} />

@@ -14,8 +14,9 @@ import {
   useThumbnail,
   versionKey
 } from '../files/thumbnails.ts'
-import { albumStrings } from '../files/words.ts'
+import { albumStrings, authorsOf } from '../files/words.ts'
 import { RowCheckbox } from '../list/file-row-view.tsx'
+import { HandInChip } from '../list/hand-in-chip.tsx'
 import { iconKindOf, Kind } from '../ui/kind-icon.tsx'
 import { kindOf, previewKindOf } from '../ui/kinds.ts'
 import { uiStrings } from '../words/ui-strings.ts'
@@ -33,6 +34,7 @@ interface Props {
 export function Tile({ item, href, isSelected, onSelect, onOpen }: Props) {
   const w = uiStrings.value
   const { name, isFolder, mime, files, modified, author } = item
+  const authors = authorsOf(item)
 
   const button = useRef<HTMLButtonElement>(null)
   const isShown = previewKindOf(mime) === 'picture' && (!isHeic(mime) || canDecodeHeic() !== undefined)
@@ -57,8 +59,7 @@ export function Tile({ item, href, isSelected, onSelect, onOpen }: Props) {
       <img src={url} alt="" />
     )
 
-  const label =
-    author === undefined ? name : `${name}, ${albumStrings.value.by(author.name, w.f.date(modified))}`
+  const label = author === undefined ? name : `${name}, ${albumStrings.value.by(authors, w.f.date(modified))}`
 
   return (
     <>
@@ -76,10 +77,11 @@ export function Tile({ item, href, isSelected, onSelect, onOpen }: Props) {
           onClick={onOpen}
         >
           {face}
+          <HandInChip item={item} />
           {author !== undefined && url !== undefined && <span class="unseen">{name}</span>}
           {author !== undefined && (
             <span class="author">
-              <bdi>{author.name}</bdi>
+              <bdi>{authors}</bdi>
               <span>{w.f.date(modified)}</span>
             </span>
           )}

@@ -1,12 +1,14 @@
 /**
  * Moves the user's own files in a group folder to the trash, with undo.
  */
+import { useSignalEffect } from '@preact/signals'
 import { useState } from 'preact/hooks'
 import type { GroupFolder } from '../../node/api/group-folder-shapes.ts'
 import type { ListingItem } from '../../node/api/listing-shapes.ts'
 import { callApi } from '../api/client.ts'
 import { peerDisplayName, status } from '../api/live.ts'
 import { albumStrings } from '../files/words.ts'
+import { browserUploadStatus } from '../shares/dropped.ts'
 import { ErrorMessage } from '../ui/async-value.tsx'
 import { type ErrorText, useAction } from '../ui/attempt.ts'
 import { uiStrings } from '../words/ui-strings.ts'
@@ -31,6 +33,13 @@ export function useTrash(folder: GroupFolder | undefined, onChange: () => void):
   const { problem, isBusy, run } = useAction()
   const [deletions, setDeletions] = useState<readonly Deletion[]>([])
   const [outcome, setOutcome] = useState('')
+  // The result of a deletion would seem to be about the files that are added after it.
+  useSignalEffect(() => {
+    if (browserUploadStatus.value?.state !== 'added') return
+    setOutcome('')
+    setDeletions([])
+  })
+
   const move = async (verb: 'trash' | 'untrash', paths: string[]): Promise<string[]> =>
     (await callApi(`POST /group/folders/:id/${verb}`, { params: { id }, body: { paths } }).finally(onChange))
       .paths

@@ -5,6 +5,7 @@ import { useMemo } from 'preact/hooks'
 import type { Listing, ListingRequest } from '../../node/api/listing-shapes.ts'
 import type { LocatedItem } from '../files/pager.ts'
 import { rowOf } from '../files/rows.ts'
+import { HandInChip } from '../list/hand-in-chip.tsx'
 import { Viewer } from '../list/viewer.tsx'
 import { explainError } from '../ui/attempt.ts'
 import { useViewedItem } from './tracking.ts'
@@ -30,7 +31,16 @@ export function FolderViewer({ query, revision, listing, start, trash, onClose }
       row={row}
       failure={failure === undefined ? '' : explainError(failure)}
       actions={item && <DeleteButton trash={trash} items={[item]} />}
-      notice={<DeletionResult trash={trash} />}
+      notice={
+        <>
+          {item?.handIn && (
+            <p>
+              <HandInChip item={item} />
+            </p>
+          )}
+          <DeletionResult trash={trash} />
+        </>
+      }
       onClose={onClose}
     />
   )

@@ -2,6 +2,7 @@
  * The UI strings for group folders and file previews, in all languages.
  */
 import { computed } from '@preact/signals'
+import type { ListingItem } from '../../node/api/listing-shapes.ts'
 import { language, uiStrings } from '../words/ui-strings.ts'
 
 const number = (n: number): string => uiStrings.value.f.number(n)
@@ -48,3 +49,8 @@ const es: typeof en = {
 }
 
 export const albumStrings = computed(() => (language.value === 'es' ? es : en))
+
+/** Names every member who has added a file to a group folder. */
+export function authorsOf({ author, alsoBy = [] }: ListingItem): string {
+  return uiStrings.value.f.list(author ? [author.name, ...alsoBy].sort((a, b) => a.localeCompare(b)) : [])
+}

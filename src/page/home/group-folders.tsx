@@ -32,6 +32,7 @@ import {
   FromPhoneDialog
 } from '../shares/add-to-folder.tsx'
 import { MissingGroupFolder, RecoverFilesPrompt } from '../shares/moved.tsx'
+import { leftOutOf } from '../shares/skipped-uploads.ts'
 import { ErrorMessage } from '../ui/async-value.tsx'
 import { explainWarning, useAction } from '../ui/attempt.ts'
 import { Chip } from '../ui/chip.tsx'
@@ -188,11 +189,10 @@ function FolderRow({ folder }: { folder: GroupFolder }) {
   const latest = arrivals.value?.find(({ path, author }) => author !== undefined && paths.includes(path))
   const canAdd = canAddTo(folder)
 
-  // The creator of an inbox has no subfolder, so only the follows notice that it is gone.
+  // In the user's own inbox, only the follows notice that a member's subfolder is gone.
   const isMissing =
-    own === null
-      ? members.some(member => currentFollowOf(member)?.reason === 'path-missing')
-      : problem?.reason === 'own-subfolder-unshared' && own.share !== null
+    folder.isMissing ||
+    (own === null && members.some(member => currentFollowOf(member)?.reason === 'path-missing'))
 
   const share = shares.value.find(share => share.id === own?.share)
   const leftOut = isMissing ? 0 : (share?.errors.length ?? 0)
@@ -244,9 +244,8 @@ function FolderRow({ folder }: { folder: GroupFolder }) {
     if (isAllReceived) return w.handedIn(peerDisplayName(creator), received, received)
     return isWaitingForCreator(folder) ? w.creatorOffline(peerDisplayName(creator)) : audience
   }
-  const summary = folder.leftOut
-    ? `${uiStrings.value.inbox.leftOut(folder.leftOut.total)} ${summaryOf()}`
-    : summaryOf()
+  const omitted = leftOutOf(folder).total
+  const summary = omitted > 0 ? `${uiStrings.value.inbox.leftOut(omitted)} ${summaryOf()}` : summaryOf()
 
   const memberDetail = () =>
     isJoined ? summary : (isInbox ? w.inboxBy : w.albumBy)(peerDisplayName(creator))

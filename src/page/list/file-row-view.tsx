@@ -18,6 +18,7 @@ import { pathToFolder } from '../ui/routes.ts'
 import { isWideViewport } from '../ui/wide.ts'
 import { uiStrings } from '../words/ui-strings.ts'
 import { DownloadButton, downloadChipOf } from './download-button.tsx'
+import { HandInChip } from './hand-in-chip.tsx'
 import { RowActions } from './row-actions.tsx'
 
 interface Props {
@@ -71,6 +72,7 @@ export function FileRowView({
         </button>
       )}
       <RowMarks row={row} />
+      {!isCompact && <HandInChip item={row} />}
     </>
   )
 
@@ -165,6 +167,7 @@ export function FileRowView({
           <span class="part" role="img" aria-label={w.list.hasPart} title={w.list.hasPart} />
         )}
         <DownloadButton row={row} />
+        {isCompact && <HandInChip item={row} />}
       </span>
       <Menu about={name}>
         <RowActions row={row} showsParent={kind === 'results'} />

@@ -8,7 +8,7 @@ import { folderOf } from '../../base/hit-folders.ts'
 import { peerNameOf } from '../api/live.ts'
 import { type FileListRow, isReadable } from '../files/rows.ts'
 import { versionKey } from '../files/thumbnails.ts'
-import { albumStrings } from '../files/words.ts'
+import { albumStrings, authorsOf } from '../files/words.ts'
 import { play } from '../player/playback.ts'
 import { FileView } from '../preview/file-view.tsx'
 import { ErrorMessage } from '../ui/async-value.tsx'
@@ -108,7 +108,7 @@ function Facts({ row }: { row: FileListRow }) {
   const { author, holders, tags, size, modified, cid, path } = row
   const folder = folderOf(path)
   const date = author
-    ? albumStrings.value.by(author.name, w.f.date(modified))
+    ? albumStrings.value.by(authorsOf(row), w.f.date(modified))
     : w.f.shortDate(modified, row.datePrecision)
 
   return (

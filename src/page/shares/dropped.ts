@@ -16,6 +16,7 @@ import { navigate } from '../ui/routes.ts'
 import { holdWork } from '../ui/unfinished-work.ts'
 import { uiStrings } from '../words/ui-strings.ts'
 import { confirmReplacingSend, consumeRecipientScope, send, type TargetDevice } from './sending.ts'
+import { addSkippedUploads } from './skipped-uploads.ts'
 
 const MAX_ATTEMPTS = 3
 const MAX_NAMED_FILES = 5
@@ -64,9 +65,6 @@ export const pendingBrowserUploads = signal<ReadonlyArray<{ id: number; files: r
  * see the files.
  */
 export const browserUploadTarget = signal<(TargetFolder & { audience: string }) | undefined>(undefined)
-
-/** The items that the latest upload to an inbox skipped. The node never sees them. */
-export const skippedUploads = signal<{ folder: string; items: ShareError[] } | undefined>(undefined)
 
 let lastId = 0
 let queue: Promise<void> = Promise.resolve()
@@ -129,7 +127,7 @@ export function addDroppedFiles(files: readonly DroppedFile[], { id, name, isInb
 
     const answer = isInbox ? await askToReplace(id, visible) : undefined
     if (answer === 'cancel') return
-    if (isInbox) skippedUploads.value = { folder: id, items: skippedItems(leaving, leftBehind) }
+    if (isInbox) addSkippedUploads(id, skippedItems(leaving, leftBehind))
 
     const replace = String(answer === 'action')
     const renamed: RenamedFile[] = []

@@ -463,7 +463,18 @@ export const en = {
     nothingYet: 'Nothing yet',
     problem: 'Cannot receive files',
     notJoined: 'Has not joined this inbox',
-    withdrawn: (what: string) => `Withdrawn, but still on this computer: ${what}`,
+    withdrawn: (what: string) => `Withdrawn: ${what}`,
+    counts: (n: number, withdrawn: number) =>
+      `${files(n)} handed in${withdrawn > 0 ? `, ${f.number(withdrawn)} withdrawn` : ''}`,
+    marks: {
+      current: 'Handed in',
+      edited: 'Edited by you',
+      withdrawn: 'Withdrawn',
+      conflict: 'Conflict',
+      other: 'Other file'
+    },
+    replacedAt: (time: string) => `Earlier version, replaced ${time}`,
+    dismiss: 'Dismiss',
     allWithdrawn: 'All withdrawn',
     withdraw: 'Withdraw',
     leftOut: (n: number) => `${entries(n)} ${n === 1 ? 'is' : 'are'} left out.`,
@@ -543,7 +554,6 @@ export const en = {
     staysWith: (name: string) => `Deleting a file does not take it back once ${name} has received it.`,
     addedToHandIn: (folder: string, n: number) =>
       `${files(n)} added to your folder in ${folder}. The inbox shows what has been received.`,
-    withdrawn: (n: number) => `This member withdrew ${files(n)}, which you still have:`,
     leaveReshares:
       'The other members’ files stay available to the group from this device until you stop sharing them in “My shares”.',
     shareAgain: 'Share it again',

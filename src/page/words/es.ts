@@ -459,7 +459,18 @@ export const es: UiStrings = {
     nothingYet: 'Nada aún',
     problem: 'Error de recepción',
     notJoined: 'No se ha unido a este buzón',
-    withdrawn: what => `Retirado, pero aún en este equipo: ${what}`,
+    withdrawn: what => `Ha retirado: ${what}`,
+    counts: (n, withdrawn) =>
+      `Ha entregado ${files(n)}${withdrawn > 0 ? ` y ha retirado ${f.number(withdrawn)}` : ''}`,
+    marks: {
+      current: 'Entregado',
+      edited: 'Editado por ti',
+      withdrawn: 'Retirado',
+      conflict: 'Conflicto',
+      other: 'Otro archivo'
+    },
+    replacedAt: time => `Versión anterior, reemplazada: ${time}`,
+    dismiss: 'Descartar',
     allWithdrawn: 'Todo retirado',
     withdraw: 'Retirar',
     leftOut: n => `Se ${n === 1 ? 'omite' : 'omiten'} ${entries(n)}.`,
@@ -537,7 +548,6 @@ export const es: UiStrings = {
     staysWith: name => `Borrar un archivo no anula la entrega si ${name} ya lo ha recibido.`,
     addedToHandIn: (folder, n) =>
       `${files(n)} ${n === 1 ? 'añadido' : 'añadidos'} a tu carpeta de ${folder}. El buzón muestra lo que se ha recibido.`,
-    withdrawn: n => `Ha retirado ${files(n)}, que aún conservas:`,
     leaveReshares:
       'Este dispositivo sigue ofreciendo al grupo los archivos de los demás, hasta que dejes de compartirlos.',
     shareAgain: 'Volver a compartirla',

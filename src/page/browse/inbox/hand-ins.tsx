@@ -7,8 +7,8 @@ import type { GroupFolder, InboxSubmission, LeftOutItems } from '../../../node/a
 import { callApi } from '../../api/client.ts'
 import { isWaitingForCreator, refreshFolders } from '../../api/folders.ts'
 import { foldersRevision, peerDisplayName } from '../../api/live.ts'
-import { skippedUploads } from '../../shares/dropped.ts'
 import { exclusionText } from '../../shares/exclusion-text.ts'
+import { dismissSkippedUploads, leftOutOf, skippedUploads } from '../../shares/skipped-uploads.ts'
 import { ActionButton } from '../../ui/action-button.tsx'
 import { Chip } from '../../ui/chip.tsx'
 import { iconKindOf, Kind } from '../../ui/kind-icon.tsx'
@@ -53,7 +53,7 @@ export function HandIns({ folder }: { folder: GroupFolder }) {
           <bdi>{w.creatorOffline(name)}</bdi>
         </Notice>
       )}
-      {leftOut.total > 0 && <LeftOutNotice {...leftOut} />}
+      {leftOut.total > 0 && <LeftOutNotice id={folder.id} {...leftOut} />}
       <DeletionResult trash={trash} />
       {handIns.length === 0 ? (
         <EmptyState
@@ -87,19 +87,19 @@ export function HandIns({ folder }: { folder: GroupFolder }) {
   )
 }
 
-/** Returns what the node leaves out, and what the latest upload skipped. */
-function leftOutOf({ id, leftOut }: GroupFolder): LeftOutItems {
-  const { items = [], total = 0 } = leftOut ?? {}
-  const uploaded = skippedUploads.value?.folder === id ? skippedUploads.value.items : []
-  const skipped = uploaded.filter(({ path }) => !items.some(item => item.path === path))
-
-  return { items: [...skipped, ...items], total: total + skipped.length }
-}
-
-function LeftOutNotice({ items, total }: LeftOutItems) {
+function LeftOutNotice({ id, items, total }: LeftOutItems & { id: string }) {
   const w = uiStrings.value
   return (
-    <Notice icon={TriangleAlert}>
+    <Notice
+      icon={TriangleAlert}
+      actions={
+        skippedUploads.value[id] && (
+          <button type="button" onClick={() => dismissSkippedUploads(id)}>
+            {w.inbox.dismiss}
+          </button>
+        )
+      }
+    >
       <p>
         <b>{w.inbox.leftOut(total)}</b> {w.inbox.leftOutHelp}
       </p>

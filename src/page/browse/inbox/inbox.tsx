@@ -8,6 +8,7 @@ import { isGroupMember } from '../../api/folders.ts'
 import { peerDisplayName } from '../../api/live.ts'
 import { JoinFolder } from '../../home/folder-dialogs.tsx'
 import { AddToFolder, audienceOf } from '../../shares/add-to-folder.tsx'
+import { MissingGroupFolder } from '../../shares/moved.tsx'
 import { explainWarning } from '../../ui/attempt.ts'
 import { ShowInFolder } from '../../ui/local-actions.tsx'
 import { Menu } from '../../ui/menu.tsx'
@@ -31,19 +32,24 @@ export function Inbox({ folder }: { folder: GroupFolder }) {
       <Title
         text={name}
         detail={
-          <bdi>{creator.isSelf ? inbox.haveHandedIn(handedIn, members.length) : audienceOf(folder)}</bdi>
+          <bdi>
+            {creator.isSelf && !folder.isMissing
+              ? inbox.haveHandedIn(handedIn, members.length)
+              : audienceOf(folder)}
+          </bdi>
         }
       >
         <div class="acts">
           <AddToFolder folder={folder} />
-          <ShowInFolder id={id} name={name} />
+          {!folder.isMissing && <ShowInFolder id={id} name={name} />}
           <Menu about={name}>
             <a href={pathTo('browse', { at: GROUP_FOLDER_PREFIX + id, view: 'list' })}>{inbox.showFiles}</a>
           </Menu>
         </div>
       </Title>
       {!isGroupMember.value && <Notice tone="plain">{w.frozen}</Notice>}
-      {problem !== undefined && isGroupMember.value && (
+      {folder.isMissing && <MissingGroupFolder folder={folder} />}
+      {problem !== undefined && isGroupMember.value && !folder.isMissing && (
         <Notice
           tone="bad"
           actions={
