@@ -63,10 +63,9 @@ describe(`the web UI for albums${chromium === undefined ? ' [skipped: no chromiu
     }
   }
 
-  /** While the dialog still shows an upload in progress, closing it needs a confirmation. */
   async function closeAfterUpload(page: Page): Promise<void> {
     await page.locator('.receive [role=status] b').waitFor()
-    await page.keyboard.press('Escape')
+    await page.getByRole('button', { name: 'Stop receiving' }).click()
     await page.getByRole('dialog').waitFor({ state: 'detached' })
   }
 
