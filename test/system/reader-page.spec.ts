@@ -7,7 +7,8 @@ import { join } from 'node:path'
 import type { Browser, Page } from 'playwright-core'
 import { eventually, type ProcessNode, Testnet } from '../../src/testnet/index.ts'
 import { findChromium, LAPTOP, launchChromium, openPage, searchFor } from '../support/chromium.ts'
-import { inspect } from '../support/group-pages.ts'
+import { makeFilm } from '../support/film.ts'
+import { inspect, SOON } from '../support/group-pages.ts'
 import { picture, writeFiles } from '../support/page-samples.ts'
 import { showUploads } from '../support/transfers-page.ts'
 
@@ -48,6 +49,7 @@ describe(`The reader and the video player${chromium === undefined ? ' [skipped: 
   this.timeout(120_000)
   const resources = new AsyncDisposableStack()
   const faults: string[] = []
+  let net: Testnet
   let browser: Browser
   let page: Page
   let ana: ProcessNode
@@ -55,7 +57,7 @@ describe(`The reader and the video player${chromium === undefined ? ' [skipped: 
 
   before(async function () {
     if (chromium === undefined) return this.skip()
-    const net = resources.use(await Testnet.start({ nodes: 2, isolation: 'process' }))
+    net = resources.use(await Testnet.start({ nodes: 2, isolation: 'process' }))
     ;[ana, ben] = net.nodes as [ProcessNode, ProcessNode]
     const folder = await writeFiles(join(ana.folder, 'Course'), FILES)
     const inputs = '-f lavfi -i testsrc=s=160x120:r=5:d=3 -f lavfi -i sine=d=3'
@@ -213,5 +215,37 @@ describe(`The reader and the video player${chromium === undefined ? ' [skipped: 
     await showUploads(own)
     await own.getByText('Course/Text').waitFor()
     await inspect(own, 'uploads')
+  })
+
+  it('names the offline owner of a video or a text, and continues when the owner returns @long', async () => {
+    const restartAna = async () => {
+      ana = (await net.restart(0, { name: 'ana', rates: { upload: 1e6 } })) as ProcessNode
+      await ana.connect(ben.address)
+    }
+    const playsBeyond = (seconds: number) =>
+      eventually(() => page.evaluate(`document.querySelector('video')?.currentTime > ${seconds}`), SOON)
+    await using blank = await browser.newPage()
+    const files = { 'Talks/talk.webm': await makeFilm(blank), 'Talks/talk.txt': 'The transcript' }
+    await writeFiles(join(ana.folder, 'Course'), files)
+    await restartAna()
+    await ana.cli('share', '--wait', join(ana.folder, 'Course'))
+
+    const dialog = await open('Talks/talk.webm')
+    await playsBeyond(0)
+    await ana.stop()
+    await page.evaluate(`document.querySelector('video').currentTime = 45`)
+    await dialog.getByText('Waiting for ana').waitFor({ timeout: SOON.within })
+    await inspect(page, 'video-waiting')
+
+    await restartAna()
+    await playsBeyond(46)
+    assert.equal(await dialog.getByText('Waiting for ana').count(), 0)
+
+    await ana.stop()
+    await dialog.getByRole('button', { name: 'Previous' }).click()
+    await dialog.getByText('Waiting for ana').waitFor({ timeout: SOON.within })
+    await inspect(page, 'text-waiting')
+    await restartAna()
+    await dialog.getByText('The transcript').waitFor({ timeout: SOON.within })
   })
 })

@@ -3,12 +3,13 @@
  * folder or a group folder.
  */
 
-import { useEffect, useState } from 'preact/hooks'
+import { useEffect, useRef, useState } from 'preact/hooks'
 import { isAdmin } from '../api/client.ts'
 import { groupFolders } from '../api/folders.ts'
-import { latestDownloadOf, status } from '../api/live.ts'
+import { isOnline, latestDownloadOf, status } from '../api/live.ts'
 import { useSavedFolders } from '../api/saved.ts'
 import { type LocatedItem, locateItems } from '../files/pager.ts'
+import { isPeerLocation } from '../files/rows.ts'
 import { ErrorMessage, useAsyncValue } from '../ui/async-value.tsx'
 import { TranslatedError } from '../ui/attempt.ts'
 import { useCloseOnBack } from '../ui/close-on-back.ts'
@@ -71,8 +72,15 @@ function Folder({ at, place, path, open }: FolderLocation & { at: string; open: 
 
   const [viewed, setViewed] = useState<LocatedItem>()
   const closeViewer = useCloseOnBack(viewed !== undefined, () => setViewed(undefined))
+  // The viewer keeps its listing while the owner is offline, so that it can wait for the owner.
+  const isWaiting = viewed !== undefined && isPeerLocation(place) && !isOnline(place)
+  const shown = useRef({ listing, revision: 0 })
+  if (!isWaiting || shown.current.listing === undefined)
+    shown.current = { listing, revision: pager.revision.value }
+
   const hasNoFiles =
-    view.errorCode === 'not-found' || (listing !== undefined && listing.total <= listing.counts.folders)
+    !isWaiting &&
+    (view.errorCode === 'not-found' || (listing !== undefined && listing.total <= listing.counts.folders))
   useEffect(() => {
     if (hasNoFiles) closeViewer()
   }, [hasNoFiles])
@@ -105,12 +113,12 @@ function Folder({ at, place, path, open }: FolderLocation & { at: string; open: 
       <ErrorMessage text={problem} />
       <FolderNotices at={at} view={view} />
       <FolderItems view={view} selection={selection} onView={setViewed} />
-      {listing !== undefined && viewed !== undefined && (
+      {shown.current.listing !== undefined && viewed !== undefined && (
         <FolderViewer
           query={query}
           start={viewed}
-          revision={pager.revision.value}
-          listing={listing}
+          revision={shown.current.revision}
+          listing={shown.current.listing}
           trash={trash}
           onClose={closeViewer}
         />

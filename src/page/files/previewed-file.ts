@@ -12,7 +12,7 @@ export const PREVIEW_BYTES = 1024 * 1024
 
 export type PreviewedFile = Pick<
   FileListRow,
-  'name' | 'size' | 'mime' | 'place' | 'path' | 'version' | 'passage'
+  'name' | 'size' | 'mime' | 'place' | 'path' | 'version' | 'passage' | 'have'
 > & {
   target: string
 }

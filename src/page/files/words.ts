@@ -15,7 +15,6 @@ const en = {
   noPictures: 'There are no photos or videos yet.',
   otherFiles: (n: number) => (n === 1 ? 'Show 1 other file' : `Show ${number(n)} other files`),
   heic: 'This browser cannot show HEIC photos, the format that iPhones use. Save the photo and open it in a photo app, or use Safari.',
-  waitingFor: (size: string) => `Waiting for ${size} from its source.`,
   noHeic: 'No preview',
   noThumbnail: 'No preview is available. The picture may be damaged, too large or no longer shared.',
   original: (size: string) => `Show original (${size})`,
@@ -35,7 +34,6 @@ const es: typeof en = {
   noPictures: 'Todavía no hay fotos ni vídeos.',
   otherFiles: n => (n === 1 ? 'Ver 1 archivo más' : `Ver ${number(n)} archivos más`),
   heic: 'Este navegador no puede mostrar fotos HEIC, el formato de los iPhone. Guarda la foto y ábrela en una aplicación de fotos, o usa Safari.',
-  waitingFor: size => `Esperando ${size} de su fuente.`,
   noHeic: 'Sin vista previa',
   noThumbnail:
     'No hay vista previa. Puede que la imagen esté dañada, sea demasiado grande o ya no se comparta.',

@@ -2,7 +2,7 @@
  * The dialog that shows a file, with its sources, its actions, and navigation to the previous and next file.
  */
 import type { ComponentChildren } from 'preact'
-import { useEffect } from 'preact/hooks'
+import { useEffect, useRef } from 'preact/hooks'
 import { formatDurationAndBitrate, formatTags } from '../../base/format-tags.ts'
 import { folderOf } from '../../base/hit-folders.ts'
 import { peerNameOf } from '../api/live.ts'
@@ -95,8 +95,12 @@ export function Viewer({ row, number, count, failure = '', actions, notice, move
 
 function Content({ row }: { row: FileListRow }) {
   const { target } = row
+  const shown = useRef<string>(undefined)
   if (target === null) return <ActivityIndicator />
-  if (!isReadable(row)) return <p class="none">{uiStrings.value.noneOnline}</p>
+
+  // A file that is open stays open when its owner goes offline.
+  if (!isReadable(row) && shown.current !== target) return <p class="none">{uiStrings.value.noneOnline}</p>
+  shown.current = target
 
   return (
     <FileView key={versionKey({ ...row, target })} file={{ ...row, target }} onPlay={() => play([row])} />

@@ -18,8 +18,8 @@ export function DocumentView({ file }: { file: PreviewedFile }) {
     [file.target, file.version]
   )
   if (problem !== '' && !isLoading)
-    return <PreviewProblem text={problem} onRetry={() => trackAction(reload())} />
-  if (value === undefined) return <PreviewWait file={file} bytes={file.size} />
+    return <PreviewProblem file={file} text={problem} onRetry={() => trackAction(reload())} />
+  if (value === undefined) return <PreviewWait file={file} />
   if (value.problem === undefined || value.problem === 'cut')
     return <DocumentText file={file} preview={value} />
 

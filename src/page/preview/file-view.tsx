@@ -66,11 +66,11 @@ function ViewByContent({ file, onPlay }: Props) {
   const view = previewKindOf(mime)
   if (view === 'player' && !isAudio(file)) return <Video file={file} />
   if (problem !== '' && !isLoading)
-    return <PreviewProblem text={problem} onRetry={() => trackAction(reload())} />
+    return <PreviewProblem file={file} text={problem} onRetry={() => trackAction(reload())} />
   if (mime === PDF) return <PdfLink file={file} />
   if (view === 'player') return <PlayButton onClick={onPlay} />
 
-  if (content === undefined) return <PreviewWait file={file} bytes={Math.min(file.size, PREVIEW_BYTES)} />
+  if (content === undefined) return <PreviewWait file={file} />
   // A Word template has the same extension as a Graphviz source, which is text.
   if (extensionOf(file.name) === 'dot') return <DocumentView file={file} />
   return view === 'picture' ? <OriginalPicture file={{ ...file, mime }} /> : <p class="none">{w.noPreview}</p>

@@ -9,8 +9,8 @@ import { type PreviewedFile, useTicket } from '../files/previewed-file.ts'
 import { fetchThumbnail, useBlobUrl } from '../files/thumbnails.ts'
 import { albumStrings } from '../files/words.ts'
 import { useAsyncValue } from '../ui/async-value.tsx'
-import { ActivityIndicator } from '../ui/parts.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
+import { PreviewProblem, PreviewWait } from './preview-state.tsx'
 
 /** The maximum size of a picture that is fetched for a preview, in bytes. */
 export const MAX_PICTURE_BYTES = 40e6
@@ -40,9 +40,7 @@ export function ReducedPicture({ file, fallback }: { file: PreviewedFile; fallba
       {url !== undefined && <img src={url} alt={file.name} />}
       {isMissing && <p>{albumStrings.value.noThumbnail}</p>}
       {thumbnail === undefined ? (
-        <p>
-          <ActivityIndicator /> {w.loadingPreview}
-        </p>
+        <PreviewWait file={file} class="" />
       ) : (
         <button type="button" class="to-original" onClick={() => setWantsOriginal(true)}>
           {albumStrings.value.original(w.f.bytes(file.size))}
@@ -77,12 +75,11 @@ function Picture({ file, reduced }: { file: PreviewedFile; reduced?: string | un
   return (
     <div class="stage" aria-busy={state === 'loading'}>
       {state === 'loading' && reduced && <img class="reduced" src={reduced} alt="" />}
-      {state === 'loading' && (
-        <p class={reduced && 'to-original'}>
-          <ActivityIndicator /> {w.loadingPreview}
-        </p>
+      {state === 'loading' && <PreviewWait file={file} class={reduced ? 'to-original' : ''} />}
+      {problem !== '' && <p>{problem}</p>}
+      {loaded === 'failed' && (
+        <PreviewProblem file={file} text={w.previewFailed} onRetry={() => setState('loading')} />
       )}
-      {state === 'failed' && <p>{problem || w.previewFailed}</p>}
       {url !== undefined && state !== 'failed' && (
         <img
           ref={abortLoading}

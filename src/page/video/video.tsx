@@ -2,9 +2,12 @@
  * Plays a video with its subtitles, and explains a missing picture or sound.
  */
 
-import { useState } from 'preact/hooks'
+import { useSignal } from '@preact/signals'
+import { useEffect, useRef, useState } from 'preact/hooks'
 import { type PreviewedFile, useTicket } from '../files/previewed-file.ts'
 import { viewerStrings } from '../files/viewer-words.ts'
+import { type Outage, playThroughOutages } from '../player/outages.ts'
+import { PreviewWait } from '../preview/preview-state.tsx'
 import { useAsyncValue } from '../ui/async-value.tsx'
 import { CopyButton } from '../ui/copy.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
@@ -31,29 +34,54 @@ export function Video({ file }: { file: PreviewedFile }) {
   const [url, problem] = useTicket(file)
   const subtitles = useSubtitles(file)
   const [symptoms, setSymptoms] = useState<Symptoms>({})
+  const element = useRef<HTMLVideoElement>(null)
+  const isPaused = useSignal(false)
+  const outage = useSignal<Outage>(undefined)
+
+  useEffect(() => {
+    const video = element.current
+    if (video === null || url === undefined) return
+
+    const closed = new AbortController()
+    playThroughOutages(video, file, {
+      isPaused,
+      outage,
+      url,
+      signal: closed.signal,
+      play: () => void video.play().catch(error => console.debug('playback did not start', error)),
+      onFailure: error => {
+        console.debug('the video could not be played', error ?? video.error)
+        closed.abort()
+        setSymptoms({ hasFailed: true })
+      }
+    })
+    return () => closed.abort()
+  }, [url])
+
   if (url === undefined) return <p class="trouble">{problem}</p>
 
-  const check = ({ currentTarget }: { currentTarget: VideoElement }): void =>
-    setSymptoms(symptomsOf(currentTarget))
+  const check = ({ currentTarget }: { currentTarget: VideoElement }): void => {
+    if (currentTarget.readyState > 0) setSymptoms(symptomsOf(currentTarget))
+  }
   return (
     <div class="film">
       {!symptoms.hasFailed && (
         // biome-ignore lint/a11y/useMediaCaption: only some videos have subtitles.
         <video
-          src={url}
+          ref={element}
           controls
-          autoplay
           playsInline
           onLoadedMetadata={check}
           onResize={check}
           onTimeUpdate={check}
-          onError={check}
         >
           {subtitles.url && (
             <track key={subtitles.url} ref={showTrack} src={subtitles.url} label={subtitles.chosen} />
           )}
         </video>
       )}
+      {outage.value === 'source' && <PreviewWait file={file} />}
+      {outage.value === 'node' && <p role="status">{uiStrings.value.player.reconnecting}</p>}
       {Object.values(symptoms).includes(true) && (
         <PlaybackProblem file={file} symptoms={symptoms} url={url} />
       )}
@@ -126,10 +154,10 @@ function causesOf(
 }
 
 function symptomsOf(video: VideoElement): Symptoms {
-  const { error, videoWidth, played } = video
+  const { videoWidth, played } = video
   const hasPlayed = played.length > 0 && played.end(played.length - 1) - played.start(0) > SOUND_CHECK_S
   const sound = video.mozHasAudio ?? video.audioTracks?.length ?? video.webkitAudioDecodedByteCount ?? true
-  return { hasFailed: error !== null, lacksPicture: videoWidth === 0, lacksSound: hasPlayed && !sound }
+  return { lacksPicture: videoWidth === 0, lacksSound: hasPlayed && !sound }
 }
 
 function showTrack(element: HTMLTrackElement | null): () => void {
