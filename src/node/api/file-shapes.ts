@@ -63,7 +63,13 @@ export const folderQuerySchema = z.object({
     .max(MAX_PARAM_LENGTH)
     .refine(isAbsolute, validationIssue('relative-path', 'must be an absolute path'))
     .optional()
-    .meta({ description: 'the folder to list; the home folder by default', examples: ['/home/ana'] })
+    .meta({ description: 'the folder to list; the home folder by default', examples: ['/home/ana'] }),
+  offset: z.coerce
+    .number()
+    .int()
+    .min(0)
+    .optional()
+    .meta({ description: 'the number of entries to skip', examples: [0] })
 })
 export const folderSchema = z
   .object({
@@ -77,7 +83,7 @@ export const folderSchema = z
     entries: z.array(
       z.object({ name: z.string(), path: z.string(), isFolder: z.boolean(), size: z.number() })
     ),
-    /** The number of further items that `entries` omits. */
+    /** The number of items that follow `entries`. */
     more: z.number()
   })
   .meta({ id: 'Folder' })

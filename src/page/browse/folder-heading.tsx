@@ -14,6 +14,7 @@ import { pathTo, pathToFolder } from '../ui/routes.ts'
 import { uiStrings } from '../words/ui-strings.ts'
 import type { FolderLocation } from './folder-view.ts'
 import { GROUP_FOLDER_PREFIX } from './group-folder.tsx'
+import { withoutShareId } from './same-name-shares.tsx'
 
 export const DOWNLOAD = 'download:'
 
@@ -44,7 +45,7 @@ export function Heading({
   useLayoutEffect(() => heading.current?.focus({ preventScroll: true }), [])
   const parts = path === '' ? [] : path.split('/')
   const crumbs = [title, ...parts].map((name, i) => ({
-    name,
+    name: i === 1 ? withoutShareId(name) : name,
     href: pathToFolder(at, parts.slice(0, i).join('/'))
   }))
   const current = crumbs.pop()?.name

@@ -1,3 +1,4 @@
+import { ApiError } from '../api/client.ts'
 import { peerDisplayName } from '../api/live.ts'
 import { albumStrings } from '../files/words.ts'
 import { explainError } from '../ui/attempt.ts'
@@ -11,8 +12,10 @@ import { SameNameShares } from './same-name-shares.tsx'
 
 export function FolderNotices({ at, view }: { at: string; view: FolderView }) {
   const w = uiStrings.value
-  const { pager, listing, query, errorCode, isGroupRoot } = view
+  const { pager, listing, query, isGroupRoot } = view
   const { path } = view.location
+  const isAmbiguous =
+    pager.failure.value instanceof ApiError && pager.failure.value.reason === 'ambiguous-name'
   const otherFiles =
     query.album && listing !== undefined && !query.filter ? listing.counts.files - listing.total : 0
   const emptyText = path === '' ? w.browse.nothing : w.emptyFolder
@@ -20,7 +23,7 @@ export function FolderNotices({ at, view }: { at: string; view: FolderView }) {
 
   return (
     <>
-      {pager.failure.value !== undefined && (
+      {pager.failure.value !== undefined && !isAmbiguous && (
         <div class="failed" role="alert">
           <Notice
             tone="bad"
@@ -34,7 +37,7 @@ export function FolderNotices({ at, view }: { at: string; view: FolderView }) {
           </Notice>
         </div>
       )}
-      {errorCode === 'conflict' && <SameNameShares at={at} path={path} />}
+      {isAmbiguous && <SameNameShares at={at} path={path} />}
       {listing === undefined && pager.failure.value === undefined && (
         <p class="empty" role="status">
           <ActivityIndicator /> {w.folderLoading}

@@ -6,6 +6,7 @@ import { ChevronRight, Play } from 'lucide'
 import { formatDurationAndBitrate, formatTags } from '../../base/format-tags.ts'
 import { folderOf } from '../../base/hit-folders.ts'
 import { peerDisplayName, peerNameOf } from '../api/live.ts'
+import { ShareContents, withoutShareId } from '../browse/same-name-shares.tsx'
 import { FolderCover } from '../files/cover.tsx'
 import { type FileListRow, isOffline, isPlayable, type RowHolder, type VisibleRow } from '../files/rows.ts'
 import { currentTrack, play } from '../player/playback.ts'
@@ -49,7 +50,8 @@ export function FileRowView({
   onOpen
 }: Props) {
   const w = uiStrings.value
-  const { name, isFolder, tags, passage, matches = [] } = row
+  const { isFolder, tags, passage, matches = [] } = row
+  const name = isFolder && row.name === row.path ? withoutShareId(row.name) : row.name
   const isStacked = !isCompact && !isWideViewport.value
   const count = isFolder && !row.isUncounted ? w.files(row.files) : ''
 
@@ -85,6 +87,7 @@ export function FileRowView({
 
   const date = kind === 'results' ? w.f.shortDate(row.modified, row.datePrecision) : w.f.date(row.modified)
   const source = row.owner && row.holders.find(({ peerId }) => peerId === row.place)
+  const contents = name !== row.name && <ShareContents place={row.place} path={row.path} />
   const notes = (
     <>
       {source && (
@@ -137,6 +140,7 @@ export function FileRowView({
           <>
             {title}
             {whereabouts}
+            {contents}
             {notes}
           </>
         ) : (
@@ -144,7 +148,7 @@ export function FileRowView({
             <p class="first">{title}</p>
             <p class="detail">
               {kind === 'results' && whereabouts}
-              {facts}
+              {contents || facts}
               {notes}
             </p>
             {passage && (

@@ -8,6 +8,7 @@ import { useEffect, useRef, useState } from 'preact/hooks'
 import type { Folder } from '../../node/api/file-shapes.ts'
 import { callApi } from '../api/client.ts'
 import { peerDisplayName } from '../api/live.ts'
+import { folderStrings } from '../browse/folder-words.ts'
 import { ErrorMessage } from '../ui/async-value.tsx'
 import { type ErrorText, explainError } from '../ui/attempt.ts'
 import { GroupChip } from '../ui/current-group.tsx'
@@ -113,6 +114,7 @@ export function PathPicker({
 }: PathPickerProps) {
   const w = uiStrings.value
   const [path, setPath] = useState<string>()
+  const [offset, setOffset] = useState<number>()
   const [typed, setTyped] = useState<string>()
   const [listing, setListing] = useState<Folder>()
   const [problem, setProblem] = useState<ErrorText>('')
@@ -120,24 +122,33 @@ export function PathPicker({
 
   useEffect(() => {
     const controller = new AbortController()
-    callApi('GET /folders', { query: { path }, signal: controller.signal }).then(
+    callApi('GET /folders', { query: { path, offset }, signal: controller.signal }).then(
       folder => {
-        setListing(folder)
+        setListing(shown =>
+          offset && shown ? { ...folder, entries: [...shown.entries, ...folder.entries] } : folder
+        )
         setProblem('')
-        list.current?.scrollTo(0, 0)
+        if (!offset) list.current?.scrollTo(0, 0)
       },
       error => !controller.signal.aborted && setProblem(explainError(error))
     )
     return () => controller.abort()
-  }, [path])
+  }, [path, offset])
 
   const reportFailure = (choice: Promise<void> | void): void =>
     void Promise.resolve(choice).catch(error => setProblem(explainError(error)))
   const entries = listing?.entries.filter(({ isFolder }) => onFile !== undefined || isFolder) ?? []
+  // Folders come first, so no folder follows a file that is left out.
+  const hasMore = listing !== undefined && listing.more > 0 && entries.length === listing.entries.length
 
   const open = (folder: string): void => {
     setPath(folder)
+    setOffset(undefined)
     setTyped(undefined)
+  }
+  const showMore = (): void => {
+    setPath(listing?.path)
+    setOffset(listing?.entries.length)
   }
   // File managers copy a path with quotes.
   const typedPath = typed?.trim().replace(/^(["'])(.*)\1$/, '$2')
@@ -195,7 +206,13 @@ export function PathPicker({
           </li>
         ))}
         {listing !== undefined && entries.length === 0 && <li class="empty">{w.emptyFolder}</li>}
-        {(listing?.more ?? 0) > 0 && <li class="empty">{w.moreFiles(listing?.more ?? 0)}</li>}
+        {hasMore && (
+          <li>
+            <button type="button" onClick={showMore}>
+              ↓ {folderStrings.value.showMore}
+            </button>
+          </li>
+        )}
       </ul>
       <p class="acts">
         {listing !== undefined && onFolder !== undefined && (

@@ -32,7 +32,6 @@ import { copyText } from '../ui/copy.tsx'
 import { showResultInGroup } from '../ui/current-group.tsx'
 import { Icon, type IconNode } from '../ui/icon.tsx'
 import { iconKindOf, Kind } from '../ui/kind-icon.tsx'
-import { extensionLabelOf } from '../ui/kinds.ts'
 import { ShowInFolder } from '../ui/local-actions.tsx'
 import { PaginationButtons, paginate } from '../ui/pagination.tsx'
 import { ProgressBar } from '../ui/parts.tsx'
@@ -193,11 +192,10 @@ function NoShares() {
 
 function ShareRow({ share }: { share: Share }) {
   const w = uiStrings.value
-  const { id, path, files, bytes, cid, state, progress, warning, remarks } = share
+  const { id, path, bytes, cid, state, progress, warning, remarks } = share
   const album = groupSubfolders.value.get(path)
   const { name } = album ?? share
-  const isFile =
-    !album && (files === 1 || (files === 0 && state === 'paused')) && extensionLabelOf(name) !== ''
+  const isFile = !album && share.isFile === true
 
   const isMissing = state === 'paused' && share.pending === 0 && !share.reshared
   const isReplaced = !isMissing && share.reason === 'folder-replaced' && !share.kept?.isFetching
@@ -240,7 +238,11 @@ function ShareRow({ share }: { share: Share }) {
       class="share"
       icon={<Kind of={iconKindOf(name, !isFile)} />}
       name={name}
-      href={isViewer.value ? undefined : pathToFolder(album?.place ?? 'shares', album || isFile ? '' : name)}
+      href={
+        isViewer.value
+          ? undefined
+          : pathToFolder(album?.place ?? 'shares', album || isFile ? '' : listedPathOf(share))
+      }
       detail={<span title={detail}>{detail}</span>}
       below={progress !== null && <ProgressBar fraction={progress.bytesDone / (bytes || 1)} />}
       person={<ShareState share={share} needsAttention={needsAttention} />}
@@ -256,6 +258,14 @@ function ShareRow({ share }: { share: Share }) {
       isOpenAtFirst={needsAttention || remarks.length > 0}
     />
   )
+}
+
+/** Returns the path of a shared folder in listings, which add the id to a name that several shares have. */
+function listedPathOf({ id, name, listedName = name }: Share): string {
+  const hasNamesake = shares.value.some(
+    each => each.id !== id && (each.listedName ?? each.name) === listedName
+  )
+  return hasNamesake ? `${listedName}~${id}` : listedName
 }
 
 /** Shows nothing for a share that is ready. */

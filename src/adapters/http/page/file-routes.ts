@@ -7,6 +7,7 @@ import { IncomingMessage } from 'node:http'
 import { homedir } from 'node:os'
 import { basename, dirname, join, resolve } from 'node:path'
 import { PassThrough, pipeline, Readable } from 'node:stream'
+import { debuglog } from 'node:util'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import * as z from 'zod'
 import { isHiddenName } from '../../../base/hidden-name.ts'
@@ -24,7 +25,9 @@ import { containsUserHomeFolder } from '../publishing.ts'
 import type { StreamedResponses } from '../responses.ts'
 import type { RequestAuth } from './session-routes.ts'
 
-/** The maximum number of entries in a folder listing. */
+const debug = debuglog('p2pnode')
+
+/** The maximum number of entries in one page of a folder listing. */
 const MAX_ENTRIES = 1_000
 /** A request body is aborted when no data has arrived for this long, in ms. */
 const IDLE_TIMEOUT_MS = 60_000
@@ -92,7 +95,7 @@ export function fileHandlers(
   }
 
   return defineHandlers({
-    'GET /folders': ({ query }) => listFolder(query.path ?? homedir()),
+    'GET /folders': ({ query }) => listFolder(query.path ?? homedir(), query.offset),
     'POST /drops/:id/share': (request, reply, node) => {
       const { to, ifNoWarnings } = request.body
       if (to !== 'all') checkRole(roleOf(request), 'admin')
@@ -184,23 +187,37 @@ export async function* eagerlyFreedChunks(body: Readable): AsyncGenerator<Uint8A
 }
 
 /**
- * Lists a local folder, with subfolders first and without hidden entries.
+ * Lists one page of a local folder, with subfolders first and without hidden entries.
  *
  * @throws NodeError `bad-input` if the folder cannot be read
  */
-async function listFolder(requestedPath: string): Promise<Folder> {
+async function listFolder(requestedPath: string, offset = 0): Promise<Folder> {
   const path = resolve(requestedPath)
   const found = await readdir(path, { withFileTypes: true }).catch(cause => {
     throw badInputError('path', `${path} cannot be read: ${(cause as Error).message}`, cause as Error)
   })
-  const visible = found.filter(({ name }) => !isHiddenName(name))
-  const entries = await Promise.all(
-    visible.slice(0, MAX_ENTRIES).map(async ({ name }) => {
-      const stats = await stat(join(path, name)).catch(() => undefined)
-      if (!stats?.isDirectory() && !stats?.isFile()) return []
-      return [{ name, path: join(path, name), isFolder: stats.isDirectory(), size: stats.size }]
-    })
+  const statOf = (name: string) => stat(join(path, name)).catch(error => void debug('no status: %O', error))
+
+  const classified = await Promise.all(
+    found
+      .filter(({ name }) => !isHiddenName(name))
+      .map(async entry => {
+        const type = entry.isDirectory() || entry.isFile() ? entry : await statOf(entry.name)
+        return type?.isDirectory() || type?.isFile() ? { name: entry.name, isFolder: type.isDirectory() } : []
+      })
   )
+  const all = classified
+    .flat()
+    .sort((a, b) => Number(b.isFolder) - Number(a.isFolder) || a.name.localeCompare(b.name))
+  const entries = await Promise.all(
+    all.slice(offset, offset + MAX_ENTRIES).map(async ({ name, isFolder }) => ({
+      name,
+      path: join(path, name),
+      isFolder,
+      size: (await statOf(name))?.size ?? 0
+    }))
+  )
+
   const parent = dirname(path)
   return {
     path,
@@ -208,9 +225,7 @@ async function listFolder(requestedPath: string): Promise<Folder> {
     parent: parent === path ? null : parent,
     realPath: await realpath(path),
     holdsHome: await containsUserHomeFolder(path),
-    entries: entries
-      .flat()
-      .sort((a, b) => Number(b.isFolder) - Number(a.isFolder) || a.name.localeCompare(b.name)),
-    more: Math.max(0, visible.length - MAX_ENTRIES)
+    entries,
+    more: Math.max(0, all.length - offset - MAX_ENTRIES)
   }
 }

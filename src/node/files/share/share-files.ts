@@ -305,6 +305,7 @@ export class ShareFiles {
    */
   view(state: Share['state'], ledgerGap?: PrivacyLedgerGap): Share {
     const { id, path, name, to, nicknames } = this.#saved
+    const listedName = announcedName(this.#saved)
     const isMissing = state === 'paused' && this.#errors.has('')
     const withheld = isMissing ? 0 : (this.#index?.section(id)?.withheld ?? 0)
     const withheldErrors = [...this.#withheldErrors(withheld > 0, ledgerGap).take(MAX_ERRORS)]
@@ -314,6 +315,7 @@ export class ShareFiles {
       id,
       path,
       name,
+      ...(listedName !== name && { listedName }),
       to,
       ...(nicknames && { nicknames }),
       cid: null,

@@ -55,7 +55,7 @@ describe('the file routes', () => {
     )
   })
 
-  it('list a folder with subfolders first and without hidden files', async () => {
+  it('list a folder with subfolders first, in pages, and without hidden files @slow', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'p2pnode-folders-'))
     try {
       await mkdir(join(folder, 'music'))
@@ -70,6 +70,16 @@ describe('the file routes', () => {
           ['a.txt', false]
         ]
       )
+
+      for (let i = 0; i < 1_001; i++) await mkdir(join(folder, `z${i}`))
+      const first = (await list(folder)).json()
+      const query = { path: folder, offset: '1000' }
+      const rest = (await api.inject({ url: '/api/v1/folders', query, headers })).json()
+      assert.deepEqual(
+        [first.more, rest.more, rest.entries.map(({ name }: { name: string }) => name)],
+        [3, 0, ['z998', 'z999', 'a.txt']]
+      )
+
       assert.equal((await list(join(folder, 'gone'))).json().field, 'path')
       assert.equal((await list('music')).json().field, 'path')
       assert.equal((await api.inject({ url: '/api/v1/folders' })).statusCode, 401)
