@@ -111,6 +111,7 @@ export const REASONS = [
   'inbox-closed',
   'other-group',
   'already-in-group',
+  'former-member',
   'unknown-group-node',
   'group-node-stopped',
   'group-node-used',

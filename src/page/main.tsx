@@ -3,7 +3,7 @@
  */
 import { render } from 'preact'
 import { MAIN_NODE } from '../base/node-names.ts'
-import { ApiError, BASE_URL, isAdmin, NODE, openSession } from './api/client.ts'
+import { ApiError, BASE_URL, callApi, isAdmin, NODE, openSession, sessionState } from './api/client.ts'
 import { checkFirstRun } from './api/first-run.ts'
 import { groupNodes, openNode, refreshGroupNodes, takeNodeNotice } from './api/group-nodes.ts'
 import { status, trackNodeState, wasNodeStopped } from './api/live.ts'
@@ -27,8 +27,12 @@ void navigator.serviceWorker
   )
 
 async function start(): Promise<void> {
+  const hasRoute = location.hash.startsWith('#/')
   await Promise.all([openSession(), loadLanguage()])
   if (NODE !== MAIN_NODE && !isAdmin.value) return openNode(MAIN_NODE)
+
+  const first = hasRoute ? NODE : await firstNodeInUse()
+  if (first !== NODE) return openNode(first)
 
   const notice = takeNodeNotice()
   if (notice?.isWarning) showWarningToast(notice.text)
@@ -36,6 +40,20 @@ async function start(): Promise<void> {
 
   render(<App />, document.getElementById('page') as HTMLElement)
   await Promise.all([checkFirstRun(), trackNodeState(onStreamError)])
+}
+
+/** Returns the first group's node instead of a main node that is in no group and shares nothing. */
+async function firstNodeInUse(): Promise<string> {
+  if (NODE !== MAIN_NODE || sessionState.value !== 'open') return NODE
+
+  try {
+    await refreshGroupNodes()
+    const first = groupNodes.value.find(({ group, problem }) => group && !problem)?.name ?? NODE
+    return first === NODE || (await callApi('GET /status')).shares.count > 0 ? NODE : first
+  } catch (error) {
+    console.debug('the groups could not be read', error)
+    return NODE
+  }
 }
 
 /** Returns to the main node if this page's node is not running. An open page waits for one that may restart. */

@@ -53,6 +53,7 @@ export interface DeviceRecord {
   /** The device's DHT key, in hex. */
   dhtKey?: string | undefined
   folders?: FolderPointer[] | undefined
+  hasLeft?: true | undefined
 }
 
 export interface FolderPointer {
@@ -159,7 +160,8 @@ export function encodeDeviceRecord({
   ticket,
   addresses,
   dhtKey,
-  folders = []
+  folders = [],
+  hasLeft
 }: DeviceRecord): Uint8Array {
   const record = {
     seq: checkedCount(seq, 'seq'),
@@ -167,19 +169,25 @@ export function encodeDeviceRecord({
     ...checkedTicket(ticket),
     addresses: ADDRESSES.toWire(addresses, 'addresses'),
     ...(dhtKey !== undefined && { dhtKey: hexToBytes(dhtKey, 'dhtKey', DHT_KEY_BYTES) }),
-    folders: folders.map(each => POINTER.toWire(each, 'folders'))
+    folders: folders.map(each => POINTER.toWire(each, 'folders')),
+    hasLeft: hasLeft === true
   }
   return writeFrame(pb.DeviceRecord, record, RECORD)
 }
 
 export function decodeDeviceRecord(bytes: Uint8Array): DeviceRecord {
-  const { seq, nickname, addresses, dhtKey, folders, ...ticket } = parseFrame(pb.DeviceRecord, bytes, RECORD)
+  const { seq, nickname, addresses, dhtKey, folders, hasLeft, ...ticket } = parseFrame(
+    pb.DeviceRecord,
+    bytes,
+    RECORD
+  )
   return {
     seq: checkedCount(seq, 'seq'),
     nickname: form.nickname.fromWire(nickname, 'nickname'),
     ticket: checkedTicket(ticket),
     addresses: ADDRESSES.fromWire(addresses, 'addresses'),
     dhtKey: dhtKey.length === 0 ? undefined : bytesToHex(fixedBytes(dhtKey, 'dhtKey', DHT_KEY_BYTES)),
+    ...(hasLeft && { hasLeft }),
     ...(folders.length > 0 && {
       folders: folders.map(each => POINTER.fromWire(each, 'folders'))
     })

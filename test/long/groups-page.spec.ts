@@ -4,6 +4,7 @@
 import assert from 'node:assert/strict'
 import { readdir } from 'node:fs/promises'
 import type { Locator, Page } from 'playwright-core'
+import { en } from '../../src/page/words/en.ts'
 import { eventually, type ProcessNode } from '../../src/testnet/index.ts'
 import { findChromium, post, pressInHeader, searchFor } from '../support/chromium.ts'
 import { button, enter, GroupPages, inspect, SOON } from '../support/group-pages.ts'
@@ -84,7 +85,7 @@ describe(`the web interface in several groups${chromium === undefined ? ' [skipp
     assert.deepEqual(await runningNodes(), ['i-maths'])
   })
 
-  it('adds a group by its room code', async () => {
+  it('adds a group by a room code in the search field', async () => {
     // Without mDNS, the room is found through a node in the open network.
     const hub = await pages.net.add([], { name: 'hub', dial: true })
     await pages.net.restart(OKAFOR, { name: 'okafor', dial: true, bootstrap: [hub.address] })
@@ -94,9 +95,7 @@ describe(`the web interface in several groups${chromium === undefined ? ' [skipp
     await button(teacher, 'Invite a room').click()
     const code = await teacher.locator('[data-code]').getAttribute('data-code')
 
-    await switcher().click()
-    await button(page, 'Add a group').click()
-    await enter(page.getByRole('textbox', { name: 'Invitation' }), `${code} --bootstrap ${hub.address}`)
+    await searchFor(page, `${code} --bootstrap ${hub.address}`)
     await button(page, 'Add this group').click()
 
     await switcher('Física').waitFor()
@@ -188,6 +187,18 @@ describe(`the web interface in several groups${chromium === undefined ? ' [skipp
       async () => assert.deepEqual(await runningNodes(), ['fisica', 'i-maths-2', 'i-maths-3']),
       SOON
     )
+  })
+
+  it('opens a remaining group after the main node has left its own, and rejoins with that node', async () => {
+    await node(PUPIL).group.leave()
+    await page.goto(node(PUPIL).api)
+    await switcher('Física').waitFor()
+
+    await searchFor(page, await invitation(MUM, 'again'))
+    await dialog('Join “Family”?').getByText(en.group.leavesOpen).waitFor()
+    await button(page, 'Join the group').click()
+    await switcher('Family').waitFor()
+    assert.equal((await node(PUPIL).status()).group?.name, 'Family')
   })
 
   it('shows other accounts only the main node', async () => {

@@ -55,6 +55,24 @@ describe('the members of a group', () => {
     await expectDevices(dan, 'ana seen', 'ben seen', 'carla seen', 'dan connected')
   })
 
+  it('are marked from the time that they leave until they rejoin', async () => {
+    await using net = await LocalNodes.inVirtualTime()
+    const ana = await net.start('ana')
+    await ana.node.group.create('family')
+    const { link } = await ana.node.group.invite('ben')
+    const ben = await net.start('ben', [], { join: link })
+    const hasLeft = async () => (await ana.node.group.members()).at(-1)?.devices[0]?.hasLeft === true
+    await expectDevices(ana, 'ana connected', 'ben connected')
+
+    await ben.node.group.leave()
+    await eventually(hasLeft)
+    await ana.node.restart()
+    assert.ok(await hasLeft())
+
+    await ben.node.group.join(link)
+    await eventually(async () => !(await hasLeft()))
+  })
+
   it('can join at startup with --join-file and restart with the same flag, but fail to start with an invitation to another group', async () => {
     await using net = await LocalNodes.inVirtualTime()
     const [ana, outsider] = [await net.start('ana'), await net.start('outsider')]

@@ -233,6 +233,31 @@ describe('A computer in several groups', () => {
     assert.match((await ana.command('shares', '--group', 'Class 3B')).err, /several groups.*: class, other/)
   })
 
+  it('rejoins a group with the node that left it, unless that node is in another group', async () => {
+    const join = (name: string) => ana.command('group', 'join', invitation, '--group', name, '--json')
+    await ana.command('group', 'leave')
+    await join('main')
+    await ana.command('group', 'leave')
+
+    const { reason, message } = JSON.parse((await join('class')).err || '{}')
+    assert.equal(reason, 'former-member')
+    assert.match(message, /--group main$/)
+
+    await ana.node.group.create('Club')
+    await joinClass()
+    await ana.command('group', 'leave', '--group', 'class')
+    assert.match((await join('again')).err, /--group class"/)
+  })
+
+  it('asks a member in a terminal before it uses another invitation', async () => {
+    const { link } = await ana.node.group.invite('gran')
+    const { code, err } = await inTerminal('n', 'group', 'join', link)
+
+    assert.notEqual(code, 0)
+    assert.match(err, /already in the group Family/)
+    assert.deepEqual((await ana.node.group.members()).find(({ label }) => label === 'gran')?.devices, [])
+  })
+
   it('runs the others when one node cannot start, names it, and tries it again at a restart', async () => {
     await joinClass()
     await ana.command('group', 'create', 'Club', '--group', 'club')

@@ -2,10 +2,11 @@
  * Tests the group's page, Settings, and what a view does with little room or a lost focus.
  */
 import assert from 'node:assert/strict'
+import { mkdir } from 'node:fs/promises'
 import type { Page } from 'playwright-core'
 import { en } from '../../src/page/words/en.ts'
 import { eventually, type ProcessNode } from '../../src/testnet/index.ts'
-import { findChromium, searchFor } from '../support/chromium.ts'
+import { findChromium, pressInHeader, searchFor } from '../support/chromium.ts'
 import { button, GroupPages, inspect, SOON } from '../support/group-pages.ts'
 import { writeFiles } from '../support/page-samples.ts'
 
@@ -93,6 +94,59 @@ describe(`the pages of a group${chromium === undefined ? ' [skipped: no chromium
     await row.getByRole('button', { name: /^Download/ }).press('Enter')
     await row.getByText('You have it').waitFor()
     assert.equal(await row.and(page.locator(':focus-within')).count(), 1)
+  })
+
+  it('counts the files that a member shares, without their folders', async () => {
+    await open('group')
+    await page.getByText(en.group.shares(1)).waitFor()
+  })
+
+  it('tells a member who pastes an invitation that nothing needs to change', async () => {
+    await searchFor(page, (await node(0).group.invite('Gran')).link)
+    await page.getByText(en.groups.alreadyIn('Systems Programming')).waitFor()
+    assert.equal(await button(page, en.group.joinNow).count(), 0)
+    await inspect(page, 'already-member')
+
+    await button(page, 'Replace my invitation').click()
+    await page.getByText('Continue only if the founder made it for you').waitFor()
+    await inspect(page, 'replace-invitation')
+    await page.reload()
+  })
+
+  it('opens each of several shares with one name, and shows peers what each contains', async () => {
+    const shares = { 'a/Photos': 'beach.txt', 'b/Photos': 'hill.txt', 'v1.2': 'notes.txt' }
+    for (const [path, file] of Object.entries(shares))
+      await node(0).cli('share', '--wait', await writeFiles(pages.path(0, path), { [file]: file }))
+
+    for (const [i, name] of ['Photos', 'Photos (2)', 'v1.2'].entries()) {
+      await open('shares')
+      await page.getByRole('link', { name, exact: true }).click()
+      await button(page, Object.values(shares)[i]!).waitFor()
+      assert.doesNotMatch(await page.getByRole('heading', { level: 1 }).innerText(), /~/)
+    }
+
+    await using ben = await pages.open(1, { bypassCSP: true })
+    for (const path of ['', 'Photos']) {
+      await ben.goto(`${node(1).api}/#/browse?at=${node(0).peerId}&path=${path}`)
+      await ben.reload()
+      await ben.getByText('Contains beach.txt').waitFor()
+      await ben.getByText('Contains hill.txt').waitFor()
+      assert.doesNotMatch(await ben.getByRole('main').innerText(), /Photos~/)
+      await inspect(ben, `same-name-${path}`)
+    }
+  })
+
+  it('reaches the last of very many subfolders in the picker', async () => {
+    for (let i = 0; i <= 1_000; i++) await mkdir(pages.path(0, 'Camera', `day ${i}`), { recursive: true })
+    await page.route('**/api/v1/folders', route =>
+      route.continue({ url: `${route.request().url()}?path=${encodeURIComponent(pages.path(0, 'Camera'))}` })
+    )
+
+    await pressInHeader(page, 'Share')
+    await button(page, '↓ Show more').click()
+    await button(page, 'day 999').click()
+    await button(page, 'Share day 999').waitFor()
+    await button(page, en.cancel).click()
   })
 
   it('drops whole leading folders of a path that does not fit', async () => {

@@ -76,4 +76,16 @@ describe(`an offline member's library in the web interface${chromium === undefin
       assert.equal(saved.filter(path => /Harbour.*\.(mp3|jpg)$/.test(path)).length, 7)
     }, SOON)
   })
+
+  it('queues no download for a removed member, and says why', async () => {
+    await using removed = await pages.open(2)
+    await removed.goto(`${(pages.net.node(2) as ProcessNode).api}/#/browse?at=${pages.net.node(0).peerId}`)
+    await removed.getByRole('link', { name: 'Music' }).waitFor()
+    await pages.net.node(0).group.remove(Object.keys(LIBRARIES)[2]!)
+    await removed.locator('.net.trouble').waitFor()
+
+    await removed.getByRole('button', { name: /^Download.*Music/ }).click()
+    await removed.locator('.toast', { hasText: 'has removed this computer' }).waitFor({ timeout: 5_000 })
+    assert.deepEqual(await pages.net.node(2).downloads(), [])
+  })
 })

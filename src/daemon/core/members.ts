@@ -49,10 +49,7 @@ const MEMBERS: RequestProtocol<MembersMessage> = {
   encode: encodeMembersMessage,
   decode: decodeMembersMessage
 }
-/**
- * The time allowed for notifying neighbours that the Internet option is off before connections made through
- * the DHT close, in ms.
- */
+/** The time allowed for notifying neighbours of a change that closes the connections to them, in ms. */
 const FLUSH_MS = 3_000
 
 export interface MembersFeature extends Feature {
@@ -74,6 +71,8 @@ export interface MembersFeature extends Feature {
   records: Pick<Roster, 'entries' | 'recordOf'>
   /** Publishes the pointers to group folders in this device's roster record. */
   publishFolders(pointers: FolderPointer[]): void
+  /** Tells the neighbours that this device is leaving the group. Never rejects. */
+  announceLeaving(): Promise<void>
   /**
    * Called with the group folder pointers that this device signed but lost when it was restored from a
    * backup.
@@ -118,6 +117,7 @@ export function createMembersFeature(
   let inUse: { nodes: string[]; rendezvous?: GroupRendezvous; failure?: Problem } | undefined
   let isRunning = false
   let folders: FolderPointer[] = []
+  let hasLeft: true | undefined
 
   const sync = new RosterSync({
     self,
@@ -132,7 +132,8 @@ export function createMembersFeature(
         MAX_DEVICE_ADDRESSES
       ),
       dhtKey: inUse?.rendezvous?.key,
-      folders
+      folders,
+      hasLeft
     }),
     connectedPeers: () => host.getPeers().map(String),
     neighbours: () => links.neighbours().map(({ peer }) => peer),
@@ -174,6 +175,11 @@ export function createMembersFeature(
     }
   }
 
+  const flush = async (): Promise<void> => {
+    using limit = timeLimit(clock, FLUSH_MS)
+    await abortable(sync.flush(), limit.signal).catch(err => onDebug(err, 'roster'))
+  }
+
   const syncDht = (): Promise<void> =>
     queue.run('all', async () => {
       const { internet } = membership.view()
@@ -181,8 +187,7 @@ export function createMembersFeature(
         isRunning && internet?.state === 'on' ? dhtBootstrapNodes(internet.rendezvous, options) : undefined
       if (nodes?.join() === inUse?.nodes.join()) return
 
-      using limit = timeLimit(clock, FLUSH_MS)
-      if (isRunning && inUse) await abortable(sync.flush(), limit.signal).catch(err => onDebug(err, 'roster'))
+      if (isRunning && inUse) await flush()
 
       const before = inUse
       inUse = undefined
@@ -269,6 +274,10 @@ export function createMembersFeature(
     publishFolders: pointers => {
       folders = pointers
       sync.scheduleSync()
+    },
+    announceLeaving: () => {
+      hasLeft = true
+      return flush()
     },
     syncDht,
 

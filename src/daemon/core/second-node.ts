@@ -24,3 +24,24 @@ export async function refuseSecondNode(dataFolder: string, group: PeerKey, log: 
       )
   }
 }
+
+/**
+ * Keeps a computer that rejoins a group from becoming a second member.
+ *
+ * @throws NodeError `conflict` if this node was never in the group, but one that is now in no group was
+ */
+export async function refuseNewIdentity(dataFolder: string, group: PeerKey, log: Log): Promise<void> {
+  if (await new GroupStorage(dataFolder).archivedState(group, log)) return
+  const { mainFolder } = nodeOfFolder(dataFolder)
+
+  for (const other of [MAIN_NODE, ...groupNodeNames(mainFolder)]) {
+    const storage = new GroupStorage(folderOfNode(mainFolder, other))
+    const state = await storage.archivedState(group, log)
+    // The page reads the node's name from the end of this message.
+    if (state !== undefined && !(await storage.isInGroup()))
+      throw conflictError(
+        `this computer has been in the group ${state.name} before; to rejoin as the same member, use: --group ${other}`,
+        'former-member'
+      )
+  }
+}

@@ -23,7 +23,7 @@ import { GroupStorage } from '../core/group-storage.ts'
 import { groupStatements } from '../core/identity.ts'
 import type { Log, ParsedOptions } from '../core/options.ts'
 import { saveDownloadsFolder } from '../core/saved-settings.ts'
-import { refuseSecondNode } from '../core/second-node.ts'
+import { refuseNewIdentity, refuseSecondNode } from '../core/second-node.ts'
 import type { StartedNode } from '../core/started-node.ts'
 import { inheritedOptions } from './inherited-options.ts'
 
@@ -134,8 +134,12 @@ export class GroupNodes implements GroupNodesApi {
         // The node stops in the background, so that it still sends this response.
         if (name !== MAIN_NODE) this.abandon(name).catch(err => logOf(name).warn({ err }, 'stopping'))
       })
-    const checkLink = (link: string): Promise<void> =>
-      this.#checkEntry(name, async () => (await groupStatements.readLink(link)).group)
+    const checkLink = async (link: string): Promise<void> => {
+      const readGroupId = async (): Promise<string> => (await groupStatements.readLink(link)).group
+      await this.#checkEntry(name, readGroupId)
+      if (name !== MAIN_NODE && group.current() === null)
+        await refuseNewIdentity(folderOfNode(this.#mainFolder, name), await readGroupId(), logOf(name))
+    }
     const checkBackup = (path: string): Promise<void> =>
       this.#checkEntry(name, async () => (await readBackup(path)).group.id)
 

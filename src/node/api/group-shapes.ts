@@ -188,6 +188,8 @@ export type RestoredGroup = z.infer<typeof restoredGroupSchema>
 export const groupPreviewSchema = z.object({
   id: z.string(),
   name: z.string(),
+  /** Present if this node is already a member. Joining would restart it, and replace its invitation. */
+  isMember: z.literal(true).optional(),
   /** The shares that members will see, including reshared downloads. */
   shares: z.array(exposedShareSchema),
   /** Names of the values that members can aggregate. */
@@ -210,6 +212,8 @@ export const groupDeviceSchema = z.object({
    * The number of files that the device shares with all members, once the device has reported that number.
    */
   files: z.number().optional(),
+  /** Set if the device has announced that it left the group. Its invitation stays valid. */
+  hasLeft: z.literal(true).optional(),
   /** Set if the CLI and the web UI do not list the device. */
   isHidden: z.literal(true).optional()
 })

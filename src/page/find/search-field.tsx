@@ -5,8 +5,7 @@
 import { signal } from '@preact/signals'
 import { Search } from 'lucide'
 import type { ComponentChildren } from 'preact'
-import { useLayoutEffect, useRef } from 'preact/hooks'
-import { parseQueryOrTarget } from '../../typed/parse-target.ts'
+import { useEffect, useLayoutEffect, useRef } from 'preact/hooks'
 import { isAdmin, isViewer } from '../api/client.ts'
 import { peers, savedSearchMatches, status } from '../api/live.ts'
 import * as search from '../search/search.ts'
@@ -16,6 +15,9 @@ import { openIfInvitation, openJoinForm } from '../ui/invitation.ts'
 import { ActivityIndicator } from '../ui/parts.tsx'
 import { navigate, pathTo } from '../ui/routes.ts'
 import { uiStrings } from '../words/ui-strings.ts'
+
+/** How long a code is looked for in this node's group only, in ms. */
+const OWN_GROUP_MS = 2_000
 
 const isSearchWanted = signal(false)
 /** The code or link that is being looked up. */
@@ -81,8 +83,10 @@ export function SearchField() {
 
 /** Shows that a code or link is being looked up, or why that has failed. */
 export function LookupStatus() {
-  // A node in a group cannot find the code of another group's founder.
-  const mayBeInvitation = isAdmin.value && status.value?.group && parseQueryOrTarget(pasted).kind === 'code'
+  const isUnresolved = search.searchPhase.value === 'fetching' || search.searchError.value !== ''
+  const typed = isUnresolved && isAdmin.value && status.value?.group ? pasted : ''
+  useEffect(() => watchForInvitation(typed), [typed])
+
   return (
     <>
       {search.searchPhase.value === 'fetching' && (
@@ -95,16 +99,36 @@ export function LookupStatus() {
       )}
       {search.searchError.value !== '' && (
         <p class="trouble" role="alert">
-          {search.searchError.value}{' '}
-          {mayBeInvitation && (
-            <button type="button" class="link" aria-haspopup="dialog" onClick={() => openJoinForm(pasted)}>
-              {uiStrings.value.groups.useAsInvitation}
-            </button>
-          )}
+          {search.searchError.value}
         </p>
       )}
     </>
   )
+}
+
+/**
+ * Opens the form for joining if a code that this group does not answer is an invitation to another one.
+ * @returns a function that stops looking
+ */
+function watchForInvitation(text: string): (() => void) | undefined {
+  const typed = classifyInput(text)
+  if (typed.action !== 'fetch' || !typed.isCode || typed.rendezvous !== undefined) return undefined
+
+  const stopped = new AbortController()
+  const find = async (): Promise<void> => {
+    const link = await (await import('../group/join.tsx')).findInvitation(text, stopped.signal)
+    search.clear()
+    openJoinForm(link)
+  }
+  const timer = setTimeout(
+    () => find().catch(error => console.debug('the code is no invitation to another group', error)),
+    OWN_GROUP_MS
+  )
+
+  return () => {
+    clearTimeout(timer)
+    stopped.abort()
+  }
 }
 
 function lookupText(text: string): string {

@@ -1,10 +1,12 @@
 import { useEffect, useState } from 'preact/hooks'
+import { MAIN_NODE } from '../../base/node-names.ts'
+import type { Reason } from '../../base/reasons.ts'
 import type { GroupPreview } from '../../node/api/group-shapes.ts'
 import { MAX_INVITATION_BYTES } from '../../typed/invitation-text.ts'
 import { bootstrapAddressesIn, parseQueryOrTarget } from '../../typed/parse-target.ts'
 import { ApiError, callApi, NODE } from '../api/client.ts'
 import { firstRunStep } from '../api/first-run.ts'
-import { openNode } from '../api/group-nodes.ts'
+import { groupNodes, openNode } from '../api/group-nodes.ts'
 import { status } from '../api/live.ts'
 import { FileButton } from '../shares/file-button.tsx'
 import { ErrorMessage } from '../ui/async-value.tsx'
@@ -19,15 +21,20 @@ import { ActivityIndicator } from '../ui/parts.tsx'
 import { navigate } from '../ui/routes.ts'
 import { showToast, showWarningToast } from '../ui/toast.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
+import { memberStrings } from './member-words.ts'
 import { ExposedContent, NetworkSwitchDialog } from './network-switch.tsx'
 import { withNewNode } from './new-node.ts'
 
 const CODE_TIMEOUT_MS = 60_000
+/** The name of the node that reads an invitation in the open network. */
+const READING_NODE = 'invitation'
 
 interface Preview extends GroupPreview {
   link: string
-  /** The node that will join. Undefined for a new one. */
-  node: string | undefined
+  /** The node that will join. For an added node, the name that is wanted for it. */
+  node: string
+  /** Whether the node must be started first. */
+  isAdded?: boolean
 }
 
 /**
@@ -47,6 +54,7 @@ export function JoinGroupForm({ isAdding = false }: { isAdding?: boolean }) {
    * group without the DHT.
    */
   const [isUnreached, setUnreached] = useState(false)
+  const [isReplacing, setReplacing] = useState(false)
   const [declined, setDeclined] = useState<string>()
 
   const check = async (input: string): Promise<void> => {
@@ -57,19 +65,25 @@ export function JoinGroupForm({ isAdding = false }: { isAdding?: boolean }) {
       setTyped(link)
       return { ...(await callApi('POST /group/preview', { body: { link }, node })), link, node }
     }
-    // The node that joins is named after the group, which only the invitation reveals.
-    const readForNewNode = async (): Promise<Preview> => ({
-      ...(await withNewNode('invitation', read)),
-      node: undefined
-    })
+    // A new node is named after the group, which only the invitation reveals.
+    const readForAddedNode = async (former?: string): Promise<Preview> => {
+      const found = await withNewNode(former ?? READING_NODE, read)
+      return { ...found, node: former ?? found.name, isAdded: true }
+    }
+    const readForFormerNode = (node: string): Promise<Preview> =>
+      node === MAIN_NODE ? read(node) : readForAddedNode(node)
+    const after =
+      <Result,>(reason: Reason, retry: (node: string) => Promise<Result>) =>
+      (error: ApiError): Promise<Result> =>
+        error.reason === reason ? retry(error.message.split(' ').at(-1) ?? '') : Promise.reject(error)
 
-    const first = isAdding && !status.value?.group ? readForNewNode() : read(NODE)
-    const found = await first
-      .catch(error => (error.reason === 'other-group' ? readForNewNode() : Promise.reject(error)))
-      .catch(error =>
-        error.reason === 'already-in-group' ? openUnlessRemoved(error, read) : Promise.reject(error)
-      )
+    setPreview(undefined)
+    const found = await (isAdding && !status.value?.group ? readForAddedNode() : read(NODE))
+      .catch(after('other-group', () => readForAddedNode()))
+      .catch(after('former-member', readForFormerNode))
+      .catch(after('already-in-group', node => openUnlessRemoved(node, read)))
 
+    setReplacing(false)
     setUnreached(false)
     setPreview(found)
   }
@@ -109,7 +123,10 @@ export function JoinGroupForm({ isAdding = false }: { isAdding?: boolean }) {
     else showWarningToast(text)
   }
 
-  const action = preview?.node === undefined ? uiStrings.value.groups.addThis : w.joinNow
+  const { groups } = uiStrings.value
+  const { unchanged, replace, replaceHelp } = memberStrings.value
+  const action = preview?.isMember ? replace : preview?.isAdded ? groups.addThis : w.joinNow
+  const mainGroup = NODE === MAIN_NODE ? status.value?.group : groupNodes.value[0]?.group
   return (
     <section>
       <h2>{w.joinTitle}</h2>
@@ -148,14 +165,25 @@ export function JoinGroupForm({ isAdding = false }: { isAdding?: boolean }) {
       </p>
       <ErrorMessage text={problem} />
       {declined === typed && declined === invitationOfSpentCode.value && <p role="status">{w.codeSpent}</p>}
-      {preview !== undefined && (
+      {preview?.isMember && (
+        <p role="status">
+          <b>
+            <bdi>{groups.alreadyIn(preview.name)}</bdi>
+          </b>{' '}
+          {unchanged}{' '}
+          <button type="button" class="link" aria-haspopup="dialog" onClick={() => setReplacing(true)}>
+            {replace}
+          </button>
+        </p>
+      )}
+      {preview !== undefined && (!preview.isMember || isReplacing) && (
         <NetworkSwitchDialog
-          title={w.joinNamed(preview.name)}
+          title={preview.isMember ? replace : w.joinNamed(preview.name)}
           action={isUnreached ? w.joinAnyway : action}
           stranded={preview.stranded}
           run={force =>
-            preview.node === undefined
-              ? withNewNode(preview.name, node => join(preview, node, force))
+            preview.isAdded
+              ? withNewNode(preview.node, node => join(preview, node, force))
               : join(preview, preview.node, force)
           }
           onClose={() => {
@@ -163,14 +191,22 @@ export function JoinGroupForm({ isAdding = false }: { isAdding?: boolean }) {
             setPreview(undefined)
           }}
         >
-          {preview.node === undefined && <p>{uiStrings.value.groups.separate}</p>}
-          {preview.node === NODE && !status.value?.group && <p>{w.leavesOpen}</p>}
+          {preview.isMember && <p>{replaceHelp}</p>}
+          {preview.isAdded && <p>{groups.separate}</p>}
+          {!preview.isAdded && preview.node === MAIN_NODE && !mainGroup && <p>{w.leavesOpen}</p>}
           {preview.rendezvous !== undefined && <p>{uiStrings.value.internet.notice(preview.rendezvous)}</p>}
-          {preview.node !== undefined && <ExposedContent shares={preview.shares} values={preview.values} />}
+          {!preview.isAdded && !preview.isMember && (
+            <ExposedContent shares={preview.shares} values={preview.values} />
+          )}
         </NetworkSwitchDialog>
       )}
     </section>
   )
+}
+
+/** Looks for a code's invitation in the open network, which a node in a group does not reach. */
+export function findInvitation(code: string, signal: AbortSignal): Promise<string> {
+  return withNewNode(READING_NODE, node => invitationFrom(code, node, signal))
 }
 
 /** Returns the invitation that a code stands for, and any other text unchanged. */
@@ -189,10 +225,9 @@ async function invitationFrom(typed: string, node: string, closed: AbortSignal):
 
 /** Opens the node that is already in the invitation's group. A removed node needs the invitation instead. */
 async function openUnlessRemoved(
-  refusal: ApiError,
+  node: string,
   read: (node: string) => Promise<Preview>
 ): Promise<Preview | undefined> {
-  const node = refusal.message.split(' ').at(-1) ?? ''
   const { group } = await callApi('GET /status', { node })
   if (group?.isRemoved !== false) return await read(node)
 

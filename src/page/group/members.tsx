@@ -22,6 +22,7 @@ import { Row } from '../ui/row.tsx'
 import { isWideViewport } from '../ui/wide.ts'
 import { uiStrings } from '../words/ui-strings.ts'
 import { LastReplicaActions } from './last-replica-actions.tsx'
+import { memberStrings } from './member-words.ts'
 import { AskAgain, isAlwaysAccepted, SendToDevice } from './offers.tsx'
 
 export function Members({ group }: { group: Group }) {
@@ -130,11 +131,13 @@ function MemberRow({
   const isSelf = device?.peerId === status.value?.peerId
   const isAvailable = isSelf || (!member.isRemoved && (device?.isConnected || device?.isOnline))
   const name = device === undefined ? nameOf(member) : peerDisplayName(device)
-  const recipient = isAdmin.value && !member.isRemoved && !isSelf ? device : undefined
+  const recipient = isAdmin.value && !member.isRemoved && !isSelf && !device?.hasLeft ? device : undefined
   const mayHide = isAdmin.value && device !== undefined && !isAvailable
 
   const absence = member.devices.length === 0 ? w.group.noDevices : w.group.hidden
-  const presence = device === undefined ? absence : presenceText({ ...device, isOnline: isAvailable }, w)
+  const hasLeft = device?.hasLeft && !isAvailable
+  const seen = device === undefined ? absence : presenceText({ ...device, isOnline: isAvailable }, w)
+  const presence = hasLeft ? memberStrings.value.hasLeft : seen
   const isRenamed = nameOf(member).toLowerCase() !== name.toLowerCase()
   const facts = [
     isSelf && w.group.you,

@@ -7,7 +7,7 @@ import { MAX_BATCH_ITEMS } from '../../base/batch-limit.ts'
 import { folderOf } from '../../base/hit-folders.ts'
 import type { Selection } from '../../node/api/listing-shapes.ts'
 import { ApiError, absoluteUrl, callApi, requestPreviewUrl } from '../api/client.ts'
-import { downloadAll } from '../api/live.ts'
+import { downloadAll, status } from '../api/live.ts'
 import { type FileListRow, isPeerLocation, needsDownloadConfirmation, totalsOf } from '../files/rows.ts'
 import { startUpdate } from '../transfers/updates.tsx'
 import { ask } from '../ui/ask.tsx'
@@ -27,6 +27,11 @@ const COUNT_TIMEOUT_MS = 3_000
  */
 export async function queueDownloads(wanted: readonly FileListRow[]): Promise<boolean> {
   const w = uiStrings.value
+  if (status.value?.group?.isRemoved) {
+    showWarningToast(explainError(new ApiError('forbidden', '', undefined, 'removed-from-group')))
+    return false
+  }
+
   const rows = await Promise.all(
     wanted
       .filter(({ target }) => target !== null)

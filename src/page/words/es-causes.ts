@@ -120,6 +120,7 @@ const CAUSES: Readonly<Record<Reason, string>> = {
     'Las versiones anteriores de las entregas ocupan más de 10 GiB, y nunca se borran solas',
   'other-group': 'Ya estás en otro grupo',
   'group-node-used': 'Ese nombre pertenece a un grupo del que has salido',
+  'former-member': 'Otro nodo de este equipo ya estuvo en ese grupo: vuelve a unirte con él',
   'already-in-group': 'Este equipo ya está en ese grupo',
   'unknown-group-node': 'Este equipo no está en ese grupo',
   'group-node-stopped': 'Uno de tus grupos no ha podido arrancar',

@@ -111,6 +111,7 @@ export interface DeviceRecord {
     addresses: Uint8Array<ArrayBuffer>[];
     dhtKey: Uint8Array<ArrayBuffer>;
     folders: FolderPointer[];
+    hasLeft: boolean;
 }
 export declare namespace DeviceRecord {
     const codec: () => Codec<DeviceRecord>;
@@ -149,9 +150,13 @@ export declare namespace DeviceRecord {
         value: Uint8Array<ArrayBuffer>;
         index: number;
     }
+    interface DeviceRecordHasLeftFieldEvent {
+        field: '$.hasLeft';
+        value: boolean;
+    }
     function encode(obj: Partial<DeviceRecord>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<DeviceRecord>): DeviceRecord;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<DeviceRecord>): Generator<DeviceRecordSeqFieldEvent | DeviceRecordNicknameFieldEvent | DeviceRecordInvitationFieldEvent | DeviceRecordMembershipFieldEvent | DeviceRecordAddressesFieldEvent | DeviceRecordDhtKeyFieldEvent | DeviceRecordFoldersAnnouncementFieldEvent | DeviceRecordFoldersShareFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<DeviceRecord>): Generator<DeviceRecordSeqFieldEvent | DeviceRecordNicknameFieldEvent | DeviceRecordInvitationFieldEvent | DeviceRecordMembershipFieldEvent | DeviceRecordAddressesFieldEvent | DeviceRecordDhtKeyFieldEvent | DeviceRecordFoldersAnnouncementFieldEvent | DeviceRecordFoldersShareFieldEvent | DeviceRecordHasLeftFieldEvent>;
 }
 export interface FolderPointer {
     announcement: Uint8Array<ArrayBuffer>;

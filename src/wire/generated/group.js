@@ -493,6 +493,10 @@ export var DeviceRecord;
                         FolderPointer.codec().encode(value, w);
                     }
                 }
+                if ((obj.hasLeft != null && obj.hasLeft !== false)) {
+                    w.uint32(64);
+                    w.bool(obj.hasLeft);
+                }
                 if (opts.lengthDelimited !== false) {
                     w.ldelim();
                 }
@@ -504,7 +508,8 @@ export var DeviceRecord;
                     membership: uint8ArrayAlloc(0),
                     addresses: [],
                     dhtKey: uint8ArrayAlloc(0),
-                    folders: []
+                    folders: [],
+                    hasLeft: false
                 };
                 const end = length == null ? reader.len : reader.pos + length;
                 while (reader.pos < end) {
@@ -544,6 +549,10 @@ export var DeviceRecord;
                             obj.folders.push(FolderPointer.codec().decode(reader, reader.uint32(), {
                                 limits: opts.limits?.folders$
                             }));
+                            break;
+                        }
+                        case 8: {
+                            obj.hasLeft = reader.bool();
                             break;
                         }
                         default: {
@@ -622,6 +631,13 @@ export var DeviceRecord;
                                 };
                             }
                             obj.folders++;
+                            break;
+                        }
+                        case 8: {
+                            yield {
+                                field: `${prefix}.hasLeft`,
+                                value: reader.bool()
+                            };
                             break;
                         }
                         default: {

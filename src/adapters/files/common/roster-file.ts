@@ -13,6 +13,7 @@ const RECORD = z.object({
   addresses: z.array(z.string()),
   dhtKey: z.string().optional(),
   folders: z.array(z.object({ announcement: base64Bytes, share: z.string() })).optional(),
+  hasLeft: z.literal(true).optional(),
   envelope: base64Bytes
 })
 const ENTRIES = z.array(

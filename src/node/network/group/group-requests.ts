@@ -67,7 +67,7 @@ export interface GroupRequestPorts {
   nicknameOf(peer: PeerKey): string | undefined
   fileCountOf(peer: PeerKey): number | undefined
   /** Returns the roster with refreshed online states. */
-  roster(): Pick<Roster, 'isOnline' | 'lastSeenAt'>
+  roster(): Pick<Roster, 'isOnline' | 'lastSeenAt' | 'recordOf'>
   /** Returns the addresses at which a joining node can reach a member, best first. */
   addresses(): Promise<string[]>
   /** Whether one of these addresses works from another network. */
@@ -78,6 +78,8 @@ export interface GroupRequestPorts {
   checkDht(nodes: readonly string[]): Promise<void>
   /** Resolves when a change of the Internet option has been sent to the neighbours and applied. */
   flushInternetOption(): Promise<void>
+  /** Tells the members that this device is leaving the group. Never rejects. */
+  announceLeaving(): Promise<void>
   clock: Clock
   isAddress(text: string): boolean
   /** Returns the state that the data folder has archived from an earlier membership of this group. */
@@ -238,6 +240,7 @@ export class GroupRequests implements GroupApi {
     return {
       id: group,
       name,
+      ...(this.current()?.isRemoved === false && { isMember: true as const }),
       shares: node.shares().map(({ name, path, to }) => ({ name, path, to })),
       values: [...new Set(node.values().map(({ name }) => name))],
       stranded:
@@ -319,6 +322,7 @@ export class GroupRequests implements GroupApi {
           isOnline: roster.isOnline(peer),
           ...(lastSeenAt !== undefined && { lastSeenAt }),
           ...(files !== undefined && { files }),
+          ...(roster.recordOf(peer)?.hasLeft && { hasLeft: true as const }),
           ...(hidden?.includes(peer) && { isHidden: true as const })
         }
       })
@@ -481,6 +485,7 @@ export class GroupRequests implements GroupApi {
     try {
       await this.#ports.checkDiskSpace()
       this.#activity = activity
+      if (next === undefined) await this.#ports.announceLeaving()
       return await this.#ports.switchNetwork(decide, () => {
         outcome = `the change is saved, and the node will start in ${network(next)}`
       })
