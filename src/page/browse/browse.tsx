@@ -6,7 +6,7 @@
 import { useEffect, useRef, useState } from 'preact/hooks'
 import { isAdmin } from '../api/client.ts'
 import { groupFolders } from '../api/folders.ts'
-import { isOnline, latestDownloadOf, status } from '../api/live.ts'
+import { latestDownloadOf, status } from '../api/live.ts'
 import { useSavedFolders } from '../api/saved.ts'
 import { type LocatedItem, locateItems } from '../files/pager.ts'
 import { isPeerLocation } from '../files/rows.ts'
@@ -72,8 +72,11 @@ function Folder({ at, place, path, open }: FolderLocation & { at: string; open: 
 
   const [viewed, setViewed] = useState<LocatedItem>()
   const closeViewer = useCloseOnBack(viewed !== undefined, () => setViewed(undefined))
-  // The viewer keeps its listing while the owner is offline, so that it can wait for the owner.
-  const isWaiting = viewed !== undefined && isPeerLocation(place) && !isOnline(place)
+  // The viewer keeps the last listing from the owner, so that it can wait while the owner is offline.
+  const isWaiting =
+    viewed !== undefined &&
+    isPeerLocation(place) &&
+    (listing === undefined || listing.offlineOwner !== undefined)
   const shown = useRef({ listing, revision: 0 })
   if (!isWaiting || shown.current.listing === undefined)
     shown.current = { listing, revision: pager.revision.value }

@@ -4,12 +4,13 @@
 
 import { useSignal } from '@preact/signals'
 import { useEffect, useRef, useState } from 'preact/hooks'
+import { peerNameOf } from '../api/live.ts'
 import { type PreviewedFile, useTicket } from '../files/previewed-file.ts'
 import { viewerStrings } from '../files/viewer-words.ts'
 import { type Outage, playThroughOutages } from '../player/outages.ts'
-import { PreviewWait } from '../preview/preview-state.tsx'
 import { useAsyncValue } from '../ui/async-value.tsx'
 import { CopyButton } from '../ui/copy.tsx'
+import { ActivityIndicator } from '../ui/parts.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
 import { inspectTracks, type Tracks, undecodableText } from './codecs.ts'
 import { type Subtitles, useSubtitles } from './subtitle-files.ts'
@@ -60,6 +61,7 @@ export function Video({ file }: { file: PreviewedFile }) {
 
   if (url === undefined) return <p class="trouble">{problem}</p>
 
+  const { reconnecting, waitingFor } = uiStrings.value.player
   const check = ({ currentTarget }: { currentTarget: VideoElement }): void => {
     if (currentTarget.readyState > 0) setSymptoms(symptomsOf(currentTarget))
   }
@@ -80,8 +82,12 @@ export function Video({ file }: { file: PreviewedFile }) {
           )}
         </video>
       )}
-      {outage.value === 'source' && <PreviewWait file={file} />}
-      {outage.value === 'node' && <p role="status">{uiStrings.value.player.reconnecting}</p>}
+      {outage.value !== undefined && (
+        <p role="status">
+          <ActivityIndicator />{' '}
+          <bdi>{outage.value === 'node' ? reconnecting : waitingFor(peerNameOf(file.place))}</bdi>
+        </p>
+      )}
       {Object.values(symptoms).includes(true) && (
         <PlaybackProblem file={file} symptoms={symptoms} url={url} />
       )}

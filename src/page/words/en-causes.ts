@@ -125,6 +125,7 @@ export const CAUSES: Readonly<Record<Reason, string>> = {
   'follow-needs-attention': 'A folder that you keep up to date is not being updated',
   'inbox-closed': 'The creator of this inbox has left it, so nobody receives your files',
   'other-group': 'This computer is already in another group',
+  'former-member': 'Another node of this computer has been in that group: rejoin with that node',
   'already-in-group': 'This computer is already in this group',
   'unknown-group-node': 'This computer is not in that group',
   'group-node-stopped': 'One of your groups could not start',
