@@ -298,7 +298,7 @@ describe('the web interface', () => {
 
     await rm(join(sharer.folder, 'downloads/dropped/postcard.txt'))
     await sharer.cli('scan')
-    await page.getByText('postcard.txt was left out: it does not exist').waitFor()
+    await page.getByText('postcard.txt was left out. A file or folder is missing').waitFor()
   }).timeout(120_000)
 
   it('says that many loose files become one share, and shares them as one', async () => {
