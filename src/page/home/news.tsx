@@ -12,6 +12,7 @@ import { groupFolders } from '../api/folders.ts'
 import { peerNameOf, peers, rememberNames, status } from '../api/live.ts'
 import { FolderCover } from '../files/cover.tsx'
 import { type FileListRow, folderRow, visibleRowsOf } from '../files/rows.ts'
+import { ShareContents, withoutShareId } from '../files/share-contents.tsx'
 import { DownloadButton, downloadChipOf } from '../list/download-button.tsx'
 import { Holders, PlayButton, RowCheckbox } from '../list/file-row-view.tsx'
 import { RowActions } from '../list/row-actions.tsx'
@@ -192,7 +193,7 @@ interface FolderProps {
 }
 
 function FolderTile({ row, checkbox }: FolderProps) {
-  const note = row.changes ? changesText(row.changes, 1) : baseNameOf(folderOf(row.path))
+  const note = row.changes ? changesText(row.changes, 1) : withoutShareId(baseNameOf(folderOf(row.path)))
   return (
     <li>
       <a href={pathToFolder(row.place, row.path)} title={tooltipOf(row)}>
@@ -222,7 +223,7 @@ function FolderLine({ row, checkbox }: FolderProps) {
   const isPartlySaved = row.hasPart && row.update === undefined
   const { owner, changes } = row
   // The path of an offline owner's folder is that of a peer's copy.
-  const parent = owner ? '' : baseNameOf(folderOf(row.path))
+  const parent = owner ? '' : withoutShareId(baseNameOf(folderOf(row.path)))
   const date = dateText(row)
   const isWide = isWideViewport.value
   const content = changes
@@ -237,13 +238,14 @@ function FolderLine({ row, checkbox }: FolderProps) {
           {checkbox}
         </span>
       }
-      name={row.name}
+      name={withoutShareId(row.name)}
       href={pathToFolder(row.place, row.path)}
       detail={
         <span title={tooltipOf(row)}>
           {!isWide && !owner && <bdi>{peerNameOf(row.place)} · </bdi>}
           {parent && !changes && <bdi>{parent} · </bdi>}
-          <bdi>{content}</bdi>
+          <bdi>{content}</bdi>{' '}
+          {withoutShareId(row.name) !== row.name && <ShareContents place={row.place} path={row.path} />}
           {changes && (chip || !isWide) && date && !owner && ` · ${date}`}
           {owner && <bdi> · {signedCopyText(row, owner.peerId, chip !== undefined)}</bdi>}
         </span>

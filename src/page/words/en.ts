@@ -218,7 +218,7 @@ export const en = {
     member: 'Member',
     invitedAs: (label: string) => `Invited as ${label}`,
     invited: 'Invited',
-    shares: (n: number) => `Shares ${entries(n)}`,
+    shares: (n: number) => `Shares ${files(n)}`,
     noDevices: 'has not connected yet',
     options: 'This group',
     allMembers: 'All members',
@@ -417,7 +417,6 @@ export const en = {
     add: 'Add a group',
     addThis: 'Add this group',
     fromFile: 'Open an invitation file',
-    useAsInvitation: 'Use it as an invitation to another group',
     separate:
       'This group gets its own shares and downloads folder. Its members see nothing until you share it with them. Your other groups are not affected.',
     alreadyIn: (name: string) => `You are already in “${name}”.`,

@@ -218,7 +218,7 @@ export const es: UiStrings = {
     member: 'Miembro',
     invitedAs: label => `Invitado como ${label}`,
     invited: 'Invitado',
-    shares: n => `Comparte ${entries(n)}`,
+    shares: n => `Comparte ${files(n)}`,
     noDevices: 'aún no se ha conectado',
     options: 'Este grupo',
     allMembers: 'Todos los miembros',
@@ -412,7 +412,6 @@ export const es: UiStrings = {
     add: 'Añadir un grupo',
     addThis: 'Añadir este grupo',
     fromFile: 'Abrir un archivo de invitación',
-    useAsInvitation: 'Usarlo como invitación a otro grupo',
     separate:
       'Este grupo tendrá sus propias carpetas compartidas y de descargas. Sus miembros no ven nada hasta que lo compartas con ellos. Tus otros grupos no cambian.',
     alreadyIn: name => `Ya estás en «${name}».`,
