@@ -144,13 +144,13 @@ describe(`Audiences in the page${chromium === undefined ? ' [skipped: no chromiu
     assert.ok(await button(dialog(), 'Share').isDisabled())
 
     preview.resolve()
-    await dialog().locator('.trouble', { hasText: 'matches nothing: Dairy/' }).waitFor()
+    await dialog().locator('.trouble', { hasText: '“Dairy/” in line 1' }).waitFor()
     await inspect(page, 'audience-rule')
 
     await button(dialog(), 'Share').click()
     await listRow(page, 'Notes').getByText('Needs attention').waitFor()
     await page.getByLabel('Visible to: Notes').click()
-    await dialog().getByText('matches nothing: Dairy/').waitFor()
+    await dialog().getByText('“Dairy/” in line 1').waitFor()
   })
 
   it('shows a useless ignore rule before it shares a dropped folder', async () => {
@@ -165,7 +165,7 @@ describe(`Audiences in the page${chromium === undefined ? ' [skipped: no chromiu
     await dialog().getByLabel('Everyone').check()
     await button(dialog(), 'Share').click()
 
-    await dialog().getByText('matches nothing: Dairy/').waitFor()
+    await dialog().getByText('“Dairy/” in line 1').waitFor()
     assert.equal(await audienceOf('Memoirs'), undefined)
 
     await agree(page)
@@ -237,6 +237,6 @@ describe(`Audiences in the page${chromium === undefined ? ' [skipped: no chromiu
     await page.locator('aside > button.net', { hasText: 'Family' }).waitFor()
 
     await page.goto(first.replace(/#.*/, ''))
-    await page.getByRole('link', { name: 'Group: Family' }).waitFor()
+    await page.locator('aside > button.net', { hasText: 'Family' }).waitFor()
   })
 })

@@ -102,7 +102,7 @@ describe(`the web UI for group folders${chromium === undefined ? ' [skipped: no 
     // Invitations. Ben's first link gets lost.
     const takeLink = async (): Promise<string> => {
       const link = await ana.page.getByRole('dialog').getByRole('textbox').inputValue()
-      await ana.page.keyboard.press('Escape')
+      await ana.page.locator('dialog.invitation .acts .link').click()
       return link
     }
     await invite(ana.page, 'Ben')

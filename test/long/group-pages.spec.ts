@@ -119,7 +119,7 @@ describe(`the web UI for groups and followed folders${chromium === undefined ? '
       await invite(ana, LABEL, w)
       const link = await ana.getByRole('dialog').getByRole('textbox').inputValue()
       await checkView(ana, 'invitation')
-      await ana.keyboard.press('Escape')
+      await ana.locator('dialog.invitation .acts .link').click()
 
       await press(ben, w.invite)
       await enter(ben.getByLabel(w.joinHelp), link.slice(0, 80))

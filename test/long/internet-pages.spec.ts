@@ -53,7 +53,7 @@ describe(`the web UI for Internet features${chromium === undefined ? ' [skipped:
     await invite(ana, 'Ben')
     await see(ana, en.internet.linkWorks)
     const invitation = await link(ana)
-    await ana.keyboard.press('Escape')
+    await ana.locator('dialog.invitation .acts .link').click()
 
     await writeFiles(pages.path(0, 'outbox'), { 'first.txt': 'in first.txt' })
     // The picker would start in the home folder.
@@ -145,7 +145,7 @@ describe(`the web UI for Internet features${chromium === undefined ? ' [skipped:
       invitations.map(({ isRemoved }) => isRemoved),
       [true, false]
     )
-    await ana.keyboard.press('Escape')
+    await ana.locator('dialog.invitation .acts .link').click()
     await inspect(ana, 'founder')
 
     const hasState = (state: string | undefined) =>

@@ -184,6 +184,7 @@ describe(`a newcomer on the page${chromium === undefined ? ' [skipped: no chromi
     await ana.getByLabel('Upload limit', { exact: true }).fill('fast')
     await enter(ana.getByLabel('Download limit', { exact: true }), '10MB')
     await ana.getByText('Saved, except for the fields with an error.').waitFor()
+    await ana.getByLabel('Upload limit', { exact: true }).clear()
   })
 
   it('is asked before leaving the page only while a send is waiting', async () => {

@@ -295,7 +295,7 @@ describe(`the web UI in a browser${chromium === undefined ? ' [skipped: no chrom
       permissions: ['clipboard-read', 'clipboard-write']
     })
     await searchFor(page, 'size:big')
-    await page.getByText(/^La búsqueda falló\. Entrada no válida\. Detalles/).waitFor()
+    await page.getByText(/^La búsqueda falló\. Este dato no es válido\. Detalles/).waitFor()
 
     await page.goto(`${own.api}/#/shares`)
     const copy = page.getByRole('button', { name: 'Copiar enlace: Linked' })

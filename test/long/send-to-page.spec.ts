@@ -33,7 +33,7 @@ describe(`sending to a device from the web UI${chromium === undefined ? ' [skipp
     await inspect(receiver, 'offer')
     await inspect(sender, 'offering')
     await button(receiver, es.offers.decline).click()
-    await sender.getByText('declined ticket.pdf').waitFor()
+    await sender.getByText('The recipient declined the files').waitFor()
 
     await send()
     await button(receiver, es.offers.always).click()

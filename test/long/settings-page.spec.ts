@@ -83,7 +83,7 @@ describe(`Settings on a desktop${chromium === undefined ? ' [skipped: no chromiu
 
     await page
       .getByRole('alert')
-      .getByText(/absolute path/)
+      .getByText(/Type the full path/)
       .waitFor()
     await shown('Downloads / p2pnode')
   })

@@ -90,7 +90,10 @@ describe('A followed folder (a synced local copy of a folder that another node, 
       stateOf(ben).id,
       'following twice changes nothing'
     )
-    await assert.rejects(ben.node.cancel(ben.node.downloads().at(-1)!.id), /is a followed folder/)
+    await assert.rejects(ben.node.cancel(ben.node.downloads().at(-1)!.id), {
+      reason: 'followed-folder',
+      message: /is a followed folder/
+    })
     await ben.node.follows.remove('Photos')
     assert.deepEqual([ben.node.follows.list(), await filesIn(localCopy)], [[], await filesIn(original)])
   })

@@ -46,6 +46,9 @@ describe(`the notices of the web interface${chromium === undefined ? ' [skipped:
     await button(ana, 'Create the group').click()
     await invite(ana, 'ben')
 
+    await ana.keyboard.press('Escape')
+    await button(ana.locator('dialog:has(.asked)'), 'Cancel').click()
+
     const guest = await pages.open(0)
     await enter(guest.getByRole('searchbox'), await ana.locator('.spoken[data-code]').innerText())
     await guest.getByRole('heading', { name: 'Join “Class”?' }).waitFor()

@@ -76,6 +76,7 @@ function Folder({ at, place, path, open }: FolderLocation & { at: string; open: 
   const isWaiting =
     viewed !== undefined &&
     isPeerLocation(place) &&
+    view.errorCode !== 'conflict' &&
     (listing === undefined || listing.offlineOwner !== undefined)
   const shown = useRef({ listing, revision: 0 })
   if (!isWaiting || shown.current.listing === undefined)
@@ -83,7 +84,9 @@ function Folder({ at, place, path, open }: FolderLocation & { at: string; open: 
 
   const hasNoFiles =
     !isWaiting &&
-    (view.errorCode === 'not-found' || (listing !== undefined && listing.total <= listing.counts.folders))
+    (view.errorCode === 'not-found' ||
+      view.errorCode === 'conflict' ||
+      (listing !== undefined && listing.total <= listing.counts.folders))
   useEffect(() => {
     if (hasNoFiles) closeViewer()
   }, [hasNoFiles])

@@ -1,10 +1,12 @@
 import { ApiError } from '../api/client.ts'
-import { peerDisplayName } from '../api/live.ts'
+import { isOnline, peerDisplayName, peerNameOf, status } from '../api/live.ts'
+import { folderStrings } from '../files/folder-words.ts'
+import { withoutShareId } from '../files/share-contents.tsx'
 import { albumStrings } from '../files/words.ts'
 import { explainError } from '../ui/attempt.ts'
 import { ActivityIndicator } from '../ui/parts.tsx'
 import { memberCatalogStatusText } from '../ui/presence.ts'
-import { pathTo } from '../ui/routes.ts'
+import { pathTo, pathToFolder } from '../ui/routes.ts'
 import { EmptyState, Notice } from '../ui/view.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
 import type { FolderView } from './folder-view.ts'
@@ -18,12 +20,20 @@ export function FolderNotices({ at, view }: { at: string; view: FolderView }) {
     pager.failure.value instanceof ApiError && pager.failure.value.reason === 'ambiguous-name'
   const otherFiles =
     query.album && listing !== undefined && !query.filter ? listing.counts.files - listing.total : 0
+  // The kept file list of an offline member has no share ids.
+  const mergedPath = path.replace(/^[^/]*/, withoutShareId)
+  const isMerged =
+    pager.failure.value !== undefined &&
+    mergedPath !== path &&
+    status.value?.group != null &&
+    !isOnline(at) &&
+    at !== 'shares'
   const emptyText = path === '' ? w.browse.nothing : w.emptyFolder
   const emptyAlbumText = albumStrings.value[otherFiles > 0 ? 'noPictures' : 'empty']
 
   return (
     <>
-      {pager.failure.value !== undefined && !isAmbiguous && (
+      {pager.failure.value !== undefined && !isAmbiguous && !isMerged && (
         <div class="failed" role="alert">
           <Notice
             tone="bad"
@@ -36,6 +46,17 @@ export function FolderNotices({ at, view }: { at: string; view: FolderView }) {
             {explainError(pager.failure.value)}
           </Notice>
         </div>
+      )}
+      {isMerged && (
+        <Notice
+          actions={
+            <a class="button" href={pathToFolder(at, mergedPath)}>
+              {w.open}
+            </a>
+          }
+        >
+          <bdi>{folderStrings.value.merged(peerNameOf(at))}</bdi>
+        </Notice>
       )}
       {isAmbiguous && <SameNameShares at={at} path={path} />}
       {listing === undefined && pager.failure.value === undefined && (

@@ -7,12 +7,16 @@ import { language } from '../words/ui-strings.ts'
 const en = {
   showMore: 'Show more',
   sameName: 'Shares with this name',
+  merged: (name: string) =>
+    `${name} is offline. Until they return, their shares with this name are shown as one.`,
   contains: (names: string) => `Contains ${names}`
 }
 
 const es: typeof en = {
   showMore: 'Mostrar más',
-  sameName: 'Recursos compartidos con este nombre',
+  sameName: 'Carpetas compartidas con este nombre',
+  merged: name =>
+    `${name} no está en línea. Hasta que vuelva, sus carpetas con este nombre se muestran como una sola.`,
   contains: names => `Contiene ${names}`
 }
 

@@ -9,7 +9,7 @@ import { type ErrorText, explainError } from '../ui/attempt.ts'
 import { ActivityIndicator } from '../ui/parts.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
 
-export function InvitationCode({ link }: { link: string }) {
+export function InvitationCode({ link, onUsed }: { link: string; onUsed(): void }) {
   const w = uiStrings.value.group
   const [{ code, isUsed, problem }, setState] = useState<{
     code?: string
@@ -28,7 +28,10 @@ export function InvitationCode({ link }: { link: string }) {
           signal
         })) {
           if (data.type === 'code') setState({ code: data.code })
-          if (data.type === 'done') setState({ isUsed: true })
+          if (data.type === 'done') {
+            setState({ isUsed: true })
+            onUsed()
+          }
         }
       } finally {
         close()

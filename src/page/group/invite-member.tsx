@@ -20,6 +20,7 @@ export function InviteMember() {
   const [dialog, setDialog] = useState<'name' | 'room'>()
   const name = useRef<HTMLInputElement>(null)
   /** The existing invitation with the label that the user entered. */
+  const [usedLink, setUsedLink] = useState<string>()
   const [existing, setExisting] = useState<GroupMember & { label: string }>()
 
   const show = (created: Invitation): void => {
@@ -104,12 +105,13 @@ export function InviteMember() {
         <Dialog
           title={w.invitationFor(invitation.label)}
           class="invitation"
+          work={usedLink !== invitation.link && uiStrings.value.work.room}
           onClose={() => setInvitation(undefined)}
         >
           <h2>
             <bdi>{w.invitationFor(invitation.label)}</bdi>
           </h2>
-          <InvitationCode link={invitation.link} />
+          <InvitationCode link={invitation.link} onUsed={() => setUsedLink(invitation.link)} />
           <p>
             <b>{w.secret}</b> {w.secretHelp}
           </p>

@@ -91,8 +91,7 @@ function AdminSettings() {
 
   useUnfinishedWork(changed.length > 0 && w.work.settings, 'view')
 
-  /** Resolves with whether the node has accepted every field. */
-  const save = async (settings: readonly SettingView[], texts: typeof drafts): Promise<boolean> => {
+  const save = async (settings: readonly SettingView[], texts: typeof drafts): Promise<void> => {
     const failed: Record<string, ErrorText> = {}
     for (const setting of settings)
       await saveSetting(setting, texts[setting.name] ?? '').catch(error => {
@@ -108,13 +107,12 @@ function AdminSettings() {
     )
     setProblems(failed)
     setState(Object.keys(failed).length < settings.length ? 'saved' : 'editing')
-    return Object.keys(failed).length === 0
   }
 
   const restart = async (): Promise<void> => {
     if (state === 'restarting') return
 
-    if (changed.length > 0 && !(await save(changed, drafts))) return
+    if (changed.length > 0) await save(changed, drafts)
 
     setState('restarting')
     await callApi('POST /restart').finally(() => setState('editing'))

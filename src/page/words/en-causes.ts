@@ -11,7 +11,7 @@ export const CAUSES: Readonly<Record<Reason, string>> = {
   'file-code': 'This code carries a file, not an invitation. Type it into the search field',
   'misplaced-secret': 'This looks like a code, a key or an invitation, and others would see it here',
   'unknown-name': 'Nothing with this name was found',
-  'ambiguous-name': 'Several things have this name',
+  'ambiguous-name': 'Several items have this name. Choose one',
   'dialling-disabled': 'This computer does not connect to the sources by itself: connect to one by address',
   'behind-routers': 'The routers of both computers block connections, so they need a public node in common',
   'relay-quota-used': 'The relay has used up its daily quota: try again later',

@@ -1169,7 +1169,7 @@ export const en = {
   addedTo: (folder: string, n: number) => `${files(n)} added to ${folder}.`,
   hiddenLeftOut: (n: number) => `Hidden or system files left out: ${f.number(n)}.`,
   dropStopped: (name: string, n: number, all: number) =>
-    `The upload stopped at ${name}, after adding ${f.number(n)} of ${files(all)}.`,
+    `The upload stopped at ${name}, after adding ${f.number(n)} of ${files(all)}. You can add the rest again.`,
   dropRefused: {
     ignoreFile:
       'Nothing was added, because the rules in a dropped .p2pignore file would not apply here. Drop only the files that you want to add.',

@@ -1187,7 +1187,7 @@ export const es: UiStrings = {
   addedTo: (folder, n) => `${files(n)} ${n === 1 ? 'añadido' : 'añadidos'} a ${folder}.`,
   hiddenLeftOut: n => `Archivos ocultos o del sistema omitidos: ${f.number(n)}.`,
   dropStopped: (name, n, all) =>
-    `La subida se detuvo en ${name}, tras añadir ${f.number(n)} de ${files(all)}.`,
+    `La subida se detuvo en ${name}, tras añadir ${f.number(n)} de ${files(all)}. Puedes volver a añadir los que faltan.`,
   dropRefused: {
     ignoreFile:
       'No se añadió nada, porque las reglas del .p2pignore que soltaste no se aplicarían aquí. Suelta solo los archivos que quieras añadir.',
