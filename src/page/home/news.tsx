@@ -244,8 +244,11 @@ function FolderLine({ row, checkbox }: FolderProps) {
         <span title={tooltipOf(row)}>
           {!isWide && !owner && <bdi>{peerNameOf(row.place)} · </bdi>}
           {parent && !changes && <bdi>{parent} · </bdi>}
-          <bdi>{content}</bdi>{' '}
-          {withoutShareId(row.name) !== row.name && <ShareContents place={row.place} path={row.path} />}
+          {changes || withoutShareId(row.name) === row.name ? (
+            <bdi>{content}</bdi>
+          ) : (
+            <ShareContents place={row.place} path={row.path} />
+          )}
           {changes && (chip || !isWide) && date && !owner && ` · ${date}`}
           {owner && <bdi> · {signedCopyText(row, owner.peerId, chip !== undefined)}</bdi>}
         </span>

@@ -12,8 +12,8 @@ export const EN_VIEWS = {
     },
     room: { question: 'Close the invitation? Its code stops working.', action: 'Close the invitation' },
     cancelFolder: (name: string, path: string): string =>
-      `Cancel the download of ${name}? The files that have already arrived stay in ${path}.`,
-    cancelNow: 'Cancel the download',
+      `Stop the download of ${name}? The files that have already arrived stay in ${path}.`,
+    cancelNow: 'Stop the download',
     filesStay: 'The files that have already arrived stay on this computer.'
   },
   start: {

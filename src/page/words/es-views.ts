@@ -17,8 +17,8 @@ export const ES_VIEWS: typeof EN_VIEWS = {
       action: 'Cerrar la invitación'
     },
     cancelFolder: (name, path) =>
-      `¿Cancelar la descarga de ${name}? Los archivos que ya han llegado se quedan en ${path}.`,
-    cancelNow: 'Cancelar la descarga',
+      `¿Detener la descarga de ${name}? Los archivos que ya han llegado se quedan en ${path}.`,
+    cancelNow: 'Detener la descarga',
     filesStay: 'Los archivos que ya han llegado se quedan en este equipo.'
   },
   start: {
