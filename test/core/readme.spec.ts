@@ -8,7 +8,7 @@ import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { stripVTControlCharacters } from 'node:util'
-import { eventually } from '../../src/testnet/index.ts'
+import { eventually, Lan, whyNoNamespaces } from '../../src/testnet/index.ts'
 import { freePort } from '../support/free-port.ts'
 import { requires } from '../support/platform.ts'
 
@@ -26,6 +26,8 @@ interface Shell {
   child: ChildProcess
   output(): string
 }
+
+const noNamespaces = await whyNoNamespaces()
 
 describe('the README', function () {
   requires(this, 'a POSIX shell')
@@ -95,7 +97,7 @@ describe('the README', function () {
     const [run, test, ...more] = await blocks('sh')
     // Windows PowerShell 5.1 has no `&&`.
     assert.deepEqual([run, test], ['npm ci\nnpm start', 'npm ci\nnpm test'])
-    assert.deepEqual([more.length, (await blocks('console')).length, (await blocks('ts')).length], [3, 1, 2])
+    assert.deepEqual([more.length, (await blocks('console')).length, (await blocks('ts')).length], [4, 1, 2])
   })
 
   it('has a test command that the CI script runs', async () => {
@@ -104,7 +106,7 @@ describe('the README', function () {
   })
 
   it('shows how to send a file without a running node', async () => {
-    const send = (await blocks('sh'))[4]!
+    const send = (await blocks('sh'))[5]!
     const port = await freePort()
     const sending = paste(send, {
       P2PNODE_DATA: join(folder, 'ana'),
@@ -130,9 +132,36 @@ describe('the README', function () {
     await waitForOutput(paste(start, { P2PNODE_DATA: join(folder, 'ana') }), /join it\s+\S+ --bootstrap/)
   }).timeout(120_000)
 
-  it('shows the real output of a two-node session, in which the suggested next commands also work', async function () {
+  it(`shows how two computers on a LAN share a file${noNamespaces ? ` [skipped: ${noNamespaces}]` : ''}`, async function () {
+    if (noNamespaces) return this.skip()
+    await using lan = await Lan.create({ hosts: 2 })
+    const on = (host: number, command: string): Shell =>
+      paste(`ip netns exec ${lan.hosts[host]!.namespace} env -u P2PNODE_LAN -u P2PNODE_LISTEN ${command}`, {
+        P2PNODE_DATA: join(folder, `host${host}`)
+      })
+    const succeeds = (host: number, command: string, output = /./) =>
+      eventually(async () => {
+        const shell = on(host, command)
+        assert.deepEqual(
+          [(await once(shell.child, 'close'))[0], output.test(shell.output())],
+          [0, true],
+          shell.output()
+        )
+      })
+    const [peers, share, search, get] = (await blocks('sh'))[2]!.split('\n')
+
+    await Promise.all([0, 1].map(host => waitForOutput(on(host, 'bin/p2pnode start'), /join it/)))
+    await succeeds(0, peers!, /neighbour/)
+    await succeeds(0, share!)
+    await succeeds(1, search!, /LICENSE/)
+    await succeeds(1, get!)
+
+    assert.deepEqual(await readFile(join(folder, 'downloads/LICENSE')), await readFile(join(ROOT, 'LICENSE')))
+  }).timeout(120_000)
+
+  it('shows the real output of a three-node session, in which the suggested next commands also work', async function () {
     requires(this, 'script of util-linux')
-    const [, , start, stop] = await blocks('sh')
+    const [, , , start, stop] = await blocks('sh')
     const comparable = (text: string) =>
       stripVTControlCharacters(text)
         .replaceAll(folder, '/tmp/p2p')
@@ -140,10 +169,15 @@ describe('the README', function () {
         // The longer path of this test moves a command to its own line.
         .replace(/:\n +/g, ': ')
         .replace(/\d{4}-\d\d-\d\d/g, date => ' '.repeat(date.length))
+        // The tree depends on the links that the nodes have found by now.
+        .replace(/^(?:[│ ]*[├└]─ .*\n)+/m, tree => (/ana: 1 hit/.test(tree) ? 'tree\n' : tree))
         .replace(/~\w{4}|[\d.]+ m?s\b|^LICENSE: .*\n/gm, '')
         .trim()
     try {
-      const started = paste(start!.replaceAll('4811', String(await freePort())))
+      const ports = await Promise.all([freePort(), freePort(), freePort()])
+      for (const line of start!.split('\n').slice(0, 3))
+        assert.match(line, /--no-lan .*--listen 127\.0\.0\.1:/)
+      const started = paste(start!.replace(/481([123])/g, (_, n) => String(ports[n - 1])))
       assert.equal(await exitCodeOf(started), 0, started.output())
       let printed = started.output()
       for (const [, command, output] of (await blocks('console'))[0]!.matchAll(/^\$ (.*)\n([^$]*)/gm)) {
