@@ -1,6 +1,7 @@
 /**
  * Describes what the nodes of `p2pnode demo` did, in lines of at most 80 columns. Pure.
  */
+import { floodTree } from '../base/flood-tree.ts'
 import type { Visit } from '../wire/search-message.ts'
 import type { Edge } from './topology.ts'
 
@@ -42,8 +43,8 @@ export function gossipLines(
   ]
 }
 
-/** Draws who forwarded a query to whom. @param flood.peers - the PeerId of each node, by index */
-export function floodTree(flood: {
+/** @param flood.peers - the PeerId of each node, by index */
+export function floodLines(flood: {
   origin: number
   ttl: number
   visits: readonly Visit[]
@@ -51,28 +52,11 @@ export function floodTree(flood: {
 }): string[] {
   const { origin, ttl, visits, peers } = flood
   const name = (peer: string): string => nameOf(peers.indexOf(peer))
-  const byHops = visits.toSorted((a, b) => a.hops - b.hops || peers.indexOf(a.peer) - peers.indexOf(b.peer))
-  const first = byHops.filter(
-    (visit, i) => byHops.findIndex(({ peer }) => peer === visit.peer) === i && visit.peer !== peers[origin]
-  )
+  const tree = floodTree({ origin: peers[origin] ?? '', text: 'note', ttl, visits, nameOf: name })
+  const missed = peers.filter((peer, i) => i !== origin && !visits.some(visit => visit.peer === peer))
 
-  const branches = (from: string, prefix: string): string[] =>
-    first
-      .filter(visit => visit.from === from)
-      .flatMap(({ peer, hops }, i, siblings) => {
-        const isLast = i === siblings.length - 1
-        const hits = Math.max(...visits.map(visit => (visit.peer === peer ? visit.hits : 0)))
-        const left = hops < ttl ? `forwards with TTL ${ttl - hops}` : 'TTL used up, does not forward'
-        return [
-          `${prefix}${isLast ? '└─' : '├─'} ${name(peer)}: ${counted(hits, 'hit')}; ${left}`,
-          ...branches(peer, prefix + (isLast ? '   ' : '│  '))
-        ]
-      })
-
-  const missed = peers.filter((peer, i) => i !== origin && !first.some(visit => visit.peer === peer))
   return [
-    `${INDENT}${nameOf(origin)} searches for "note" with TTL ${ttl}; each hop subtracts 1`,
-    ...branches(peers[origin] ?? '', INDENT),
+    ...tree.map(line => INDENT + line),
     ...(missed.length === 0 ? [] : paragraph(`Too far for this query: ${missed.map(name).join(', ')}.`))
   ]
 }

@@ -7,7 +7,7 @@ import { readFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { scratchFolder } from '../adapters/os/scratch-folder.ts'
 import { untilAborted } from '../base/abort.ts'
-import { floodTree, gossipLines, linkLines, nameOf } from './demo-text.ts'
+import { floodLines, gossipLines, linkLines, nameOf } from './demo-text.ts'
 import { eventually } from './eventually.ts'
 import { writeNewFile } from './shared-files.ts'
 import type { TestNode } from './test-node.ts'
@@ -122,7 +122,6 @@ async function showGossip(net: Testnet, report: Reporter, signal: AbortSignal): 
   )
 
   await Promise.all(others.map(shareNote))
-  report.say('   Then each of the other nodes shares a note of its own.')
 }
 
 /** Returns the time at which a file of `author` entered the catalog of `node`. */
@@ -167,8 +166,8 @@ async function showFlood(net: Testnet, origin: TestNode, report: Reporter): Prom
   const visits = short.done.stages.flatMap(stage => stage.visits ?? [])
   report.say(
     '',
-    '3. Flood: a query spreads while its TTL (time to live, in hops) lasts',
-    ...floodTree({
+    '3. Flood: all nodes share a note; a query spreads while its TTL (in hops) lasts',
+    ...floodLines({
       origin: origin.index,
       ttl: SHORT_TTL,
       visits,

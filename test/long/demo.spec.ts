@@ -41,7 +41,7 @@ describe('p2pnode demo', () => {
     assert.ok(lines.length < 24 && lines.slice(0, -1).every(line => line.length <= 80), stdout)
     assert.match(
       stdout,
-      /1\. Discovery.*2\. Gossip.*eva \(3 hops\).*3\. Flood.*└─ ana: 1 hit; TTL used up.*: cleo\..*4\. Download.*ben is killed.*Next/s
+      /1\. Discovery.*2\. Gossip.*eva \(3 hops\).*3\. Flood.*─ ana: 1 hit; TTL used up.*: cleo\..*4\. Download.*ben is killed.*Next/s
     )
   })
 

@@ -55,7 +55,8 @@ export class FakeNode implements NodeApi {
     table: () => ({ id: '80', mode: 'server', peers: [aDhtPeer] }),
     closest: async () => [aDhtPeer],
     providers: async () => [aDhtPeer],
-    ring: () => ({ id: '80', predecessor: aDhtPeer, successor: aDhtPeer, peers: [aDhtPeer] })
+    ring: () => ({ id: '80', predecessor: aDhtPeer, successor: aDhtPeer, peers: [aDhtPeer] }),
+    reachableRing: async () => this.dht.ring()
   }
   readonly access = fakeAccess
   readonly group = fakeGroup

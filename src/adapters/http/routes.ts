@@ -50,7 +50,11 @@ export function nodeHandlers(
       // A reconnecting EventSource repeats its original URL, so the Last-Event-ID header takes precedence
       // over `since`.
       const sinceId = lastEventId(request) ?? request.query.since
-      return responses.sendEvents(reply, signal, withEventIds(node.events({ signal, sinceId })))
+      return responses.sendEvents(
+        reply,
+        signal,
+        withEventIds(node.events({ signal, sinceId, traffic: request.query.traffic }))
+      )
     },
     'POST /leave': (request, reply, node) => leaveNetworkAfterReply(node, request, reply, request.body?.keep),
     'POST /restart': (_request, _reply, node) => node.restart().then(() => ({ restarted: true as const })),

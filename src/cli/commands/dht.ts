@@ -38,7 +38,7 @@ export function addDhtCommands(program: Command, run: ActionRunner): void {
     )
   program
     .command('ring')
-    .description('list known peers in id order, with predecessor and successor')
+    .description('list reachable peers in id order, with predecessor and successor')
     .action(run(ring))
 }
 

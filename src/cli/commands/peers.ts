@@ -36,9 +36,9 @@ export function addPeerCommands(program: Command, run: ActionRunner): void {
     .description('disconnect a peer and leave its network, even while it is offline')
     .action(run(disconnect))
   program
-    .command('browse <target>')
+    .command('browse [target]')
     .description(
-      'list shared files by peer or folder; takes PEER, PEER/PATH, a name or a search result number'
+      'list the shares of all known peers, or the files of PEER, PEER/PATH, a name or a row number'
     )
     .option('--offline', 'show the kept file list of an offline group member (the default in a terminal)')
     .action(run(browse))

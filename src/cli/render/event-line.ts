@@ -9,8 +9,10 @@ import { hashProgressText, pipedStateText, progressText } from './progress.ts'
 import { escapeForTerminal } from './safe-text.ts'
 import { formatCount } from './units.ts'
 
-export function eventLine(event: NodeEvent): string {
-  return escapeForTerminal(text(event))
+/** @param nicknames - for the events that name a peer only by its PeerId */
+export function eventLine(event: NodeEvent, nicknames?: ReadonlyMap<string, string | null>): string {
+  const nickname = 'peerId' in event ? nicknames?.get(event.peerId) : undefined
+  return escapeForTerminal(text(nickname ? Object.assign({ nickname }, event) : event))
 }
 
 function text(event: NodeEvent): string {
@@ -38,6 +40,10 @@ function text(event: NodeEvent): string {
       return `no longer shared, because it has changed since it was downloaded: ${event.path}`
     case 'catalogue:changed':
       return `${peerName({ peerId: event.provider })} offers ${formatCount(event.entries, 'file')}`
+    case 'announcement:received':
+      return `announcement of ${peerName(event)}: ${event.files === 0 ? 'shares nothing now' : formatCount(event.files, 'file')}`
+    case 'query:received':
+      return `query ${event.query} from ${peerName(event)} with TTL ${event.ttl}: ${queryOutcome(event)}`
     case 'search:started':
       return `search ${event.text}`
     case 'search:ended':
@@ -68,4 +74,17 @@ function text(event: NodeEvent): string {
       // A newer node may emit event types that this release does not know.
       return (event as { type: string }).type
   }
+}
+
+function queryOutcome({
+  ttl,
+  forwarded,
+  hits,
+  dropped
+}: Extract<NodeEvent, { type: 'query:received' }>): string {
+  if (dropped !== undefined) return `dropped (${dropped})`
+
+  const found = hits === undefined ? 'not searched' : formatCount(hits, 'hit')
+  if (ttl === 1) return `${found}; TTL used up`
+  return `${found}; ${forwarded === 0 ? 'no further hop' : `forwarded to ${formatCount(forwarded, 'neighbour')}`}`
 }

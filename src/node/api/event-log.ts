@@ -16,6 +16,7 @@ export class EventLog {
   readonly #clock: Clock
   readonly #buffered: NumberedEvent[] = []
   readonly #listeners = new Set<(event: NumberedEvent) => void>()
+  readonly #trafficListeners = new Set<(event: NumberedEvent) => void>()
   /**
    * Ids begin at the node's start time in ms, so ids from before a restart are lower, assuming that the node
    * averaged less than one event per ms.
@@ -35,6 +36,12 @@ export class EventLog {
     for (const listener of this.#listeners) listener(numbered)
   }
 
+  /** Emits an event that only some listeners request. It uses up no id, so the others see no gap. */
+  emitTraffic(event: NodeEvent): void {
+    for (const listener of this.#trafficListeners)
+      listener({ id: this.#lastId, at: this.#clock.now(), event })
+  }
+
   /** Ends every `follow` iterator once it has yielded its queued events. */
   close(): void {
     this.#closing.abort()
@@ -52,7 +59,11 @@ export class EventLog {
    * that has not been issued yet is from an earlier node process whose clock was ahead, so all buffered
    * events are replayed.
    */
-  async *follow(options: { signal: AbortSignal; sinceId?: number }): AsyncGenerator<NumberedEvent> {
+  async *follow(options: {
+    signal: AbortSignal
+    sinceId?: number
+    traffic?: boolean
+  }): AsyncGenerator<NumberedEvent> {
     const { signal, sinceId } = options
     const after = sinceId !== undefined && sinceId > this.#lastId ? 0 : sinceId
     const queue = after === undefined ? [] : this.#buffered.filter(({ id }) => id > after)
@@ -64,6 +75,7 @@ export class EventLog {
     }
     const onAbort = (): void => wake?.()
     this.#listeners.add(onEvent)
+    if (options.traffic) this.#trafficListeners.add(onEvent)
     const ended = AbortSignal.any([signal, this.#closing.signal])
     ended.addEventListener('abort', onAbort)
     try {
@@ -80,6 +92,7 @@ export class EventLog {
       }
     } finally {
       this.#listeners.delete(onEvent)
+      this.#trafficListeners.delete(onEvent)
       ended.removeEventListener('abort', onAbort)
     }
   }

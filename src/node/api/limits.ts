@@ -40,3 +40,6 @@ export const MAX_SENT_PATHS = 200_000
 export const MAX_SEND_BODY_BYTES = 64 * 1024 * 1024
 /** The maximum number of files of each kind that a follow lists: edited, waiting, in conflict and so on. */
 export const MAX_LISTED_FOLLOW_DIFFERENCES = 1_000
+
+/** The target of `browse` that lists the shares of all known peers. */
+export const ALL_PEERS = '*'

@@ -27,6 +27,7 @@ type AnyFunction = (...args: never[]) => unknown
 export type MethodImplementation = (...args: unknown[]) => unknown
 
 const WITHOUT_ROUTE = [
+  { name: 'dht.ring', rule: 'read' },
   { name: 'entriesOf', rule: 'now' },
   { name: 'readSmallFiles', rule: 'wait, reveals' },
   { name: 'group.current', rule: 'read' }

@@ -296,7 +296,7 @@ export const OPERATIONS = {
     output: z.object({ files: z.array(namedFileSchema), gaps: z.array(gapSchema) })
   },
   'GET /browse/:peer': {
-    summary: "list a peer's shared files",
+    summary: "list a peer's shared files, or with the peer *, the shares of all known peers",
     handled: ['stream, reveals', 'browse', 'params.peer', 'options'],
     role: 'user',
     params: peer,
@@ -886,8 +886,8 @@ export const OPERATIONS = {
     output: shapes.dhtTableSchema
   },
   'GET /dht/ring': {
-    summary: 'list known peers, sorted by id',
-    call: ['read', 'dht.ring'],
+    summary: 'list the known peers that are reachable, sorted by id',
+    call: ['wait', 'dht.reachableRing', 'options'],
     role: 'viewer',
     output: shapes.ringSchema
   },

@@ -244,12 +244,22 @@ export function addAliasRoutes(
   })
 
   alias('finger_table', 'return the DHT routing table', noParams, () => node.dht.table())
-  alias('get_predecessor', 'return the known peer that precedes this node in id order', noParams, () => ({
-    predecessor: node.dht.ring().predecessor
-  }))
-  alias('get_successor', 'return the known peer that follows this node in id order', noParams, () => ({
-    successor: node.dht.ring().successor
-  }))
+  alias(
+    'get_predecessor',
+    'return the known peer that precedes this node in id order',
+    noParams,
+    async (_, { signal }) => ({
+      predecessor: (await node.dht.reachableRing({ signal })).predecessor
+    })
+  )
+  alias(
+    'get_successor',
+    'return the known peer that follows this node in id order',
+    noParams,
+    async (_, { signal }) => ({
+      successor: (await node.dht.reachableRing({ signal })).successor
+    })
+  )
 }
 
 /**

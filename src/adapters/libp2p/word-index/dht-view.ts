@@ -13,6 +13,7 @@ import type { Host } from '../host/host.ts'
 
 /** Limit on the peers in one result, because remote nodes can report any number. */
 const MAX_PEERS = 20
+const DIAL_MS = 3_000
 
 /** The internals of kad-dht's routing table, whose public interface exposes only its size. */
 interface Buckets {
@@ -23,8 +24,10 @@ export class DhtView implements DhtApi {
   readonly #host: Host
   /** This node's position in the Kademlia key space. */
   readonly #id: Buffer
+  readonly #isReachable: (peer: string, signal: AbortSignal) => Promise<boolean>
 
-  constructor(host: Host) {
+  constructor(host: Host, isReachable: (peer: string, signal: AbortSignal) => Promise<boolean>) {
+    this.#isReachable = isReachable
     this.#host = host
     this.#id = hash('sha256', bytesOf(host.peerId), 'buffer')
   }
@@ -53,8 +56,22 @@ export class DhtView implements DhtApi {
   }
 
   ring(): Ring {
+    return this.#ringOf(this.#knownPeers())
+  }
+
+  /** A routing table drops a peer that has left only when it needs the space. */
+  async reachableRing({ signal }: { signal: AbortSignal }): Promise<Ring> {
+    const limit = AbortSignal.any([signal, AbortSignal.timeout(DIAL_MS)])
+    const known = this.#knownPeers()
+    const answers = await Promise.all(known.map(({ peerId }) => this.#isReachable(peerId, limit)))
+    signal.throwIfAborted()
+
+    return this.#ringOf(known.filter((_, i) => answers[i]))
+  }
+
+  #ringOf(known: DhtPeer[]): Ring {
     const id = this.#id.toString('hex')
-    const all = this.#knownPeers().sort((a, b) => (a.id < b.id ? -1 : 1))
+    const all = known.sort((a, b) => (a.id < b.id ? -1 : 1))
     const peers = [...all.filter(peer => peer.id > id), ...all.filter(peer => peer.id < id)]
     return { id, peers, successor: peers[0] ?? null, predecessor: peers.at(-1) ?? null }
   }

@@ -1,6 +1,7 @@
 import type { SearchDoneEvent } from '../../../search/index.ts'
 import type { ListedEntry } from '../../../wire/entry.ts'
 import type { BrowseOptions, Hit, SearchEvent, SearchOptions, SearchQuery } from '../../api/api.ts'
+import { ALL_PEERS } from '../../api/limits.ts'
 import type { SearchableCopies } from '../../network/library/text-ports.ts'
 import { HIDDEN_LIST_TERMINAL_ID, type ListedRows } from '../../network/search/listed-rows.ts'
 import { withExclusions } from '../../network/search/search-request.ts'
@@ -8,6 +9,7 @@ import type { Searches } from '../../network/search/searches.ts'
 import type { ProviderFinder } from '../download/sources/provider-finder.ts'
 import { cleanPath } from '../listings/listings.ts'
 import type { LocalCopySearch } from '../listings/local-copy-search.ts'
+import { type NetworkSharesPorts, networkShares } from '../listings/network-shares.ts'
 import type { PeerFolders } from '../listings/peer-folders.ts'
 import { CollectedPage } from '../results/collected-page.ts'
 import { withFolders, withNumberedHits } from '../results/hit-events.ts'
@@ -23,6 +25,7 @@ export interface LookupsPorts extends RowEventsPorts {
   targets: Targets
   rows: ListedRows
   peerFolders: Pick<PeerFolders, 'entries'>
+  network: NetworkSharesPorts
   offlineMembers(): NonNullable<SearchDoneEvent['offlineMembers']>
   /** Called with the cids of a result page when the page is complete. */
   onCidsFound(cids: ReadonlySet<string>): void
@@ -82,7 +85,7 @@ export class Lookups {
         if (event.type === 'done') {
           page.list.recordSearch(event)
           onCidsFound(new Set(page.hits.map(({ cid }) => cid)))
-          yield { ...event, ...this.#offlineMembersFor(request) }
+          yield { ...event, ...this.#offlineMembersFor(request), ...this.#nicknamesFor(request, event) }
         } else {
           this.#rememberProviders(event)
           yield event
@@ -112,6 +115,18 @@ export class Lookups {
     )
   }
 
+  #nicknamesFor(
+    { rows, trace }: SearchQuery,
+    { stages }: Pick<SearchDoneEvent, 'stages'>
+  ): Pick<SearchDoneEvent, 'nicknames'> {
+    if (!rows || !trace) return {}
+
+    const peers = stages.flatMap(({ visits = [] }) => visits.map(({ peer }) => peer))
+    return {
+      nicknames: Object.fromEntries(peers.map(peer => [peer, this.#ports.network.nicknameOf(peer) ?? '']))
+    }
+  }
+
   #offlineMembersFor({ offline }: SearchQuery): Pick<SearchDoneEvent, 'offlineMembers'> {
     const members = this.#ports.offlineMembers()
     if (members.length === 0) return {}
@@ -126,6 +141,12 @@ export class Lookups {
     rows = this.#ports.rows
   ): AsyncGenerator<ListedEntry> {
     const { terminal, ...browseOptions } = options
+    if (target === ALL_PEERS) {
+      const { summary = {} } = options
+      const shares = networkShares(this.#ports.network, { ...browseOptions, summary })
+      return yield* terminal === undefined ? shares : rows.numberEntries(shares, '', { terminal, summary })
+    }
+
     const { peer, path } = await this.#ports.targets.resolvePeerPath(target, { ...options, rows })
     const entries = this.#ports.peerFolders.entries(peer, cleanPath(path), browseOptions)
     yield* terminal === undefined ? entries : rows.numberEntries(entries, peer, options)

@@ -153,20 +153,21 @@ export class ListedRows {
   async *numberEntries(
     entries: AsyncIterable<ListedEntry>,
     peer: PeerKey,
-    { terminal, summary, foldersFirst }: BrowseOptions
+    { terminal, summary, foldersFirst }: Omit<BrowseOptions, 'signal'>
   ): AsyncGenerator<ListedEntry> {
     const rows = this.beginList(terminal)
     const listed: ListedEntry[] = []
     try {
       for await (const entry of foldersFirst ? inDisplayOrder(entries, summary) : entries) {
         const path = entry.uniquePath ?? entry.path
+        const from = entry.provider?.peerId ?? peer
         // Unlike its cid, a folder's path identifies its share, and can be browsed further.
         const cid =
           isFolder(entry) && (summary?.collapsed || entry.uniquePath || entry.cid === '')
-            ? remoteFolderPath(peer, path)
+            ? remoteFolderPath(from, path)
             : entry.cid
         if (listed.length <= MAX_LISTED_ROWS)
-          rows.set(listed.push({ ...entry, path }), { ...entry, cid, from: peer })
+          rows.set(listed.push({ ...entry, path }), { ...entry, cid, from })
         yield entry
       }
 

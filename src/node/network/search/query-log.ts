@@ -1,10 +1,11 @@
 /**
- * Writes one debug line for each query that this node sends or receives. A line never contains the query's
- * text.
+ * Writes one debug line for each query that this node sends or receives, and emits an event for each flooded
+ * query that it receives. Neither contains the query's text.
  */
 import type { PeerKey } from '../../../base/ports.ts'
 import type { FindResponse, QueryHandling } from '../../../search/index.ts'
 import type { LibraryMessage } from '../../../wire/library-message.ts'
+import type { NodeEvent } from '../../api/api.ts'
 
 /** Enough of an id to follow one query through the logs of several nodes. */
 const ID_CHARACTERS = 4
@@ -24,6 +25,7 @@ const DROP_TEXTS: Record<NonNullable<QueryHandling<PeerKey>['dropped']>, string>
 export interface QueryLogPorts {
   nicknameOf(peer: PeerKey): string | undefined
   debug: (line: string) => void
+  emitTraffic?(event: NodeEvent): void
 }
 
 export class QueryLog {
@@ -34,11 +36,23 @@ export class QueryLog {
   }
 
   onFloodedQuery(handling: QueryHandling<PeerKey>): void {
-    const { id, from, ttl } = handling
+    const { id, from, ttl, sent, response, dropped } = handling
     const sender = from === undefined ? 'this node' : this.#nameOf(from)
     this.#ports.debug(
       `query ${id.slice(0, ID_CHARACTERS)} from ${sender}, ttl ${ttl}, ${outcomeOf(handling)}`
     )
+    if (from === undefined) return
+
+    this.#ports.emitTraffic?.({
+      type: 'query:received',
+      peerId: from,
+      nickname: this.#ports.nicknameOf(from) ?? '',
+      query: id.slice(0, ID_CHARACTERS),
+      ttl,
+      forwarded: sent,
+      ...(typeof response === 'number' && { hits: response }),
+      ...(dropped !== undefined && { dropped: DROP_TEXTS[dropped] })
+    })
   }
 
   onDirectQueryReceived(from: PeerKey, response: LibraryMessage): void {
