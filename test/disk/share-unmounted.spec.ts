@@ -129,7 +129,7 @@ describe('Shares whose disk is unmounted or fails', () => {
       const [share] = await shares.scan(path, { signal })
       assert.equal(share?.id, id, path)
       assert.equal((await shares.locate(`${path}/a`)).cid, cidOf('x'), path)
-      await assert.rejects(shares.share(path!), /is already shared/)
+      assert.equal((await shares.share(path!)).id, id, path)
     }
     await assert.rejects(shares.unshare(folder.join('disk')), /disk is not shared; see: p2pnode shares/)
     await assert.rejects(
@@ -145,7 +145,7 @@ describe('Shares whose disk is unmounted or fails', () => {
       const [share] = await later.shares.scan(path, { signal })
       assert.deepEqual([share?.id, share?.state], [id, 'paused'])
       assert.equal((await later.shares.locate(`${path}/a`)).cid, cidOf('x'))
-      await assert.rejects(later.shares.share(path!), /is already shared/)
+      assert.deepEqual(await later.shares.share(path!), share)
     }
     // The symlink now points to an unshared folder, but the share is still identified by that path.
     await folder.write('new/a', 'y')

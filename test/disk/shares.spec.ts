@@ -4,6 +4,7 @@ import { Scanner } from '../../src/adapters/files/index.ts'
 import { ManifestVerifier } from '../../src/content/index.ts'
 import { NodeError } from '../../src/node/api/errors.ts'
 import type { SavedShare, ScanOptions, ShareStore } from '../../src/node/files/share/share-ports.ts'
+import type { ShareOptions } from '../../src/node/files/share/shares.ts'
 import { BLOCK_BYTES } from '../../src/wire/limits.ts'
 import { requires } from '../support/platform.ts'
 import { itUnprivileged } from '../support/unprivileged.ts'
@@ -239,13 +240,27 @@ describe('The Shares class', () => {
     await net.until(() => net.announced.get('a')?.cid === cidOf('y'))
   })
 
+  it('shares a path again only with the same options, and changes nothing', async () => {
+    await using net = await ShareFixture.start()
+    await net.folder.write('s/a', 'x')
+    const share = (options: ShareOptions) => net.shares.share(net.folder.join('s'), options)
+    await share({ to: ['ana', 'ben'], tags: true })
+    await net.scan()
+    const [before, events] = [onlyShare(net), net.events.length]
+
+    assert.deepEqual(await share({ to: ['ben', 'ana'] }), before)
+    assert.deepEqual(await share({ to: ['ana', 'ben'], tags: true, secrets: false }), before)
+    for (const options of [{}, { to: 'all' }, { to: ['ana'] }, { to: before.to, secrets: true }])
+      await assert.rejects(share(options as ShareOptions), { reason: 'already-shared' })
+    assert.equal(net.events.length, events)
+  })
+
   describe('refuses to share', () => {
     const refused: Array<{ name: string; path: string; message: RegExp }> = [
       { name: 'a missing path', path: 'nothing', message: /does not exist/ },
       { name: 'the data folder', path: 'data', message: /data folder/ },
       { name: 'a path inside the data folder', path: 'data/shares.json', message: /data folder/ },
       { name: 'a folder that contains the data folder', path: '', message: /contains the data folder/ },
-      { name: 'a path that is already shared', path: 'out/s', message: /already shared/ },
       { name: 'a symlink to a path that is already shared', path: 'link', message: /already shared/ },
       { name: 'a path inside a share', path: 'out/s/a', message: /is inside .*, which is already shared/ },
       {

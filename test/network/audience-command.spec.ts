@@ -87,14 +87,15 @@ describe('share --to for an existing share', () => {
     await eventually(() => existsSync(join(path, 'next.txt')), SOON)
   })
 
-  it('exits with 2 if the path is a subfolder or no new audience is given, and POST /shares cannot change the audience either', async () => {
-    for (const words of [[join(notes, 'old'), '--to', 'all'], [notes], [notes, '--to', ben]]) {
+  it('exits with 2 if the path is a subfolder or no audience is given, and POST /shares cannot change the audience either', async () => {
+    for (const words of [[join(notes, 'old'), '--to', 'all'], [notes]]) {
       const { code, err } = await ana.command('share', ...words, '--yes')
       assert.equal(code, 2)
       assert.match(err, /already shared/)
       assert.doesNotMatch(err, /unshare/)
     }
     assert.equal((await ana.request('POST', '/shares', { path: notes, to: 'all', yes: true })).status, 400)
+    assert.equal((await ana.command('share', notes, '--to', ben)).code, 0)
     assert.deepEqual((await current()).to, [ben])
   })
 })

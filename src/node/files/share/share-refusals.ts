@@ -63,19 +63,26 @@ export function refuseOverlap(
           `${subject} is already shared with ${audience} only. ${advice}`,
           'already-shared'
         )
-      const isSame = to === undefined || String(to) === String(saved.to)
+      const isSame = to === undefined || isSameAudience(to, saved.to)
       const remains = isSame
         ? ''
         : `; ${other.real === real ? 'it' : 'that folder'} remains shared with ${audience}. ${advice}`
       const excluded =
         isSame && other.real !== real ? ', except for excluded paths; shares cannot be nested' : ''
-      throw cannotShareError(`${subject} is already shared${excluded}${remains}`, 'already-shared')
+      const differs =
+        isSame && other.real === real ? ' with other options or another name; unshare it first' : ''
+      throw cannotShareError(`${subject} is already shared${differs}${excluded}${remains}`, 'already-shared')
     }
     if (containsRealPath(real, other.real))
       throw cannotShareError(
         `${path} contains the share ${saved.path}; unshare ${saved.path} first, or share the other subfolders separately`
       )
   }
+}
+
+/** Ignores the order of peers, and duplicates. */
+export function isSameAudience(a: Audience, b: Audience): boolean {
+  return new Set([a].flat()).symmetricDifference(new Set([b].flat())).size === 0
 }
 
 function audienceName(
