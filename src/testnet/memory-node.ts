@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { parseOptions } from '../daemon/core/library-options.ts'
 import type { ParsedOptions } from '../daemon/core/options.ts'
 import { type NodeOptions, startNode } from '../daemon.ts'
-import { type TestNode, testApi } from './test-node.ts'
+import { type MemoryNode, testApi } from './test-node.ts'
 import type { NodeContext } from './time/node-context.ts'
 
 export interface StartOptions {
@@ -21,7 +21,7 @@ export async function startMemoryNode(
   { index, folder, node }: StartOptions,
   defaults: Partial<ParsedOptions>,
   context: NodeContext
-): Promise<TestNode> {
+): Promise<MemoryNode> {
   const options = parseOptions({
     data: join(folder, 'data'),
     downloads: join(folder, 'downloads'),
@@ -30,12 +30,11 @@ export async function startMemoryNode(
     ...node
   })
   const { running } = await context.run(() => startNode({ ...defaults, ...options }))
-  const { group, groupFolders, add, cat } = running.node
+  const { add, cat } = running.node
 
   return {
     ...context.bind({ ...testApi(running.node), add, cat }),
-    group: context.bind(group),
-    groupFolders: context.bind(groupFolders),
+    api: context.bind({ ...running.node }),
     index,
     peerId: running.peerId,
     address: running.node.status().addresses[0] ?? '',

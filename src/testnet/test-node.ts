@@ -122,6 +122,12 @@ export interface TestNode extends TestApi, Pick<LibraryApi, 'add' | 'cat'>, Asyn
   kill(): Promise<void>
 }
 
+/** A node in this process. */
+export interface MemoryNode extends TestNode {
+  /** The library's methods, as in the `node` that `createNode` returns. */
+  readonly api: LibraryApi
+}
+
 /** Collects the events of a search into its hits and its `done` event. */
 export async function collectSearch(events: AsyncIterable<SearchEvent>): Promise<SearchOutcome> {
   const hits = new Map<string, Hit>()

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { writeFileSync } from 'node:fs'
 import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { eventually, type TestNode, Testnet } from '../../src/testnet/index.ts'
+import { eventually, type MemoryNode, Testnet } from '../../src/testnet/index.ts'
 import { survivesChurn } from '../network/replica-churn.ts'
 import { sha256Of, writeNoise } from '../support/noise-file.ts'
 import { perTest } from '../support/per-test.ts'
@@ -51,7 +51,7 @@ describe('file replication', () => {
 
   it('does not send a file again after the peer that stores its replica is killed and restarted', async () => {
     const net = test.use(await Testnet.start({ nodes: 2, node: { pledge: PLEDGE, replicaTimes: TIMES } }))
-    const [author, holder] = net.nodes as [TestNode, TestNode]
+    const [author, holder] = net.nodes as [MemoryNode, MemoryNode]
     const folder = join(author.folder, 'tapes')
     await mkdir(join(folder, 'b'), { recursive: true })
     const hash = await writeNoise(join(folder, 'b', 'side.flac'), 2_000_000)
@@ -95,7 +95,7 @@ describe('file replication', () => {
 
   it('leaves at least as many files on peers as a departing node reported handed over, even if that node is killed midway', async () => {
     const net = test.use(await Testnet.start({ nodes: 3, node: { replicaTimes: TIMES, pledge: PLEDGE } }))
-    const [leaving, ...others] = net.nodes as [TestNode, ...TestNode[]]
+    const [leaving, ...others] = net.nodes as [MemoryNode, ...MemoryNode[]]
     const folder = join(leaving.folder, 'album')
     await mkdir(folder)
     for (let i = 0; i < 30; i++) {

@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict'
 import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { eventually, type TestNode, Testnet } from '../../src/testnet/index.ts'
+import { eventually, type MemoryNode, type TestNode, Testnet } from '../../src/testnet/index.ts'
 import { writeNoise } from '../support/noise-file.ts'
 
 const MIB = 1024 * 1024
@@ -27,7 +27,7 @@ describe('a peer that is not involved in a download', () => {
   // All three nodes are neighbours, and none reshares its downloads.
   beforeEach(async () => {
     net = await Testnet.start({ nodes: 3, node: { reshare: false } })
-    ;[ann, bob, carl] = net.nodes as [TestNode, TestNode, TestNode]
+    ;[ann, bob, carl] = net.nodes as [MemoryNode, MemoryNode, MemoryNode]
   })
   afterEach(() => net[Symbol.asyncDispose]())
 
@@ -83,7 +83,7 @@ describe('a peer that is not involved in a download', () => {
 describe('a neighbour that is downloading a folder', () => {
   it('serves the blocks that it already has to a node that cannot reach the source', async () => {
     await using net = await Testnet.start({ nodes: 3 })
-    const [ann, bob, carl] = net.nodes as [TestNode, TestNode, TestNode]
+    const [ann, bob, carl] = net.nodes as [MemoryNode, MemoryNode, MemoryNode]
     const album = join(ann.folder, 'album')
     await mkdir(album)
     for (let i = 0; i < 20; i++) await writeNoise(join(album, `${i}.jpg`), 200_000, i)

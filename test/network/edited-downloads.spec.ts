@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict'
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { eventually, type TestNode, Testnet } from '../../src/testnet/index.ts'
+import { eventually, type MemoryNode, Testnet } from '../../src/testnet/index.ts'
 import { cidOf } from '../disk/share-fixture.ts'
 import { failsWith } from './transfer-outcomes.ts'
 
 describe('A downloaded file that the user edits', () => {
   it('is no longer reshared, and its share reports the change', async () => {
     await using net = await Testnet.start({ nodes: 2 })
-    const [ann, bob] = net.nodes as [TestNode, TestNode]
+    const [ann, bob] = net.nodes as [MemoryNode, MemoryNode]
     const form = join(ann.folder, 'form.txt')
     await writeFile(form, 'Name: ____')
     await ann.share(form)

@@ -7,7 +7,7 @@ import { Readable } from 'node:stream'
 import { buffer, text } from 'node:stream/consumers'
 import type { Registrar } from '@libp2p/interface-internal'
 import { multiaddr } from '@multiformats/multiaddr'
-import { eventually, type TestNode, Testnet } from '../../src/testnet/index.ts'
+import { eventually, type MemoryNode, type TestNode, Testnet } from '../../src/testnet/index.ts'
 import { LocalNodes } from './local-nodes.ts'
 
 const ECHO = '/example/echo/1.0.0'
@@ -110,7 +110,12 @@ describe('An embedded node', () => {
       link: { delayMs: 5 },
       time: 'virtual'
     })
-    const [founder, blocked, removed, stranger] = net.nodes as [TestNode, TestNode, TestNode, TestNode]
+    const [founder, blocked, removed, stranger] = net.nodes as [
+      MemoryNode,
+      MemoryNode,
+      MemoryNode,
+      MemoryNode
+    ]
     await founder.group.create('class')
     for (const member of [blocked, removed])
       await member.group.join((await founder.group.invite(`m${member.index}`)).link)

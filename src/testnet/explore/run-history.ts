@@ -6,6 +6,7 @@ import { rm } from 'node:fs/promises'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { debuglog } from 'node:util'
 import { abortable } from '../../base/abort.ts'
+import { ApplicationError } from '../application.ts'
 import { faultSuffix, type OpenNetwork, openNetworks } from '../open-networks.ts'
 import { Testnet } from '../testnet.ts'
 import { MAX_DELAY_MS } from '../time/virtual-clock.ts'
@@ -55,12 +56,16 @@ export async function runHistory(
   // A test runner's hook that has waited for the same disposal gets its turn to stop the exploration.
   await nextTurn()
   signal.throwIfAborted()
+
+  // A failed application explains any later failure of a step or the check.
+  if (disposalFailure?.error instanceof ApplicationError)
+    return { ...disposalFailure, stage: 'the background' }
   return failure ?? disposalFailure
 }
 
 async function runStages(
   { scenario, kinds, nodes, within }: Plan,
-  net: Testnet,
+  net: World['net'],
   seed: number,
   history: readonly Step[],
   signal: AbortSignal

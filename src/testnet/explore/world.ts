@@ -2,6 +2,7 @@
  * One run's network, with the files and downloads of its steps.
  */
 import type { SharedFile } from '../shared-files.ts'
+import type { MemoryNode } from '../test-node.ts'
 import type { Testnet } from '../testnet.ts'
 
 /** A file of a `share` step, as of its last `edit` step. */
@@ -23,7 +24,7 @@ export interface StartedDownload {
 
 /** What steps and the check receive. */
 export interface World<State = undefined> {
-  readonly net: Testnet
+  readonly net: Testnet<MemoryNode>
   readonly seed: number
   readonly files: ExploredFile[]
   readonly downloads: StartedDownload[]

@@ -41,11 +41,12 @@ export class NodeContext {
     else this.run(task)
   }
 
-  /** Makes the methods of a node's API run as this node, whoever calls them. */
+  /** Makes the methods of a node's API, including nested ones, run as this node, whoever calls them. */
   bind<Api extends object>(api: Api): Api {
     return new Proxy(api, {
       get: (target, name) => {
         const member: unknown = Reflect.get(target, name)
+        if (typeof member === 'object' && member !== null) return this.bind(member)
         if (typeof member !== 'function') return member
         return (...args: unknown[]) => this.run(() => member.apply(target, args))
       }
