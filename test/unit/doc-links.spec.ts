@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { existsSync, globSync, readFileSync } from 'node:fs'
-import { dirname, join, resolve } from 'node:path'
+import { dirname, join, resolve, sep } from 'node:path'
 
 const ROOT = resolve(import.meta.dirname, '../..')
 const PAGES = globSync(['README.md', 'CONTRIBUTING.md', 'src/wire/SPEC.md', 'docs/**/*.md'], { cwd: ROOT })
@@ -44,6 +44,20 @@ describe('links in the documentation', () => {
     )
     assert.deepEqual(
       broken.map(({ text }) => text),
+      []
+    )
+  })
+
+  it("stay within the package, except on pages that cite the program's source or tests", () => {
+    const { files } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'))
+    const packaged = globSync([...files, 'README.md'], { cwd: ROOT }).map(file => join(ROOT, file) + sep)
+    const exclude = ['docs/reference/{access,data-folder,replicas}.md', 'docs/teaching/simulator.md']
+
+    const outside = globSync('docs/{guides,reference,teaching}/*.md', { cwd: ROOT, exclude })
+      .flatMap(links)
+      .filter(({ path }) => !packaged.some(entry => (path + sep).startsWith(entry)))
+    assert.deepEqual(
+      outside.map(({ text }) => text),
       []
     )
   })
