@@ -16,12 +16,11 @@ export interface TracedFlood {
   nameOf(peer: string): string
 }
 
+/** One delivery of the query, with those that its receiver then sent. */
 interface Branch {
   visit: QueryDelivery
   parent: Branch | undefined
-  /** Undefined for a further delivery to a node that has a branch of its own. */
-  children: Branch[] | undefined
-  hits: number
+  children: Branch[]
 }
 
 export function floodTree(flood: TracedFlood): string[] {
@@ -37,7 +36,7 @@ export function floodTree(flood: TracedFlood): string[] {
       const isLast = i === items.length - 1 && omitted.length === 0
       return [
         `${indent}${isLast ? '└─' : '├─'} ${nameOf(branch.visit.peer)}: ${outcomeOf(branch, ttl)}`,
-        ...linesOf(branch.children ?? [], indent + (isLast ? '   ' : '│  '))
+        ...linesOf(branch.children, indent + (isLast ? '   ' : '│  '))
       ]
     })
     return omitted.length === 0 ? lines : [...lines, `${indent}└─ … ${summaryOf(omitted)}`]
@@ -49,37 +48,32 @@ export function floodTree(flood: TracedFlood): string[] {
   ]
 }
 
-/** Each node's branch is its delivery with the fewest hops, because that one has the most TTL left. */
-function branchesOf({ origin, visits, nameOf }: TracedFlood): { roots: Branch[]; all: Branch[] } {
+/** A node forwards a query again if a duplicate has a higher TTL, so a sender is identified with its hop count. */
+function branchesOf({ visits, nameOf }: TracedFlood): { roots: Branch[]; all: Branch[] } {
   const roots: Branch[] = []
-  const all: Branch[] = []
-  const nodes = new Map<string, Branch>()
+  const senders = new Map<string, Branch>()
   const sorted = visits.toSorted(
     (a, b) =>
       a.hops - b.hops || nameOf(a.peer).localeCompare(nameOf(b.peer)) || Number(a.again) - Number(b.again)
   )
 
-  for (const visit of sorted) {
+  const all = sorted.map(visit => {
     // A delivery whose sender's report is missing starts a branch of its own.
-    const parent = nodes.get(visit.from)
-    const isNew = visit.peer !== origin && !nodes.has(visit.peer)
-    const branch = { visit, parent, children: isNew ? [] : undefined, hits: 0 }
-    if (isNew) nodes.set(visit.peer, branch)
-
-    const node = nodes.get(visit.peer)
-    if (node !== undefined) node.hits = Math.max(node.hits, visit.hits)
+    const parent = senders.get(`${visit.from} ${visit.hops - 1}`)
+    const branch: Branch = { visit, parent, children: [] }
+    senders.getOrInsert(`${visit.peer} ${visit.hops}`, branch)
     ;(parent?.children ?? roots).push(branch)
-    all.push(branch)
-  }
+    return branch
+  })
   return { roots, all }
 }
 
 /** Chooses the paths to the nearest nodes with hits, and then the nearest other nodes. */
 function mostTelling(all: readonly Branch[]): Set<Branch> {
-  const nodes = all.filter(({ children }) => children !== undefined)
+  const nodes = all.filter(({ visit }) => !visit.again)
   const shown = new Set<Branch>()
 
-  for (const node of [...nodes.filter(({ hits }) => hits > 0), ...nodes]) {
+  for (const node of [...nodes.filter(({ visit }) => visit.hits > 0), ...nodes]) {
     const path: Branch[] = []
     for (let at: Branch | undefined = node; at !== undefined && !shown.has(at); at = at.parent) path.push(at)
     if (shown.size + path.length <= MAX_SUMMARISED_NODES) for (const each of path) shown.add(each)
@@ -87,8 +81,11 @@ function mostTelling(all: readonly Branch[]): Set<Branch> {
   return shown
 }
 
-function outcomeOf({ visit: { hops, again }, children, hits }: Branch, ttl: number): string {
-  if (children === undefined) return again ? 'duplicate, dropped' : 'arrived first, by a longer path'
+function outcomeOf({ visit: { hops, hits, again }, children }: Branch, ttl: number): string {
+  if (again)
+    return children.length === 0
+      ? 'duplicate, dropped'
+      : `duplicate, but forwards it with the higher TTL ${ttl - hops}`
 
   const found = hits === 0 ? 'no hits' : counted(hits, 'hit')
   if (hops >= ttl) return `${found}; TTL used up, does not forward`
@@ -97,13 +94,13 @@ function outcomeOf({ visit: { hops, again }, children, hits }: Branch, ttl: numb
 
 function summaryOf(branches: readonly Branch[]): string {
   const all = [...branches]
-  for (const { children = [] } of all) all.push(...children)
+  for (const { children } of all) all.push(...children)
 
-  const nodes = all.filter(({ children }) => children !== undefined)
-  const withHits = nodes.filter(({ hits }) => hits > 0).length
+  const nodes = all.filter(({ visit }) => !visit.again)
+  const withHits = nodes.filter(({ visit }) => visit.hits > 0).length
   return [
     nodes.length > 0 && `${counted(nodes.length, 'more node')}, ${withHits} with hits`,
-    all.length > nodes.length && `${counted(all.length - nodes.length, 'duplicate')} dropped`
+    all.length > nodes.length && `${counted(all.length - nodes.length, 'duplicate')}`
   ]
     .filter(Boolean)
     .join('; ')

@@ -69,7 +69,7 @@ describe('watching a network', function () {
     })
     await net.shareFolder(2, 'Songs', { 'a.txt': 'a', 'b.txt': 'b' })
     await eventually(() =>
-      assert.match(watching.output, new RegExp(`announcement of node2~${last!.peerId.slice(-4)}: 3 files`))
+      assert.match(watching.output, new RegExp(`announcement from node2~${last!.peerId.slice(-4)}: 3 files`))
     )
 
     ended.abort()

@@ -41,7 +41,7 @@ function text(event: NodeEvent): string {
     case 'catalogue:changed':
       return `${peerName({ peerId: event.provider })} offers ${formatCount(event.entries, 'file')}`
     case 'announcement:received':
-      return `announcement of ${peerName(event)}: ${event.files === 0 ? 'shares nothing now' : formatCount(event.files, 'file')}`
+      return `announcement from ${peerName(event)}: ${event.files === 0 ? 'shares nothing now' : formatCount(event.files, 'file')}`
     case 'query:received':
       return `query ${event.query} from ${peerName(event)} with TTL ${event.ttl}: ${queryOutcome(event)}`
     case 'search:started':

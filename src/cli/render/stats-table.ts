@@ -27,7 +27,9 @@ const UNITS: ReadonlyArray<[pattern: RegExp, singular: string, plural?: string]>
 /** @param withZeros - whether to include the counters that have not counted anything */
 export function statsTable(stats: Stats, withZeros: boolean): string {
   const rows = Object.entries(stats).flatMap(([part, counts]) =>
-    Object.entries(counts).flatMap(([what, value]) => (value !== 0 || withZeros ? { part, what, value } : []))
+    Object.entries(counts)
+      .sort(([a], [b]) => sortKeyOf(a).localeCompare(sortKeyOf(b)))
+      .flatMap(([what, value]) => (value !== 0 || withZeros ? { part, what, value } : []))
   )
 
   return table(rows, [
@@ -35,6 +37,11 @@ export function statsTable(stats: Stats, withZeros: boolean): string {
     { title: 'COUNTER', cellText: ({ what }) => what },
     { title: 'VALUE', cellText: ({ part, what, value }) => valueText(`${part} ${what}`, value) }
   ])
+}
+
+/** Keeps the two directions of a protocol together. */
+function sortKeyOf(counter: string): string {
+  return counter.replace(/^(sent|received) (.*)/, '$2 $1')
 }
 
 function valueText(counter: string, value: number): string {

@@ -20,9 +20,9 @@ describe('the tree of a flood', () => {
     ]
     assert.deepEqual(draw(visits, 2), [
       '├─ ana: no hits; forwards with TTL 1',
-      '│  ├─ ben: arrived first, by a longer path',
+      '│  ├─ ben: 2 hits; TTL used up, does not forward',
       '│  └─ dan: duplicate, dropped',
-      '├─ ben: 2 hits; forwards with TTL 1',
+      '├─ ben: duplicate, but forwards it with the higher TTL 1',
       '│  └─ dan: 1 hit; TTL used up, does not forward',
       '└─ eva: no hits; no further hop'
     ])
