@@ -62,8 +62,8 @@ describe('links in the documentation', () => {
     )
   })
 
-  it('lead from the README to every page of the manual', () => {
-    const linked = new Set(links('README.md').map(({ path }) => path))
+  it('lead from the README, through the index, to every page of the manual', () => {
+    const linked = new Set(['README.md', 'docs/README.md'].flatMap(links).map(({ path }) => path))
     assert.deepEqual(
       PAGES.filter(
         page => page !== 'README.md' && !page.includes('decisions') && !linked.has(join(ROOT, page))
