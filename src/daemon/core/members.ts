@@ -23,7 +23,7 @@ import type { ConnectionSupervisor } from '../../node/network/discovery/supervis
 import { deriveKey, groupTopic } from '../../node/network/group/internet-option.ts'
 import type { Membership, MembershipChange } from '../../node/network/group/membership.ts'
 import { Roster } from '../../node/network/group/roster.ts'
-import { RosterSync } from '../../node/network/group/roster-sync.ts'
+import { RosterSync, type RosterSyncPorts } from '../../node/network/group/roster-sync.ts'
 import type { AccessPolicy } from '../../node/network/peers/access.ts'
 import type { InternetStatus } from '../../node/network/reach/reachability-view.ts'
 import { KeyedTaskQueue } from '../../node/timing/keyed-task-queue.ts'
@@ -102,28 +102,33 @@ export function dhtBootstrapNodes(ofGroup: readonly string[], { rendezvous = [] 
   return [...new Set([...ofGroup, ...rendezvous])]
 }
 
+/** The DHT bootstrap nodes in use, with the rendezvous or the reason why it could not be opened. */
+interface DhtInUse {
+  nodes: string[]
+  rendezvous?: GroupRendezvous
+  failure?: Problem
+}
+
 export function createMembersFeature(
   context: NodeContext,
   network: MembersNetwork,
   membership: Membership
 ): MembersFeature {
-  const { self, nickname, privateKey, options, events, clock, log } = context
-  const { host, protocols, links, access } = network
+  const { self, nickname, privateKey, options, clock, log } = context
+  const { host, protocols, access } = network
   const onDebug = (err: unknown, label: string): void => log.debug({ err }, label)
 
   const roster = new Roster(self)
   const signer = new EnvelopeSigner(privateKey, envelopeKindOf('device'))
   const queue = new KeyedTaskQueue<'all'>(1)
-  let inUse: { nodes: string[]; rendezvous?: GroupRendezvous; failure?: Problem } | undefined
+  let inUse: DhtInUse | undefined
   let isRunning = false
   let folders: FolderPointer[] = []
   let hasLeft: true | undefined
 
-  const sync = new RosterSync({
-    self,
+  const sync = createRosterSync(context, network, {
     membership,
     roster,
-    signers: GROUP_SIGNER,
     sign: payload => signer.sign(payload),
     ownRecord: () => ({
       nickname,
@@ -134,46 +139,8 @@ export function createMembersFeature(
       dhtKey: inUse?.rendezvous?.key,
       folders,
       hasLeft
-    }),
-    connectedPeers: () => host.getPeers().map(String),
-    neighbours: () => links.neighbours().map(({ peer }) => peer),
-    push: async (peer, message, signal) => {
-      const connection = directConnection(host, peer)
-      if (connection === undefined) throw new Error(`not connected to ${peer}`)
-      return await protocols.request(connection, MEMBERS, message, signal)
-    },
-    store: new RosterFile(context.dataPath('members.json'), context),
-    clock,
-    onAddresses: (peer, addresses, from) =>
-      void network.supervisor
-        .onDiscovered(peer, addresses, from)
-        .catch(err => onDebug(err, 'address of a member')),
-    onFolderPointersRecovered: async pointers => await network.members?.onLostFolderPointers?.(pointers),
-    onChange: () => events.emit({ type: 'group:changed', group: membership.view() }),
-    onError: err => onDebug(err, 'roster')
+    })
   })
-
-  const open = (nodes: string[]): typeof inUse => {
-    try {
-      const rendezvous = new GroupRendezvous({
-        host,
-        upgrading: host.services.upgrading,
-        nodes,
-        seed: deriveKey(privateKey.raw, `device ${membership.view().id}`),
-        topic: groupTopic(membership.internetState as NonNullable<Membership['internetState']>),
-        roster,
-        mayDial: peer =>
-          options.dial !== false &&
-          (peer === undefined ||
-            (access.mayConnect(peer) && !access.disconnected.has(peer) && !membership.isRemoved(peer))),
-        onDebug
-      })
-      return { nodes, rendezvous }
-    } catch (error) {
-      onDebug(error, 'DHT')
-      return { nodes, failure: problemOf(error) }
-    }
-  }
 
   const flush = async (): Promise<void> => {
     using limit = timeLimit(clock, FLUSH_MS)
@@ -192,7 +159,7 @@ export function createMembersFeature(
       const before = inUse
       inUse = undefined
       await before?.rendezvous?.[Symbol.asyncDispose]()
-      inUse = nodes && open(nodes)
+      inUse = nodes && openDht(context, network, membership, roster, nodes)
       sync.scheduleSync()
     })
 
@@ -218,54 +185,13 @@ export function createMembersFeature(
         : { peer, isOnline: roster.isOnline(peer) }
     )
 
-  const internetStatus: MembersFeature['internetStatus'] = () => {
-    if (membership.view().isRemoved) return { state: 'removed' }
-    if (inUse === undefined) return { state: membership.view().internet ? 'unanswered' : 'off' }
-    return (inUse.failure ?? inUse.rendezvous?.problem)
-      ? { state: 'failing' }
-      : { state: 'on', nodes: inUse.nodes }
-  }
-
-  const warnings = (): Problem[] => {
-    const { name, internet } = membership.view()
-    if (internet?.state === 'asking')
-      return [
-        {
-          reason: 'internet-consent',
-          message: `the founder of ${name} has turned on the Internet option: members find each other through ${describeDht(internet.rendezvous)}, whose nodes would learn your IP address; to allow this, run: p2pnode group internet on; to decline, run: p2pnode group internet off`
-        }
-      ]
-
-    const problem = inUse?.failure ?? inUse?.rendezvous?.problem
-    if (problem !== undefined)
-      return [{ ...problem, message: `members on other networks cannot be found: ${problem.message}` }]
-
-    if (internet?.rendezvous.length === 0 && inUse?.nodes.length && links.neighbours().length === 0)
-      return [
-        {
-          message: `the group uses the public DHT, but the rendezvous setting makes this node use ${describeDht(inUse.nodes)}; if no member is found there, remove that setting and restart`
-        }
-      ]
-
-    const names = (inUse?.rendezvous?.unreachableMembers() ?? []).map(
-      peer => roster.recordOf(peer ?? '')?.nickname ?? 'a member'
-    )
-    if (names.length === 0) return []
-    return [
-      {
-        reason: 'random-ports',
-        message: `${formatPathList([...new Set(names)])} cannot be reached: ${RANDOM_PORTS_MESSAGE}`
-      }
-    ]
-  }
-
   return {
     rendezvous: () => inUse?.rendezvous,
     nicknameOf: peer => roster.recordOf(peer)?.nickname,
     isOffline: peer => !roster.isOnline(peer) && network.contacts.connectedAt(peer) === undefined,
     lastSeenAt: peer => roster.lastSeenAt(peer),
     devices,
-    internetStatus,
+    internetStatus: () => internetStatusOf(membership, inUse),
     currentRoster: () => {
       sync.refresh()
       return roster
@@ -302,6 +228,114 @@ export function createMembersFeature(
       ],
       peers: [{ start: () => setRunning(true) }]
     },
-    warnings
+    warnings: () => dhtWarnings(network, membership, roster, inUse)
   }
+}
+
+function createRosterSync(
+  context: NodeContext,
+  network: MembersNetwork,
+  ports: Pick<RosterSyncPorts, 'roster' | 'sign' | 'ownRecord'> & { membership: Membership }
+): RosterSync {
+  const { self, events, clock, log } = context
+  const { host, protocols, links } = network
+  const onDebug = (err: unknown, label: string): void => log.debug({ err }, label)
+
+  return new RosterSync({
+    ...ports,
+    self,
+    signers: GROUP_SIGNER,
+    connectedPeers: () => host.getPeers().map(String),
+    neighbours: () => links.neighbours().map(({ peer }) => peer),
+    push: async (peer, message, signal) => {
+      const connection = directConnection(host, peer)
+      if (connection === undefined) throw new Error(`not connected to ${peer}`)
+      return await protocols.request(connection, MEMBERS, message, signal)
+    },
+    store: new RosterFile(context.dataPath('members.json'), context),
+    clock,
+    onAddresses: (peer, addresses, from) =>
+      void network.supervisor
+        .onDiscovered(peer, addresses, from)
+        .catch(err => onDebug(err, 'address of a member')),
+    onFolderPointersRecovered: async pointers => await network.members?.onLostFolderPointers?.(pointers),
+    onChange: () => events.emit({ type: 'group:changed', group: ports.membership.view() }),
+    onError: err => onDebug(err, 'roster')
+  })
+}
+
+function openDht(
+  { privateKey, options, log }: NodeContext,
+  { host, access }: MembersNetwork,
+  membership: Membership,
+  roster: Roster,
+  nodes: string[]
+): DhtInUse {
+  const onDebug = (err: unknown, label: string): void => log.debug({ err }, label)
+
+  try {
+    const rendezvous = new GroupRendezvous({
+      host,
+      upgrading: host.services.upgrading,
+      nodes,
+      seed: deriveKey(privateKey.raw, `device ${membership.view().id}`),
+      topic: groupTopic(membership.internetState as NonNullable<Membership['internetState']>),
+      roster,
+      mayDial: peer =>
+        options.dial !== false &&
+        (peer === undefined ||
+          (access.mayConnect(peer) && !access.disconnected.has(peer) && !membership.isRemoved(peer))),
+      onDebug
+    })
+    return { nodes, rendezvous }
+  } catch (error) {
+    onDebug(error, 'DHT')
+    return { nodes, failure: problemOf(error) }
+  }
+}
+
+function internetStatusOf(membership: Membership, inUse: DhtInUse | undefined): InternetStatus {
+  if (membership.view().isRemoved) return { state: 'removed' }
+  if (inUse === undefined) return { state: membership.view().internet ? 'unanswered' : 'off' }
+  return (inUse.failure ?? inUse.rendezvous?.problem)
+    ? { state: 'failing' }
+    : { state: 'on', nodes: inUse.nodes }
+}
+
+function dhtWarnings(
+  { links }: MembersNetwork,
+  membership: Membership,
+  roster: Roster,
+  inUse: DhtInUse | undefined
+): Problem[] {
+  const { name, internet } = membership.view()
+  if (internet?.state === 'asking')
+    return [
+      {
+        reason: 'internet-consent',
+        message: `the founder of ${name} has turned on the Internet option: members find each other through ${describeDht(internet.rendezvous)}, whose nodes would learn your IP address; to allow this, run: p2pnode group internet on; to decline, run: p2pnode group internet off`
+      }
+    ]
+
+  const problem = inUse?.failure ?? inUse?.rendezvous?.problem
+  if (problem !== undefined)
+    return [{ ...problem, message: `members on other networks cannot be found: ${problem.message}` }]
+
+  if (internet?.rendezvous.length === 0 && inUse?.nodes.length && links.neighbours().length === 0)
+    return [
+      {
+        message: `the group uses the public DHT, but the rendezvous setting makes this node use ${describeDht(inUse.nodes)}; if no member is found there, remove that setting and restart`
+      }
+    ]
+
+  const names = (inUse?.rendezvous?.unreachableMembers() ?? []).map(
+    peer => roster.recordOf(peer ?? '')?.nickname ?? 'a member'
+  )
+  if (names.length === 0) return []
+  return [
+    {
+      reason: 'random-ports',
+      message: `${formatPathList([...new Set(names)])} cannot be reached: ${RANDOM_PORTS_MESSAGE}`
+    }
+  ]
 }
