@@ -46,15 +46,15 @@ export interface MemberCatalogsInit {
 interface Member {
   newest: SignedHead
   /** The catalog head whose pages this node stores. It may be older than `newest`. */
-  kept: SignedHead | undefined
+  stored: SignedHead | undefined
   /**
-   * All page hashes of the stored catalog head (`kept`), once they are known. The store then has no other
+   * All page hashes of `stored`, once they are known. The store then has no other
    * pages of this member.
    */
   hashes: string[] | undefined
-  /** Whether the member's pages contradict the stored catalog head (`kept`). */
+  /** Whether the member's pages contradict `stored`. */
   isMalformed: boolean
-  /** Peers that have pages of the stored catalog head (`kept`). */
+  /** Peers that have pages of `stored`. */
   senders: Set<PeerKey>
   /**
    * The value of `MemberCatalogs.version` at this member's last change that neighbours must be notified of.
@@ -94,7 +94,7 @@ export class MemberCatalogs {
 
   /** Returns the provider's catalog head whose pages this node stores. */
   head(provider: PeerKey): SignedHead | undefined {
-    return this.#findMember(provider)?.kept
+    return this.#findMember(provider)?.stored
   }
 
   /**
@@ -113,12 +113,12 @@ export class MemberCatalogs {
     const member = known ?? this.#addMember(copy)
     if (member === undefined) return false
     if (isNewer) member.newest = copy
-    const before = member.kept
-    const kept = [before, copy].find(each => each && shouldKeep(member.newest.head, each.head, now))
-    if (kept !== before) this.#setStoredHead(member, kept)
-    if (isNewer || kept !== before) this.#onChanged(member)
-    if (sender !== undefined && kept?.head.seq === seq) member.senders.add(sender)
-    return isNewer || kept !== before
+    const before = member.stored
+    const stored = [before, copy].find(each => each && shouldKeep(member.newest.head, each.head, now))
+    if (stored !== before) this.#setStoredHead(member, stored)
+    if (isNewer || stored !== before) this.#onChanged(member)
+    if (sender !== undefined && stored?.head.seq === seq) member.senders.add(sender)
+    return isNewer || stored !== before
   }
 
   /**
@@ -133,15 +133,15 @@ export class MemberCatalogs {
   *pendingPulls(): Generator<PendingPull> {
     for (const [provider, member] of [...this.#members]) {
       const senders = [...member.senders].reverse()
-      if (member.kept === undefined || member.isMalformed || this.hasAllPagesOf(provider)) continue
-      if (!this.#init.isMember(provider) || !this.#hasCapacityFor(member.kept.head)) continue
-      yield { provider, seq: member.kept.head.seq, senders }
+      if (member.stored === undefined || member.isMalformed || this.hasAllPagesOf(provider)) continue
+      if (!this.#init.isMember(provider) || !this.#hasCapacityFor(member.stored.head)) continue
+      yield { provider, seq: member.stored.head.seq, senders }
     }
   }
 
   onPageList(provider: PeerKey, seq: number, hashes: readonly string[]): PageListVerdict {
     const member = this.#findMember(provider)
-    const head = member?.kept?.head
+    const head = member?.stored?.head
     if (member === undefined || head?.seq !== seq) return { kind: 'reject', reason: 'other-head' }
     if (!isRootOf(head, hashes)) return { kind: 'reject', reason: 'wrong-root' }
     if (!this.#hasCapacityFor(head)) return { kind: 'uncached', reason: 'no-room' }
@@ -162,13 +162,13 @@ export class MemberCatalogs {
   onPage(provider: PeerKey, bytes: Uint8Array): PageVerdict {
     const member = this.#findMember(provider)
     const hash = pageHash(bytes)
-    if (!member?.kept || !member.hashes?.includes(hash) || this.#store.hasPage(provider, hash))
+    if (!member?.stored || !member.hashes?.includes(hash) || this.#store.hasPage(provider, hash))
       return { kind: 'reject', reason: 'unasked' }
     const entries = tryOrUndefined(WireError, () => decodePage(bytes))
     const before = this.#store.count(provider)
-    if (entries === undefined || before + entries.length > member.kept.head.files)
+    if (entries === undefined || before + entries.length > member.stored.head.files)
       return this.#onMalformed(member)
-    if (!this.#hasCapacityFor(member.kept.head)) return { kind: 'uncached', reason: 'no-room' }
+    if (!this.#hasCapacityFor(member.stored.head)) return { kind: 'uncached', reason: 'no-room' }
     this.#store.putPage(provider, hash, entries)
     const complete = this.hasAllPagesOf(provider)
     if (complete || before === 0) this.#onChanged(member)
@@ -199,15 +199,15 @@ export class MemberCatalogs {
    */
   stateOf(provider: PeerKey, now: number): MemberCatalogState | undefined {
     const member = this.#findMember(provider)
-    const head = member?.kept?.head
+    const head = member?.stored?.head
     if (head === undefined) return this.#retainsCatalogOf(provider, now) && member ? 'partial' : undefined
     if (this.hasAllPagesOf(provider)) return (head.listing ?? 'whole') === 'whole' ? 'whole' : 'partial'
     return this.#store.count(provider) > 0 || this.#hasCapacityFor(head) ? 'partial' : 'no-room'
   }
 
   pageList(provider: PeerKey): PageList | undefined {
-    const { kept, hashes } = this.#findMember(provider) ?? {}
-    return kept && hashes && { envelope: kept.envelope, hashes }
+    const { stored, hashes } = this.#findMember(provider) ?? {}
+    return stored && hashes && { envelope: stored.envelope, hashes }
   }
 
   pageBytes(provider: PeerKey, hash: string): Uint8Array | undefined {
@@ -227,7 +227,7 @@ export class MemberCatalogs {
       return headsOf(member).map(signed => ({
         envelope: signed.envelope,
         hops: 0,
-        ...(!(hasPages && signed === member.kept) && { noPages: true as const })
+        ...(!(hasPages && signed === member.stored) && { noPages: true as const })
       }))
     })
   }
@@ -245,15 +245,15 @@ export class MemberCatalogs {
    */
   sweep(stored: readonly PeerKey[], now: number): void {
     for (const member of this.#members.values())
-      if (member.kept && !shouldKeep(member.newest.head, member.kept.head, now))
+      if (member.stored && !shouldKeep(member.newest.head, member.stored.head, now))
         this.#setStoredHead(member, undefined)
     for (const provider of stored)
       if (!this.#init.isMember(provider) || !this.#retainsCatalogOf(provider, now)) this.#dropPages(provider)
   }
 
   #retainsCatalogOf(provider: PeerKey, now: number): boolean {
-    const { kept, newest } = this.#members.get(provider) ?? {}
-    return kept !== undefined || (newest?.head.keepsSeq ?? 0) > now - MEMBER_CATALOG_TTL_MS
+    const { stored, newest } = this.#members.get(provider) ?? {}
+    return stored !== undefined || (newest?.head.keepsSeq ?? 0) > now - MEMBER_CATALOG_TTL_MS
   }
 
   #findMember(provider: PeerKey): Member | undefined {
@@ -266,7 +266,7 @@ export class MemberCatalogs {
       if (nonMember === undefined) return undefined
       this.#members.delete(nonMember)
     }
-    const member = { newest, kept: undefined, hashes: undefined, isMalformed: false, version: 0 }
+    const member = { newest, stored: undefined, hashes: undefined, isMalformed: false, version: 0 }
     return this.#members
       .set(newest.head.provider, { ...member, senders: new Set() })
       .get(newest.head.provider)
@@ -276,13 +276,13 @@ export class MemberCatalogs {
    * Sets the catalog head whose pages are stored. The previous head's pages usually stay in the store,
    * hidden, because the next head reuses most of them.
    */
-  #setStoredHead(member: Member, kept: SignedHead | undefined): void {
+  #setStoredHead(member: Member, stored: SignedHead | undefined): void {
     const { provider, keepsSeq } = member.newest.head
     const before = member.hashes ?? this.#storedHashes(provider)
-    Object.assign(member, { kept, hashes: undefined, isMalformed: false })
+    Object.assign(member, { stored, hashes: undefined, isMalformed: false })
     member.senders.clear()
-    if (kept !== undefined && isRootOf(kept.head, before)) member.hashes = before
-    else if (kept === undefined ? keepsSeq === undefined : !this.#hasCapacityFor(kept.head))
+    if (stored !== undefined && isRootOf(stored.head, before)) member.hashes = before
+    else if (stored === undefined ? keepsSeq === undefined : !this.#hasCapacityFor(stored.head))
       this.#dropPages(provider)
   }
 
@@ -300,8 +300,8 @@ export class MemberCatalogs {
   #hasCapacityFor({ provider, files }: Head): boolean {
     const { limits = MEMBER_CATALOG_LIMITS, hasSpace } = this.#init
     let entries = files
-    for (const [other, { kept, hashes }] of this.#members)
-      if (other !== provider) entries += kept && hashes ? kept.head.files : this.#store.count(other)
+    for (const [other, { stored, hashes }] of this.#members)
+      if (other !== provider) entries += stored && hashes ? stored.head.files : this.#store.count(other)
     const missingEntries = files - this.#store.count(provider)
     return (
       files <= limits.memberEntries &&
@@ -336,8 +336,8 @@ function shouldKeep(newest: Head, { seq, isKept, files }: Head, now: number): bo
   )
 }
 
-function headsOf({ newest, kept }: Member): SignedHead[] {
-  return kept === undefined || kept.head.seq === newest.head.seq ? [kept ?? newest] : [newest, kept]
+function headsOf({ newest, stored }: Member): SignedHead[] {
+  return stored === undefined || stored.head.seq === newest.head.seq ? [stored ?? newest] : [newest, stored]
 }
 
 function isRootOf(head: Head, hashes: readonly string[]): boolean {

@@ -13,7 +13,7 @@ import {
   SINGLE_FILE_SOURCE
 } from '../node/files/downloaded-files/downloaded-file-index.ts'
 import { isUntouchedSince } from '../node/files/saving/on-disk.ts'
-import { originOf } from '../node/files/saving/origins.ts'
+import { fileAudienceOf } from '../node/files/saving/origins.ts'
 import type { PartFiles } from '../node/files/saving/ports.ts'
 import type { MigrationContext } from './migration.ts'
 
@@ -129,7 +129,7 @@ async function rowOf(
     wanted: { cid: written.cid, size },
     written,
     isUsers: cid === null,
-    origin: isForeign || cid === null ? 'local' : originOf(record)
+    origin: isForeign || cid === null ? 'local' : fileAudienceOf(record)
   }
 }
 

@@ -5,19 +5,19 @@
  */
 
 /**
- * Returns the slot holder to evict so that the `newcomer` network gets a slot: an empty list if a slot is
+ * Returns the slot occupant to evict so that the `newcomer` network gets a slot: an empty list if a slot is
  * free, or undefined if the newcomer is refused.
  *
- * @param holders - oldest first
+ * @param occupants - oldest first
  */
-export function fairEvictions<Holder>(
-  holders: readonly Holder[],
+export function fairEvictions<Occupant>(
+  occupants: readonly Occupant[],
   max: number,
-  networkOf: (holder: Holder) => string,
+  networkOf: (occupant: Occupant) => string,
   newcomer: string
-): Holder[] | undefined {
-  if (holders.length < max) return []
-  const byNetwork = Map.groupBy(holders, networkOf)
+): Occupant[] | undefined {
+  if (occupants.length < max) return []
+  const byNetwork = Map.groupBy(occupants, networkOf)
   const most = byNetwork.values().reduce((a, b) => (b.length > a.length ? b : a), [])
   // Evict only from a network with at least two more slots than the newcomer. Otherwise two networks would
   // take one slot from each other forever.

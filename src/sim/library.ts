@@ -49,7 +49,7 @@ export class SimLibrary {
   /** The maximum number of copies of one file. */
   readonly maxCopies: number
   readonly #words: Uint32Array
-  readonly #holders: PackedLists
+  readonly #providers: PackedLists
   readonly #filesOfNode: PackedLists
   readonly #filesOfWord: PackedLists
   readonly #cumulativeWordWeights = cumulativeSums(VOCABULARY_SIZE, i => 1 / (i + WORD_OFFSET))
@@ -60,7 +60,7 @@ export class SimLibrary {
    * The files generated for queries, numbered from `files` upwards. `#generatedFor` maps a query's words to
    * their numbers.
    */
-  readonly #generated: Array<{ words: Uint32Array; holders: Uint32Array }> = []
+  readonly #generated: Array<{ words: Uint32Array; providers: Uint32Array }> = []
   readonly #generatedFor = new Map<string, number[]>()
 
   constructor(options: SimLibraryOptions) {
@@ -81,7 +81,7 @@ export class SimLibrary {
     )
     this.scale = this.#isHeavy ? Math.max(1, total / stored) : 1
     this.files = copies.files
-    this.#holders = new PackedLists(copies.file, copies.node, copies.files)
+    this.#providers = new PackedLists(copies.file, copies.node, copies.files)
     this.#filesOfNode = new PackedLists(copies.node, copies.file, options.nodes)
     this.#words = drawWords(copies.files, this.#cumulativeWordWeights, random)
     const fileOfWord = Uint32Array.from(this.#words, (_, i) => Math.floor(i / WORDS_PER_FILE))
@@ -97,9 +97,9 @@ export class SimLibrary {
   }
 
   /** Returns the nodes that have a file. */
-  holdersOf(file: number): Uint32Array {
-    if (file >= this.files) return this.#generated[file - this.files]!.holders
-    return this.#holders.get(file)
+  providersOf(file: number): Uint32Array {
+    if (file >= this.files) return this.#generated[file - this.files]!.providers
+    return this.#providers.get(file)
   }
 
   /** Returns the number of files that a node shares, including those outside the stored sample. */
@@ -155,7 +155,7 @@ export class SimLibrary {
       files.push(this.files + this.#generated.length)
       this.#generated.push({
         words: Uint32Array.from([...words, ...others].slice(0, WORDS_PER_FILE)),
-        holders: Uint32Array.of(drawFrom(this.#cumulativeSizes, random))
+        providers: Uint32Array.of(drawFrom(this.#cumulativeSizes, random))
       })
     }
     this.#generatedFor.set(key, files)
@@ -175,15 +175,15 @@ function assignCopies(wanted: number, cumulativeSizes: Float64Array, maxCopies: 
   let length = 0
   while (length < wanted) {
     const copies = drawFrom(copiesUpTo, random) + 1
-    const holders = new Set<number>()
+    const providers = new Set<number>()
     // The largest libraries are drawn repeatedly, so a popular file may end up with fewer copies than
     // intended.
-    for (let tries = 0; holders.size < copies && tries < 4 * copies; tries++) {
-      holders.add(drawFrom(cumulativeSizes, random))
+    for (let tries = 0; providers.size < copies && tries < 4 * copies; tries++) {
+      providers.add(drawFrom(cumulativeSizes, random))
     }
-    for (const holder of holders) {
+    for (const provider of providers) {
       file[length] = files
-      node[length++] = holder
+      node[length++] = provider
     }
     files++
   }

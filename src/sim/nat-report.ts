@@ -28,7 +28,7 @@ export function simulateFetch(
   const row = rows.find(each => run.fileOf(each) === query.target) ?? rows.find(each => run.isRealFile(each))
   if (!succeeded || row === undefined) return NOT_FETCHED
   const file = run.fileOf(row) as number
-  const holders = world.library.holdersOf(file)
+  const holders = world.library.providersOf(file)
   const attempt = (shown: typeof rows): FetchResult => {
     const providers = shown
       .flatMap(each => (each.cid === row.cid ? each.providers : []))

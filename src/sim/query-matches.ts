@@ -35,7 +35,7 @@ export class QueryMatches {
       const entry = world.names.entryOf(file, world.library.wordsOf(file))
       this.#entries.set(file, entry)
       this.#fileByCid.set(entry.cid, file)
-      for (const holder of world.library.holdersOf(file)) {
+      for (const holder of world.library.providersOf(file)) {
         const has = this.#byNode.get(holder)
         if (has === undefined) this.#byNode.set(holder, [file])
         else has.push(file)
@@ -69,7 +69,7 @@ export class QueryMatches {
         for (let i = Number(cursor); i < files.length; i++) {
           if (matches.length >= limit) return { matches, cursor: String(i) }
           const file = files[i] as number
-          for (const holder of provider === undefined ? library.holdersOf(file) : [node])
+          for (const holder of provider === undefined ? library.providersOf(file) : [node])
             if (holder === node || known.isKnown(node, holder))
               matches.push({ provider: names.peerOf(holder), entry: this.entryOf(file) })
         }

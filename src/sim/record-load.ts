@@ -4,7 +4,7 @@
  *
  * Records under two-word keys are not counted, nor those left on servers that are no longer the nearest.
  */
-import { HOLDER_LIMITS, MemoryRecordStore } from '../search/word-index/index.ts'
+import { INDEX_RECORD_LIMITS, MemoryRecordStore } from '../search/word-index/index.ts'
 import type { Entry } from '../wire/entry.ts'
 import { encodedPartSizes } from '../wire/index-message.ts'
 import { type SimLibrary, VOCABULARY_SIZE } from './library.ts'
@@ -49,11 +49,11 @@ export function computeServerLoads(
     const load = { ...NO_LOAD }
     let submitted = 0
     for (const word of words) {
-      const limit = submitted + HOLDER_LIMITS.perKey
+      const limit = submitted + INDEX_RECORD_LIMITS.perKey
       for (const file of library.filesWith(word)) {
         if (submitted === limit) break
-        const holders = library.holdersOf(file)
-        const count = Math.min(holders.length, HOLDER_LIMITS.providersPerCid, limit - submitted)
+        const holders = library.providersOf(file)
+        const count = Math.min(holders.length, INDEX_RECORD_LIMITS.providersPerCid, limit - submitted)
         for (let i = 0; i < count; i++) {
           const provider = holders[i] as number
           if (submitted++ >= capacity || countedAt[provider] === server) continue
@@ -81,5 +81,5 @@ function capacityFor(item: Entry): number {
     matches: () => true
   })
   store.put(0, { provider: 0, item, expiresAt: 0 })
-  return Math.min(HOLDER_LIMITS.records, Math.ceil(HOLDER_LIMITS.bytes / store.bytes))
+  return Math.min(INDEX_RECORD_LIMITS.records, Math.ceil(INDEX_RECORD_LIMITS.bytes / store.bytes))
 }

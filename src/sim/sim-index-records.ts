@@ -9,10 +9,10 @@
  */
 import {
   type FoundItem,
-  HOLDER_LIMITS,
-  HOLDERS_PER_KEY,
+  INDEX_RECORD_LIMITS,
   MAX_RESPONSE_HITS,
-  REFRESHES_PER_RECORD_LIFE
+  REFRESHES_PER_RECORD_LIFE,
+  SERVERS_PER_KEY
 } from '../search/word-index/index.ts'
 import type { Churn } from './churn.ts'
 import { uniform } from './hashed-random.ts'
@@ -23,7 +23,7 @@ import type { QueryMatches } from './query-matches.ts'
 import { computeServerLoads, type LoadWorld, NO_LOAD, type ServerLoad } from './record-load.ts'
 
 /** The number of servers around a key that may have stored its records. */
-const NEAR_SERVERS = 4 * HOLDERS_PER_KEY
+const NEAR_SERVERS = 4 * SERVERS_PER_KEY
 /**
  * The number of most recent peers whose addresses a server remembers: the limit of the libp2p adapter's
  * `IndexContacts`.
@@ -81,7 +81,7 @@ export class SimIndexRecords {
   loadOf(server: number): ServerLoad {
     if (this.#world.nat === undefined) return NO_LOAD
     this.#loads ??= computeServerLoads(this.#world, word =>
-      this.#findNearestServers(this.#keySpace.keyOf([word]), HOLDERS_PER_KEY)
+      this.#findNearestServers(this.#keySpace.keyOf([word]), SERVERS_PER_KEY)
     )
     return this.#loads.get(server) ?? NO_LOAD
   }
@@ -100,7 +100,7 @@ export class SimIndexRecords {
     return newer < REMEMBERED_ADDRESSES ? ageMs : undefined
   }
 
-  /** Returns a server's response to a query, as an `IndexHolder` would. */
+  /** Returns a server's response to a query, as an `IndexRecordServer` would. */
   find(
     node: number,
     matches: QueryMatches,
@@ -115,18 +115,18 @@ export class SimIndexRecords {
       if (hits.length === MAX_RESPONSE_HITS) break
     }
     // If more records are published under a word than its limit allows, every index server refuses some.
-    const hasRefused = stats.offered > HOLDER_LIMITS.perKey || this.loadOf(node).accepted < 1
+    const hasRefused = stats.offered > INDEX_RECORD_LIMITS.perKey || this.loadOf(node).accepted < 1
     return { hits, full: hasRefused || hits.length === MAX_RESPONSE_HITS }
   }
 
   /** Returns the providers of a file whose record is stored at `node`. */
   #providersAt(node: number, key: number, stats: KeyStats, file: number): number[] {
     const providers: number[] = []
-    const holders = this.#world.library.holdersOf(file)
+    const holders = this.#world.library.providersOf(file)
     const { accepted } = this.loadOf(node)
     // Start at a random provider, because the order in which providers published differs between keys.
     const first = Math.floor(uniform(this.#seed, key, file) * holders.length)
-    for (let i = 0; i < holders.length && providers.length < HOLDER_LIMITS.providersPerCid; i++) {
+    for (let i = 0; i < holders.length && providers.length < INDEX_RECORD_LIMITS.providersPerCid; i++) {
       const provider = holders[(first + i) % holders.length] as number
       // Whether a server has capacity depends on when the record arrives, which is the same time at all index
       // servers.
@@ -154,7 +154,7 @@ export class SimIndexRecords {
   }
 
   #isAccepted(provider: number, key: number, offered: number, file: number): boolean {
-    return uniform(this.#seed ^ file, key, provider) * offered < HOLDER_LIMITS.perKey
+    return uniform(this.#seed ^ file, key, provider) * offered < INDEX_RECORD_LIMITS.perKey
   }
 
   /**
@@ -165,7 +165,7 @@ export class SimIndexRecords {
     const key = this.#keySpace.keyOf([word])
     const { offered } = this.#statsOf(key, [word])
     const { library } = this.#world
-    if (library.scale > 1) return offered > HOLDER_LIMITS.perKey
+    if (library.scale > 1) return offered > INDEX_RECORD_LIMITS.perKey
     return library
       .filesOf(provider)
       .some(file => library.wordsOf(file).includes(word) && !this.#isAccepted(provider, key, offered, file))
@@ -212,8 +212,8 @@ export class SimIndexRecords {
   ): Generator<number> {
     const onlineThen = near.filter(server => server !== provider && this.#churn.ageMs(server) >= agoMs)
     let next = 0
-    for (let slot = 0; slot < HOLDERS_PER_KEY; slot++) {
-      const chance = uniform(this.#seed ^ (refresh * HOLDERS_PER_KEY + slot + 1), key, provider)
+    for (let slot = 0; slot < SERVERS_PER_KEY; slot++) {
+      const chance = uniform(this.#seed ^ (refresh * SERVERS_PER_KEY + slot + 1), key, provider)
       if (this.#churn.hasLeftSince(agoMs, chance)) continue
       const holder = onlineThen[next++]
       if (holder !== undefined) yield holder
@@ -244,7 +244,7 @@ export class SimIndexRecords {
     }
     let offered = 0
     for (const file of library.filesWith(word)) {
-      offered += Math.min(HOLDER_LIMITS.providersPerCid, library.holdersOf(file).length)
+      offered += Math.min(INDEX_RECORD_LIMITS.providersPerCid, library.providersOf(file).length)
     }
     return offered
   }

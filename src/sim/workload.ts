@@ -49,7 +49,7 @@ function targetsOf({ library, options }: World, queryClass: QueryClass): number[
         : [popular, Number.POSITIVE_INFINITY]
   const targets: number[] = []
   for (let file = 0; file < library.files; file++) {
-    const copies = library.holdersOf(file).length
+    const copies = library.providersOf(file).length
     if (copies >= min && copies <= max) targets.push(file)
   }
   return targets
@@ -69,7 +69,7 @@ function withTarget(
   const requester = Math.floor(random.next() * world.options.nodes)
   const count = random.next() < 0.5 ? 2 : 3
   if (target === undefined || !world.isHonest(requester)) return undefined
-  const holders = world.library.holdersOf(target)
+  const holders = world.library.providersOf(target)
   if (holders.includes(requester) || !holders.some(holder => world.isHonest(holder))) return undefined
   return {
     class: queryClass,

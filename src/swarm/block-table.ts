@@ -32,7 +32,7 @@ export class BlockTable {
    * The number of partial sources that have each block, capped at 255. Complete sources would add the same to
    * every block.
    */
-  #copies: Uint8Array | undefined
+  #availability: Uint8Array | undefined
   /** Missing blocks that a source is sending to another downloader. */
   readonly #taken = new Set<number>()
   #missing: number
@@ -68,13 +68,17 @@ export class BlockTable {
   /** Whether the sources that have only part of the file together have every missing block. */
   get areAllMissingBlocksAvailable(): boolean {
     for (let at = this.#status.indexOf(MISSING); at >= 0; at = this.#status.indexOf(MISSING, at + 1))
-      if (!this.#copies?.[at]) return false
+      if (!this.#availability?.[at]) return false
     return true
   }
 
   /** Whether any source with only part of the file has a block that this node lacks and has not requested. */
   get isAnyMissingBlockAvailable(): boolean {
-    return this.#copies?.some((copies, block) => copies > 0 && this.#status[block] === MISSING) === true
+    return (
+      this.#availability?.some(
+        (availability, block) => availability > 0 && this.#status[block] === MISSING
+      ) === true
+    )
   }
 
   hasMissingBlockIn(have: BlockAvailability): boolean {
@@ -88,7 +92,7 @@ export class BlockTable {
    * as at least 1.
    */
   availabilityOf(block: number): number {
-    return this.#copies?.[block] || Number(this.#taken.has(block))
+    return this.#availability?.[block] || Number(this.#taken.has(block))
   }
 
   markInFlightElsewhere(block: number): void {
@@ -100,8 +104,8 @@ export class BlockTable {
    * to have (-1).
    */
   adjustAvailability(block: number, by: 1 | -1): void {
-    this.#copies ??= new Uint8Array(this.size)
-    this.#copies[block] = Math.min(255, Math.max(0, (this.#copies[block] as number) + by))
+    this.#availability ??= new Uint8Array(this.size)
+    this.#availability[block] = Math.min(255, Math.max(0, (this.#availability[block] as number) + by))
   }
 
   isDone(block: number): boolean {
@@ -182,7 +186,7 @@ export class BlockTable {
   pickRarest(have: BlockAvailability, start: number): { block: number | undefined; next: number } {
     const least = have === 'all' ? 0 : 1
     let best: number | undefined
-    let bestCopies = Number.POSITIVE_INFINITY
+    let bestAvailability = Number.POSITIVE_INFINITY
     let candidates = 0
     let at = start
     let wrapped = false
@@ -196,12 +200,12 @@ export class BlockTable {
       }
       at = found + 1
       if (have !== 'all' && !have.has(found)) continue
-      const copies = this.availabilityOf(found)
-      if (copies < bestCopies) {
+      const availability = this.availabilityOf(found)
+      if (availability < bestAvailability) {
         best = found
-        bestCopies = copies
+        bestAvailability = availability
       }
-      if (bestCopies <= least || ++candidates >= MAX_BLOCK_PICK_CANDIDATES) break
+      if (bestAvailability <= least || ++candidates >= MAX_BLOCK_PICK_CANDIDATES) break
     }
     return { block: best, next: best === undefined ? at : best + 1 }
   }

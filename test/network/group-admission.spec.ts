@@ -76,7 +76,7 @@ describe('admission to a group', () => {
       blocks,
       group,
       lan: undefined as never,
-      originsOf: () => [],
+      locationsOf: () => [],
       runsP2pnode: () => true,
       now: () => 0
     })

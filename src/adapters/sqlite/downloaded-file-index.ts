@@ -9,7 +9,7 @@ import { conflictError, NodeError, stoppingError } from '../../node/api/errors.t
 import {
   type DownloadedFileIndex,
   type DownloadedFileRow,
-  type FileOrigin,
+  type FileAudience,
   type IndexChange,
   isFolderRow,
   type LocalCopy,
@@ -515,7 +515,7 @@ function rowOf(stored: StoredRow): DownloadedFileRow {
             digests: stored.digests as Uint8Array | null
           },
     placing: stored.placing as string | null,
-    origin: stored.origin as FileOrigin,
+    origin: stored.origin as FileAudience,
     isUsers: stored.is_users === 1,
     ...(stored.is_users === ADOPTED.copy && { adoption: 'copy' }),
     ...(stored.is_users === ADOPTED.original && { adoption: 'original' }),

@@ -64,11 +64,11 @@ const CHECKPOINT_PAGES = 4_096
  * SQLite page cache sizes. The store of member catalogs (those of the other group members) is far larger than
  * any cache, so it relies on the operating system's cache.
  */
-const CACHE_KIB = { cached: 8_000, kept: 1_000 }
+const CACHE_KIB = { cached: 8_000, persistent: 1_000 }
 
 export interface OpenOptions {
   /** Whether the database persists across node restarts, so that a schema change needs a migration. */
-  isKept?: boolean | undefined
+  isPersistent?: boolean | undefined
   /** The file is on a network disk. */
   onNetwork?: boolean | undefined
   /** How long a write waits for another writer, ms. */
@@ -77,13 +77,13 @@ export interface OpenOptions {
 
 export function entryDatabase(
   path: string | undefined,
-  { onNetwork, busyMs, isKept }: OpenOptions,
+  { onNetwork, busyMs, isPersistent }: OpenOptions,
   { onOpen, ...listeners }: Pick<DatabaseOptions, 'onOpen' | 'onCorrupt' | 'onProblem'> = {}
 ): DatabaseFile {
   return new DatabaseFile(path, {
     ...listeners,
-    migrations: isKept ? [SCHEMA, PATH_INDEX] : [SCHEMA],
-    synchronous: isKept ? 'normal' : 'off',
+    migrations: isPersistent ? [SCHEMA, PATH_INDEX] : [SCHEMA],
+    synchronous: isPersistent ? 'normal' : 'off',
     isRebuildable: true,
     isShared: true,
     isWrittenUnannounced: true,
@@ -91,7 +91,7 @@ export function entryDatabase(
     busyMs,
     onOpen: connection => {
       connection.exec(`pragma wal_autocheckpoint = ${CHECKPOINT_PAGES}`)
-      connection.exec(`pragma cache_size = -${isKept ? CACHE_KIB.kept : CACHE_KIB.cached}`)
+      connection.exec(`pragma cache_size = -${isPersistent ? CACHE_KIB.persistent : CACHE_KIB.cached}`)
       onOpen?.(connection)
     }
   })

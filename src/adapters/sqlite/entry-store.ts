@@ -52,7 +52,7 @@ export interface SqliteEntryStoreOptions {
    * Whether the entries persist across node restarts. If the disk fails, they are deleted instead of being
    * moved to memory.
    */
-  isKept?: boolean
+  isPersistent?: boolean
   /** Whether the file is on a network disk. */
   onNetwork?: boolean
   /** If false, no maintenance is scheduled; for tests that run it themselves. */
@@ -71,7 +71,7 @@ type Change =
 
 export class SqliteEntryStore implements MemberCatalogStore {
   readonly #file: DatabaseFile
-  readonly #isKept: boolean
+  readonly #isPersistent: boolean
   readonly #schedule: MaintenanceSchedule | undefined
   /** Runs maintenance in this thread while the database is in memory, where no other thread can open it. */
   #maintenance: DatabaseMaintenance | undefined
@@ -87,14 +87,14 @@ export class SqliteEntryStore implements MemberCatalogStore {
   #run = ''
 
   /**
-   * Unless `isKept` is set, creates an empty database and deletes it at `close`.
+   * Unless `isPersistent` is set, creates an empty database and deletes it at `close`.
    *
    * @param path - undefined for a database in memory
    */
   constructor(path: string | undefined, options: SqliteEntryStoreOptions = {}) {
-    const { onNetwork, busyMs, isKept = false } = options
-    const opening = { onNetwork, busyMs, isKept }
-    this.#isKept = isKept
+    const { onNetwork, busyMs, isPersistent = false } = options
+    const opening = { onNetwork, busyMs, isPersistent }
+    this.#isPersistent = isPersistent
     this.#file = entryDatabase(path, opening, {
       onOpen: connection => this.#load(connection),
       onCorrupt: (aside, error) => {
@@ -116,7 +116,7 @@ export class SqliteEntryStore implements MemberCatalogStore {
     // Deletes the temporary file left by a node that exited while writing its in-memory database back to the
     // disk.
     if (path !== undefined) rmSync(`${path}-draft`, { force: true })
-    if (!isKept) deleteDatabase(this.#file.path)
+    if (!isPersistent) deleteDatabase(this.#file.path)
     this.#file.open()
     // The node's previous run may have left entries of dropped catalog pages to delete.
     if (this.count() > 0 || this.#sql.goneEntries.get()?.n) this.#maintain()
@@ -126,7 +126,7 @@ export class SqliteEntryStore implements MemberCatalogStore {
     await this.#schedule?.stop()
     if (!this.#database.isOpen) return
     this.#file.close()
-    if (!this.#isKept) deleteDatabase(this.#file.path)
+    if (!this.#isPersistent) deleteDatabase(this.#file.path)
   }
 
   clear(): void {
@@ -314,8 +314,8 @@ export class SqliteEntryStore implements MemberCatalogStore {
   }
 
   #recover(error: unknown): void {
-    if (this.#isKept && isBusy(error)) throw error
-    if (this.#isKept && isTransientDiskError(error)) {
+    if (this.#isPersistent && isBusy(error)) throw error
+    if (this.#isPersistent && isTransientDiskError(error)) {
       this.#file.close()
       deleteDatabase(this.#file.path)
     }

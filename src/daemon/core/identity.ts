@@ -27,13 +27,13 @@ export async function openIdentity(
   const damaged = (error: Error): never => {
     throw folder.file.unusableError(`is damaged: ${error.message}`)
   }
-  const holder = (await groupStatements.ticketOwnerOf(saved.ticket, saved.id).catch(damaged)) ?? self
-  if (holder !== self && saved.founder === undefined) throw folder.file.missingIdentityError()
+  const ticketOwner = (await groupStatements.ticketOwnerOf(saved.ticket, saved.id).catch(damaged)) ?? self
+  if (ticketOwner !== self && saved.founder === undefined) throw folder.file.missingIdentityError()
 
   const open = async (): Promise<Membership> => {
     for (const address of saved.addresses) checkMemberAddress(address)
     const state =
-      holder !== self && saved.founder
+      ticketOwner !== self && saved.founder
         ? await groupStatements.reissueFounderTicket(saved, saved.founder, self)
         : saved
     return await Membership.open(state, {
@@ -45,8 +45,8 @@ export async function openIdentity(
   }
 
   const group = await open().catch(damaged)
-  if (holder !== self) {
-    group.formerIdentity = holder
+  if (ticketOwner !== self) {
+    group.formerIdentity = ticketOwner
     await group.save()
   }
 

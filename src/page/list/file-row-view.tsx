@@ -7,7 +7,13 @@ import { formatDurationAndBitrate, formatTags } from '../../base/format-tags.ts'
 import { folderOf } from '../../base/hit-folders.ts'
 import { peerDisplayName, peerNameOf } from '../api/live.ts'
 import { FolderCover } from '../files/cover.tsx'
-import { type FileListRow, isOffline, isPlayable, type RowHolder, type VisibleRow } from '../files/rows.ts'
+import {
+  type FileListRow,
+  isOffline,
+  isPlayable,
+  type ShownProvider,
+  type VisibleRow
+} from '../files/rows.ts'
 import { ShareContents, withoutShareId } from '../files/share-contents.tsx'
 import { currentTrack, play } from '../player/playback.ts'
 import { Icon } from '../ui/icon.tsx'
@@ -253,7 +259,7 @@ export function RowCheckbox({
 /** Names a row's owner or `origin`, and then the other holders. */
 export function Holders({ row: { holders, have, origin, owner } }: { row: FileListRow }) {
   const w = uiStrings.value
-  const signer: RowHolder[] = owner
+  const signer: ShownProvider[] = owner
     ? [{ ...owner, state: owner.isReachable ? 'here' : 'away', role: 'owner' }]
     : []
   const named = [...signer, ...holders.filter(({ peerId }) => peerId !== owner?.peerId)]

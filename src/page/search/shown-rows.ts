@@ -8,8 +8,8 @@ import {
   folderRow,
   isPlayable,
   outermostRows,
-  type RowHolder,
   rowOf,
+  type ShownProvider,
   totalsOf
 } from '../files/rows.ts'
 import type { ResultFilter } from './filter.ts'
@@ -122,7 +122,7 @@ function common({
     .filter(({ isOwn, isOtherVersion }) => !isOwn && !isOtherVersion)
     .sort((a, b) => Number(b === origin) - Number(a === origin))
     .map(
-      (holder): RowHolder => ({
+      (holder): ShownProvider => ({
         peerId: holder.peerId,
         nickname: holder.nickname,
         state: stateOf(holder),
@@ -147,12 +147,12 @@ function common({
   }
 }
 
-function stateOf({ denied, isReachable }: Holder): RowHolder['state'] {
+function stateOf({ denied, isReachable }: Holder): ShownProvider['state'] {
   if (denied) return 'denied'
   return isReachable ? 'here' : 'away'
 }
 
-function roleOf(holder: Holder, owner: Holder | undefined): RowHolder['role'] {
+function roleOf(holder: Holder, owner: Holder | undefined): ShownProvider['role'] {
   if (holder === owner) return 'owner'
   if (holder.isPartial) return 'partial'
   return holder.isCopy ? 'copy' : undefined

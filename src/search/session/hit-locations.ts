@@ -116,7 +116,7 @@ export class HitLocations {
     this.page = { locations: taken.flat(), isCut }
   }
 
-  copy(): HitLocations {
+  clone(): HitLocations {
     const copy = new HitLocations(this.#query)
     copy.#seen = new Set(this.#seen)
     copy.#pending = [...this.#pending]

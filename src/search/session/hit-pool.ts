@@ -37,7 +37,7 @@ export class HitPool {
     this.#hits.delete(cid)
   }
 
-  copy(): HitPool {
+  clone(): HitPool {
     const copy = new HitPool()
     copy.#hits = new Map(this.#hits)
     return copy

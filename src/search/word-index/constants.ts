@@ -8,7 +8,7 @@ import { SENDER_RATE_FRACTION } from '../constants.ts'
  * The number of servers that store a word's records. With one-hour sessions, 3 servers lose 1 in 30
  * single-provider files, 5 lose 1 in 170, and 8 lose 1 in 330 (simulated).
  */
-export const HOLDERS_PER_KEY = 5
+export const SERVERS_PER_KEY = 5
 /**
  * The number of words published per file, rarest first. Further words would cost as much and are rarely
  * looked up.
@@ -112,7 +112,7 @@ export const MAX_RATE_LIMITED_PEERS = 4_096
  * A node refuses records for a key if it knows this many closer servers: twice the number of servers per key,
  * plus a margin because nodes know different servers.
  */
-export const MAX_HOLDER_RANK = 16
+export const MAX_SERVER_RANK = 16
 
 /**
  * The number of servers per routing table bucket, i.e. per length of the prefix shared with this node.
@@ -162,7 +162,7 @@ export const MAX_ITEMS_PER_KEY = 200
  * The maximum number of servers remembered as storing a word's records, including servers that are no longer
  * the nearest. Withdrawals are sent to them.
  */
-export const MAX_REMEMBERED_HOLDERS = 3 * HOLDERS_PER_KEY
+export const MAX_REMEMBERED_SERVERS = 3 * SERVERS_PER_KEY
 /**
  * The maximum size of the records in one request, in bytes: a frame minus the words, nickname and addresses.
  */
@@ -173,4 +173,4 @@ export const PUBLISH_RATE: Readonly<BucketRate> = { perSecond: 5, burst: 10 }
  * The initial backoff before a word's index servers are looked up again because closer ones exist or too few
  * were found, in ms. It doubles each time.
  */
-export const HOLDER_LOOKUP_BACKOFF_MS = 10_000
+export const SERVER_LOOKUP_BACKOFF_MS = 10_000

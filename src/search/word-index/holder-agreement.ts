@@ -2,7 +2,7 @@
  * Tracks which results of a lookup two index servers returned independently. A result from only one server
  * may be fabricated, and results from servers that failed a decoy test are ignored.
  */
-export class HolderAgreement<Peer> {
+export class ServerAgreement<Peer> {
   readonly #reporters = new Map<string, Set<Peer>>()
   readonly #isLiar: (peer: Peer) => boolean
 

@@ -15,7 +15,6 @@ import type { StoreVerdict } from '../../wire/index-message.ts'
 import { strikeWindow } from '../neighbour-rate-limiter.ts'
 import {
   FIND_REQUEST_RATE,
-  MAX_HOLDER_RANK,
   MAX_KEYS_MARKED_FULL,
   MAX_PROVIDERS_PER_CID,
   MAX_RATE_LIMITED_PEERS,
@@ -25,12 +24,13 @@ import {
   MAX_RECORDS_PER_KEY,
   MAX_RECORDS_PER_PROVIDER,
   MAX_RESPONSE_HITS,
+  MAX_SERVER_RANK,
   STORE_RATE
 } from './constants.ts'
 import type { MemoryRecordStore } from './memory-record-store.ts'
 import type { FoundItem, IndexRecord } from './ports.ts'
 
-export type HolderDropReason =
+export type IndexRecordDropReason =
   | 'find-over-rate'
   | 'store-over-rate'
   | 'far'
@@ -40,7 +40,7 @@ export type HolderDropReason =
   | 'full-store'
   | 'other-word'
 
-export interface HolderLimits {
+export interface IndexRecordLimits {
   records: number
   bytes: number
   perKey: number
@@ -50,7 +50,7 @@ export interface HolderLimits {
   storeRate: Readonly<BucketRate>
 }
 
-export const HOLDER_LIMITS: Readonly<HolderLimits> = {
+export const INDEX_RECORD_LIMITS: Readonly<IndexRecordLimits> = {
   records: MAX_RECORDS,
   bytes: MAX_RECORD_BYTES,
   perKey: MAX_RECORDS_PER_KEY,
@@ -60,13 +60,13 @@ export const HOLDER_LIMITS: Readonly<HolderLimits> = {
   storeRate: STORE_RATE
 }
 
-export interface HolderOptions<Peer extends string | number, Key, Item> {
+export interface IndexRecordServerOptions<Peer extends string | number, Key, Item> {
   store: MemoryRecordStore<Peer, Key, Item>
   /** Counts the known servers that are closer to `key` than this node, up to `max`. */
   countCloserServers(key: Key, max: number): number
   /** Called when a peer exceeds its rate limit by too much for it to be accidental. */
   onRateAbuse?: ((peer: Peer) => void) | undefined
-  limits?: Partial<HolderLimits> | undefined
+  limits?: Partial<IndexRecordLimits> | undefined
 }
 
 interface Rates {
@@ -76,21 +76,21 @@ interface Rates {
   manyStores: StrikeWindow
 }
 
-export class IndexHolder<Peer extends string | number, Key, Item> {
-  readonly drops = new Counters<HolderDropReason>()
+export class IndexRecordServer<Peer extends string | number, Key, Item> {
+  readonly drops = new Counters<IndexRecordDropReason>()
   readonly #store: MemoryRecordStore<Peer, Key, Item>
-  readonly #rankOf: HolderOptions<Peer, Key, Item>['countCloserServers']
-  readonly #onRateAbuse: HolderOptions<Peer, Key, Item>['onRateAbuse']
-  readonly #limits: HolderLimits
+  readonly #rankOf: IndexRecordServerOptions<Peer, Key, Item>['countCloserServers']
+  readonly #onRateAbuse: IndexRecordServerOptions<Peer, Key, Item>['onRateAbuse']
+  readonly #limits: IndexRecordLimits
   readonly #rates: PeerRateLimiters<Rates, Peer>
   /** The keys for which a record was refused for lack of capacity, most recent last. */
   readonly #full = new Map<Key, true>()
 
-  constructor(options: HolderOptions<Peer, Key, Item>) {
+  constructor(options: IndexRecordServerOptions<Peer, Key, Item>) {
     this.#store = options.store
     this.#rankOf = options.countCloserServers
     this.#onRateAbuse = options.onRateAbuse
-    this.#limits = { ...HOLDER_LIMITS, ...options.limits }
+    this.#limits = { ...INDEX_RECORD_LIMITS, ...options.limits }
     const { findRate, storeRate } = this.#limits
     const ratesOfPeer = (now: number): Rates => ({
       finds: new TokenBucket(findRate, now),
@@ -126,7 +126,7 @@ export class IndexHolder<Peer extends string | number, Key, Item> {
     now: number
   ): StoreVerdict[] | 'over-rate' {
     if (!this.#mayStore(from, items.length, now)) return 'over-rate'
-    if (this.#rankOf(key, MAX_HOLDER_RANK) >= MAX_HOLDER_RANK) {
+    if (this.#rankOf(key, MAX_SERVER_RANK) >= MAX_SERVER_RANK) {
       this.drops.add('far', items.length)
       return items.map(() => 'refused')
     }
@@ -207,7 +207,7 @@ export class IndexHolder<Peer extends string | number, Key, Item> {
     return 'full'
   }
 
-  #refusalReason(key: Key, provider: Peer, item: Item): HolderDropReason | undefined {
+  #refusalReason(key: Key, provider: Peer, item: Item): IndexRecordDropReason | undefined {
     const { perKey, perProvider, providersPerCid } = this.#limits
     if (this.#store.providerCount(key, item) >= providersPerCid) return 'enough'
     if (this.#store.countByProvider(provider) >= perProvider) return 'full-provider'

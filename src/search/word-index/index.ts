@@ -1,8 +1,8 @@
 /** The public interface of the word index. */
 
 export * from './constants.ts'
-export { HOLDER_LIMITS, type HolderLimits, IndexHolder } from './holder.ts'
-export { HolderAgreement } from './holder-agreement.ts'
+export { INDEX_RECORD_LIMITS, type IndexRecordLimits, IndexRecordServer } from './holder.ts'
+export { ServerAgreement } from './holder-agreement.ts'
 export { type KeyWords, peerPosition, type WordKey, wordKey, XorSpace } from './keys.ts'
 export { MemoryRecordStore } from './memory-record-store.ts'
 export type { DistanceMetric, FoundItem } from './ports.ts'

@@ -2,8 +2,8 @@
  * The publication state of one word, or pair of words, of this node's files: the files, the index servers,
  * and the next refresh time.
  *
- *   due ──locate──▶ locating ──holders──▶ storing ──all have responded──▶ due, one interval later
- *    └──previous holders───────────────────▶┘
+ *   due ──locate──▶ locating ──servers──▶ storing ──all have responded──▶ due, one interval later
+ *    └──previous servers───────────────────▶┘
  */
 import type { StoreVerdict } from '../../wire/index-message.ts'
 import type { KeyWords } from './keys.ts'
@@ -24,7 +24,7 @@ export interface Publication<Peer, Key, Item> {
   /** Whether items were added or removed since the last publication. */
   hasChanged: boolean
   /** The index servers from the last lookup, nearest first. */
-  holders: Peer[]
+  servers: Peer[]
   /**
    * The servers that accepted records, including those that are no longer the nearest, each with the records'
    * expiry time in ms. The most recent is last.
@@ -56,7 +56,7 @@ export function newPublication<Peer, Key, Item>(
     dueAt,
     isPublished: false,
     hasChanged: false,
-    holders: [],
+    servers: [],
     acceptedBy: new Map(),
     mustLocate: false,
     relocations: 0,

@@ -14,19 +14,19 @@ import { TokenBucket } from '../../base/token-bucket.ts'
 import type { StoreVerdict } from '../../wire/index-message.ts'
 import { MAX_STORE_REQUEST_ENTRIES } from '../../wire/limits.ts'
 import {
-  HOLDER_LOOKUP_BACKOFF_MS,
-  HOLDERS_PER_KEY,
   MAX_ITEMS_PER_KEY,
   MAX_PUBLISHED_ITEMS,
   MAX_PUBLISHED_KEYS,
   MAX_PUBLISHED_WORD_PAIRS,
   MAX_RECORD_LIFE_MS,
-  MAX_REMEMBERED_HOLDERS,
+  MAX_REMEMBERED_SERVERS,
   MAX_STORE_REQUEST_BYTES,
   MAX_WORDS_PER_ENTRY,
   PUBLISH_RATE,
   REFRESHES_PER_RECORD_LIFE,
-  SATURATED_WORD_BACKOFF
+  SATURATED_WORD_BACKOFF,
+  SERVER_LOOKUP_BACKOFF_MS,
+  SERVERS_PER_KEY
 } from './constants.ts'
 import type { KeyWords } from './keys.ts'
 import type { DistanceMetric } from './ports.ts'
@@ -148,11 +148,11 @@ export class IndexPublisher<Peer extends string | number, Key, Item> {
   onServersLocated(key: Key, nearest: readonly Peer[], now: number): PublishCommand<Peer, Key, Item>[] {
     const publication = this.#publications.get(key)
     if (publication?.state !== 'locating') return []
-    publication.holders = nearest.slice(0, HOLDERS_PER_KEY)
+    publication.servers = nearest.slice(0, SERVERS_PER_KEY)
     publication.mustLocate = false
-    const recipients = new Set([...storingServersOf(publication, now), ...publication.holders])
+    const recipients = new Set([...storingServersOf(publication, now), ...publication.servers])
     const withdrawals = this.#withdraw(publication, recipients)
-    if (this.#isIndexed && publication.items.size > 0 && publication.holders.length > 0) {
+    if (this.#isIndexed && publication.items.size > 0 && publication.servers.length > 0) {
       return [...withdrawals, ...this.#store(publication)]
     }
     this.#schedule(publication, now + this.#nextDelayMs(publication, this.#refreshMs))
@@ -174,36 +174,36 @@ export class IndexPublisher<Peer extends string | number, Key, Item> {
     if (publication?.state !== 'storing' || !publication.waiting.has(from)) return
     for (const verdict of response.verdicts) publication.verdicts[verdict]++
     if (response.verdicts.includes('stored'))
-      setMostRecent(publication.acceptedBy, from, now + this.#lifeMs, MAX_REMEMBERED_HOLDERS)
-    publication.mustLocate ||= this.#hasNewHolder(publication, response.closer)
+      setMostRecent(publication.acceptedBy, from, now + this.#lifeMs, MAX_REMEMBERED_SERVERS)
+    publication.mustLocate ||= this.#hasNewServer(publication, response.closer)
     this.#onRequestFinished(publication, from, now)
   }
 
   onFailed(key: Key, from: Peer, now: number): void {
     const publication = this.#publications.get(key)
     if (publication?.state !== 'storing' || !publication.waiting.has(from)) return
-    publication.holders = publication.holders.filter(holder => holder !== from)
+    publication.servers = publication.servers.filter(server => server !== from)
     publication.mustLocate = true
     publication.waiting.set(from, 1)
     this.#onRequestFinished(publication, from, now)
   }
 
   #publish(publication: Publication<Peer, Key, Item>): PublishCommand<Peer, Key, Item>[] {
-    const { key, words, holders, mustLocate } = publication
-    if (!mustLocate && holders.length > 0 && this.#isIndexed) return this.#store(publication)
+    const { key, words, servers, mustLocate } = publication
+    if (!mustLocate && servers.length > 0 && this.#isIndexed) return this.#store(publication)
     publication.state = 'locating'
     return [{ kind: 'locate', key, words }]
   }
 
   #store(publication: Publication<Peer, Key, Item>): PublishCommand<Peer, Key, Item>[] {
-    const { key, words, holders, waiting } = publication
+    const { key, words, servers, waiting } = publication
     const items = [...publication.items.values()]
     const lifeMs = this.#lifeMs
     publication.state = 'storing'
     publication.hasChanged = false
     Object.assign(publication.verdicts, { stored: 0, enough: 0, full: 0, refused: 0 })
     const parts = splitIntoRequests(items, this.#options.sizeOf)
-    return holders.flatMap(to => {
+    return servers.flatMap(to => {
       waiting.set(to, parts.length)
       return parts.map(part => ({ kind: 'store' as const, to, key, words, items: part, lifeMs }))
     })
@@ -219,11 +219,11 @@ export class IndexPublisher<Peer extends string | number, Key, Item> {
    */
   #withdraw(
     { key, words, removed }: Publication<Peer, Key, Item>,
-    holders: ReadonlySet<Peer>
+    servers: ReadonlySet<Peer>
   ): PublishCommand<Peer, Key, Item>[] {
     const parts = splitIntoRequests([...removed.values()], this.#options.sizeOf)
     removed.clear()
-    return [...holders].flatMap(to =>
+    return [...servers].flatMap(to =>
       parts.map(items => ({ kind: 'withdraw' as const, to, key, words, items }))
     )
   }
@@ -240,7 +240,7 @@ export class IndexPublisher<Peer extends string | number, Key, Item> {
     const { waiting, verdicts } = publication
     adjustCount(waiting, from, -1)
     if (waiting.size > 0) return
-    if (publication.holders.length === 0) {
+    if (publication.servers.length === 0) {
       this.#schedule(publication, now + this.#nextDelayMs(publication, this.#refreshMs))
       return
     }
@@ -263,9 +263,9 @@ export class IndexPublisher<Peer extends string | number, Key, Item> {
    * an hour.
    */
   #nextDelayMs(publication: Publication<Peer, Key, Item>, intervalMs: number): number {
-    const needsRelocation = publication.mustLocate || publication.holders.length < HOLDERS_PER_KEY
+    const needsRelocation = publication.mustLocate || publication.servers.length < SERVERS_PER_KEY
     if (!needsRelocation) publication.relocations = 0
-    const soonerMs = backoffMs(publication.relocations, HOLDER_LOOKUP_BACKOFF_MS, intervalMs)
+    const soonerMs = backoffMs(publication.relocations, SERVER_LOOKUP_BACKOFF_MS, intervalMs)
     if (!needsRelocation || soonerMs >= intervalMs) return intervalMs
     publication.mustLocate = true
     publication.relocations++
@@ -294,12 +294,12 @@ export class IndexPublisher<Peer extends string | number, Key, Item> {
   }
 
   /** Whether `closer` contains a server that should store the key's records but does not yet. */
-  #hasNewHolder({ key, holders }: Publication<Peer, Key, Item>, closer: readonly Peer[]): boolean {
-    const farthest = holders.at(-1)
+  #hasNewServer({ key, servers }: Publication<Peer, Key, Item>, closer: readonly Peer[]): boolean {
+    const farthest = servers.at(-1)
     if (farthest === undefined) return true
     const isNearer = (peer: Peer): boolean => this.#options.space.compare(key, peer, farthest) < 0
     return closer.some(
-      peer => !holders.includes(peer) && (holders.length < HOLDERS_PER_KEY || isNearer(peer))
+      peer => !servers.includes(peer) && (servers.length < SERVERS_PER_KEY || isNearer(peer))
     )
   }
 
@@ -360,7 +360,7 @@ export class IndexPublisher<Peer extends string | number, Key, Item> {
     const item = publication?.items.get(id)
     if (publication === undefined || item === undefined) return
     publication.items.delete(id)
-    if (publication.state === 'due' && publication.holders.length === 0) {
+    if (publication.state === 'due' && publication.servers.length === 0) {
       if (publication.items.size === 0) this.#deletePublication(publication)
       return
     }

@@ -33,7 +33,7 @@ export interface LookupRequest<Peer, Key> extends WalkRequest<Peer> {
 }
 
 export interface LookupResponse<Peer> {
-  /** The number of results that match the query and can be trusted; see `HolderAgreement`. */
+  /** The number of results that match the query and can be trusted; see `ServerAgreement`. */
   found: number
   /** Whether the index server refused records for this key, or left some out of its response. */
   full: boolean
@@ -107,7 +107,7 @@ export class RemoteLookup<Peer extends string | number, Key> {
   }
 
   #completeHolders(): Peer[] {
-    return this.#walk.holders.filter(peer => !this.#full.has(peer))
+    return this.#walk.nearestServers.filter(peer => !this.#full.has(peer))
   }
 
   #key(index: number): Key | undefined {

@@ -80,7 +80,7 @@ export class IndexWalk<Peer extends string | number, Key> {
   }
 
   /** The index servers of the key: the closest servers that responded, at most one per group. */
-  get holders(): Peer[] {
+  get nearestServers(): Peer[] {
     const eligible = this.#eligibleCandidates(({ state }) => state === 'queried')
     return eligible.slice(0, this.#options.closest).map(({ peer }) => peer)
   }

@@ -22,7 +22,7 @@ const NEAR = [
 describe('The stored catalog of an offline group member', () => {
   it("can be browsed by folder after the database is reopened, and shows neither withdrawn files nor other members' files @slow", async () => {
     await using folder = await temporaryFolder()
-    const open = () => new SqliteEntryStore(folder.join('kept.db'), { isKept: true, tidy: false })
+    const open = () => new SqliteEntryStore(folder.join('kept.db'), { isPersistent: true, tidy: false })
     const first = open()
     first.putPage(ANA, 'near', [
       ...NEAR.map(path => entry(path, { size: 1 })),

@@ -6,7 +6,7 @@
  * holders per record, and the lookup success rate.
  */
 import assert from 'node:assert/strict'
-import { HOLDERS_PER_KEY, LOOKUP_CLOSEST_SERVERS } from '../../../src/search/word-index/index.ts'
+import { LOOKUP_CLOSEST_SERVERS, SERVERS_PER_KEY } from '../../../src/search/word-index/index.ts'
 import { QueryMatches } from '../../../src/sim/query-matches.ts'
 import { World } from '../../../src/sim/world.ts'
 import { EvolvedRecords } from './evolved-records.ts'
@@ -48,8 +48,8 @@ function constructedHeld(nodes: number, wanted: number): boolean[][] {
     const world = new World({ nodes, seed, sessionMs: SESSION_MS })
     const { keySpace, records } = world.index
     for (let file = 0; file < world.library.files && held.length < enough; file++) {
-      const [provider] = world.library.holdersOf(file)
-      if (provider === undefined || world.library.holdersOf(file).length > 1) continue
+      const [provider] = world.library.providersOf(file)
+      if (provider === undefined || world.library.providersOf(file).length > 1) continue
       const words = [...world.library.wordsOf(file)]
       const [word = 0] = words
       const key = keySpace.keyOf([word])
@@ -88,12 +88,12 @@ function summary(held: readonly boolean[][]): Record<string, number> {
     `rank ${rank}`,
     part(has => has[rank] === true)
   ])
-  const counts = Array.from({ length: HOLDERS_PER_KEY + 2 }, (_, count) => [
+  const counts = Array.from({ length: SERVERS_PER_KEY + 2 }, (_, count) => [
     `${count} holders`,
     part(has => has.filter(Boolean).length === count)
   ])
   const found = part(has => has.slice(0, LOOKUP_CLOSEST_SERVERS).includes(true))
-  const mean = held.flat().filter(Boolean).length / held.length / HOLDERS_PER_KEY
+  const mean = held.flat().filter(Boolean).length / held.length / SERVERS_PER_KEY
   return Object.fromEntries([...ranks, ...counts, ['found', found], ['holders, of five', mean]])
 }
 

@@ -9,11 +9,11 @@ import type { Random } from '../../../src/base/ports.ts'
 import { seededRandom } from '../../../src/base/random.ts'
 import {
   type DistanceMetric,
-  HOLDERS_PER_KEY,
-  IndexHolder,
   IndexPublisher,
+  IndexRecordServer,
   MAX_CLOSER_SERVERS,
-  MemoryRecordStore
+  MemoryRecordStore,
+  SERVERS_PER_KEY
 } from '../../../src/search/word-index/index.ts'
 
 /** The intervals at which publishers tick and holders expire records, in ms. */
@@ -26,7 +26,7 @@ interface Server {
   place: number
   leavesAt: number
   /** Undefined until the server receives its first record. */
-  holder: IndexHolder<number, number, string> | undefined
+  holder: IndexRecordServer<number, number, string> | undefined
   store: MemoryRecordStore<number, number, string>
 }
 
@@ -97,7 +97,7 @@ export class EvolvedRecords implements DistanceMetric<number, number> {
       const { key } = command
       const stores =
         command.kind === 'locate'
-          ? publisher.onServersLocated(key, this.#nearest(key, HOLDERS_PER_KEY), this.#now)
+          ? publisher.onServersLocated(key, this.#nearest(key, SERVERS_PER_KEY), this.#now)
           : [command]
       for (const store of stores) {
         if (store.kind !== 'store') continue
@@ -117,7 +117,7 @@ export class EvolvedRecords implements DistanceMetric<number, number> {
   #holderAt(id: number): Server['holder'] {
     const server = this.#servers.get(id)
     if (server === undefined) return undefined
-    server.holder ??= new IndexHolder({
+    server.holder ??= new IndexRecordServer({
       store: server.store,
       countCloserServers: (key, most) => {
         const rank = this.#nearest(key, most).indexOf(id)

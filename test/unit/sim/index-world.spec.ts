@@ -59,7 +59,7 @@ describe('index records', () => {
       const [word = 0] = words
       const key = keySpace.keyOf([word])
       const near = Array.from({ length: 300 }, (_, node) => node).sort((a, b) => keySpace.compare(key, a, b))
-      const provider = world.library.holdersOf(file)[0] as number
+      const provider = world.library.providersOf(file)[0] as number
       const has = near.slice(0, 12).map(node => {
         const { hits } = records.find(node, matches, [word])
         return hits.some(({ item, providers }) => item === file && providers.includes(provider))

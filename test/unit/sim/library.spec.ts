@@ -10,7 +10,7 @@ import { World } from '../../../src/sim/world.ts'
 describe('the virtual library', () => {
   const nodes = 2_000
   const library = new SimLibrary({ nodes, filesPerNode: 30, random: seededRandom(5) })
-  const copies = Array.from({ length: library.files }, (_, file) => library.holdersOf(file).length)
+  const copies = Array.from({ length: library.files }, (_, file) => library.providersOf(file).length)
   const librarySizes = Array.from({ length: nodes }, (_, node) => library.filesOf(node).length)
 
   it('has about 70 % of its files on a single node, and none on more than 5 % of the nodes', () => {
@@ -71,7 +71,7 @@ describe('virtual queries', () => {
           assert.deepEqual(files, [])
           continue
         }
-        const holders = [...world.library.holdersOf(target)]
+        const holders = [...world.library.providersOf(target)]
         assert.ok(files.includes(target))
         assert.ok(!holders.includes(requester))
         assert.ok(holders.some(holder => world.isHonest(holder)))

@@ -7,7 +7,7 @@ import {
   MAX_RESERVATIONS,
   RESERVATIONS_PER_CLIENT
 } from '../../../src/reach/limits.ts'
-import { HOLDER_LIMITS } from '../../../src/search/word-index/index.ts'
+import { INDEX_RECORD_LIMITS } from '../../../src/search/word-index/index.ts'
 import { NatNetwork } from '../../../src/sim/nat-network.ts'
 import { QueryMatches } from '../../../src/sim/query-matches.ts'
 import { RequestSimulator } from '../../../src/sim/request-simulator.ts'
@@ -133,7 +133,10 @@ describe('an overloaded virtual index server', () => {
     const world = new World({ nodes: 100, filesPerNode: 250, nat: 0.999 })
     const { records } = world.index
     const stored = records.loadOf(0).records
-    assert.ok(stored <= HOLDER_LIMITS.records && stored > 0.9 * HOLDER_LIMITS.records, `${stored}`)
+    assert.ok(
+      stored <= INDEX_RECORD_LIMITS.records && stored > 0.9 * INDEX_RECORD_LIMITS.records,
+      `${stored}`
+    )
     const responses = Array.from({ length: 200 }, (_, file) => {
       const words = [...world.library.wordsOf(file)]
       return records.find(0, new QueryMatches(world, words), words.slice(0, 1))

@@ -23,7 +23,7 @@ function reportOf(options: SimulationOptions): SimReport {
 
 /** Builds a query from `asker` for all words of a file that only `holder` has. */
 function queryFor(world: World, requester: number, holder: number): SimQuery {
-  const target = world.library.filesOf(holder).find(file => world.library.holdersOf(file).length === 1)
+  const target = world.library.filesOf(holder).find(file => world.library.providersOf(file).length === 1)
   if (target === undefined) throw new Error(`node ${holder} has nothing of its own`)
   return { class: 'singleton', requester, words: [...world.library.wordsOf(target)], target }
 }
@@ -31,7 +31,7 @@ function queryFor(world: World, requester: number, holder: number): SimQuery {
 /** Returns the first node, starting at `from`, with a file that no other node has. */
 function sharerFrom(world: World, from: number): number {
   for (let node = from; ; node++) {
-    if (world.library.filesOf(node).some(file => world.library.holdersOf(file).length === 1)) return node
+    if (world.library.filesOf(node).some(file => world.library.providersOf(file).length === 1)) return node
   }
 }
 

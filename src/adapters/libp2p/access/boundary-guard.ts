@@ -329,7 +329,7 @@ export class BoundaryGuard extends HostService<BoundaryGuardOptions> {
   }
 
   #isOnThisMachine(connection: Connection): boolean {
-    return this.options.networks.originOf(connection).networks === 'this-machine'
+    return this.options.networks.locationOf(connection).networks === 'this-machine'
   }
 
   #connectionsTo(peer: PeerKey): Connection[] {

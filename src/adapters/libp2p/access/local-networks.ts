@@ -5,7 +5,7 @@
 
 import type { Connection } from '@libp2p/interface'
 import { backoffMs } from '../../../base/backoff.ts'
-import type { ConnectionOrigin } from '../../../node/network/peers/access.ts'
+import type { ConnectionLocation } from '../../../node/network/peers/access.ts'
 import type { Arrival } from '../../../node/network/peers/boundary.ts'
 import type { LocalNetwork } from '../../../node/network/peers/lan-trust.ts'
 import { inSubnets, parseSubnet } from '../../../node/network/peers/subnet.ts'
@@ -198,11 +198,11 @@ export class LocalNetworks {
 
   /** Returns the local subnets of a connection. Empty unless the peer is another machine on a LAN. */
   subnetsOf(connection: Connection): string[] {
-    const { networks } = this.originOf(connection)
+    const { networks } = this.locationOf(connection)
     return networks === 'this-machine' ? [] : networks.map(({ subnet }) => subnet)
   }
 
-  originOf(connection: Connection): ConnectionOrigin {
+  locationOf(connection: Connection): ConnectionLocation {
     const ip = ipOf(connection.remoteAddr)
     if (ip === undefined)
       return { ip, networks: scopeOf(connection.remoteAddr) === 'memory' ? 'this-machine' : [] }
@@ -225,7 +225,7 @@ export class LocalNetworks {
 
   arrivalOf(connection: Connection): Arrival {
     const { remoteAddr, timeline } = connection
-    const { ip, networks } = this.originOf(connection)
+    const { ip, networks } = this.locationOf(connection)
     if (networks === 'this-machine') return { place: networks, networks: [], ip }
     if (networks.length > 0) return { place: 'private', networks, ip }
 

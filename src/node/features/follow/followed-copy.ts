@@ -59,7 +59,7 @@ export class FollowedCopy implements CopyObserver {
    * The number of files that the author has lost in a restore and this node retains, beyond those listed in
    * `differences`.
    */
-  moreKept = 0
+  unlistedLostCount = 0
   readonly #saved: SavedFollow
   readonly #ports: CopyPorts
   #monitor: CopyMonitor | undefined
@@ -243,11 +243,12 @@ export class FollowedCopy implements CopyObserver {
     })
     // Retained files that the author deleted are not listed in a group folder, where `extra` is shown as the
     // user's own files.
-    const kept = this.#saved.groupFolder === undefined ? rows('kept').filter(row => !isLostByAuthor(row)) : []
-    const rescued = (
+    const deleted =
+      this.#saved.groupFolder === undefined ? rows('kept').filter(row => !isLostByAuthor(row)) : []
+    const lost = (
       this.#saved.forgotten ? downloadedFiles.rowsWithState(copy.id, ['kept']) : rows('kept')
     ).filter(isLostByAuthor)
-    this.moreKept = Math.max(0, rescued.length - MAX_LISTED_FOLLOW_DIFFERENCES)
+    this.unlistedLostCount = Math.max(0, lost.length - MAX_LISTED_FOLLOW_DIFFERENCES)
     const waiting = downloadedFiles
       .rowsWithState(copy.id, ['waiting'])
       .filter(row => row.note !== AWAITING_CONFIRMATION && !isFolderRow(row))
@@ -257,9 +258,9 @@ export class FollowedCopy implements CopyObserver {
         path: pathOf(row),
         ...JSON.parse(row.note ?? '{"message":""}')
       })),
-      kept: rescued.slice(0, MAX_LISTED_FOLLOW_DIFFERENCES).map(pathOf),
+      kept: lost.slice(0, MAX_LISTED_FOLLOW_DIFFERENCES).map(pathOf),
       unavailable: rows('unavailable').map(pathOf),
-      extra: [...[...this.#extra].sort().map(path => ({ path })), ...kept].map(pathOf)
+      extra: [...[...this.#extra].sort().map(path => ({ path })), ...deleted].map(pathOf)
     }
   }
 
@@ -276,7 +277,7 @@ export class FollowedCopy implements CopyObserver {
       .replaceAll(sep, '/')
       .normalize()
     if (copy !== undefined && inside === '' && this.differences.kept.length > 0)
-      return await this.#resolveKept(copy, keep)
+      return await this.#resolveLostFiles(copy, keep)
     const row = downloadedFiles
       .rowsWithState(copy?.id ?? '', ['conflict', 'orphan', 'edited'])
       .find(({ path, savedAs }) => [path.normalize(), savedAs?.normalize()].includes(inside))
@@ -287,7 +288,7 @@ export class FollowedCopy implements CopyObserver {
     this.#monitor?.onFilesChanged([row.path])
   }
 
-  async #resolveKept(copy: LocalCopy, keep: 'mine' | 'theirs'): Promise<void> {
+  async #resolveLostFiles(copy: LocalCopy, keep: 'mine' | 'theirs'): Promise<void> {
     const { files, downloadedFiles } = this.#ports
     if (keep === 'mine')
       throw badInputError('keep', 'these files are already kept; to discard them, use --keep theirs')

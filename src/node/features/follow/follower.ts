@@ -220,7 +220,7 @@ export class Follower {
       skipped,
       renamed,
       ...(removed && { removed }),
-      ...(this.copy.moreKept > 0 && { moreKept: this.copy.moreKept }),
+      ...(this.copy.unlistedLostCount > 0 && { moreKept: this.copy.unlistedLostCount }),
       ...Object.fromEntries(Object.entries(this.copy.differences).filter(([, paths]) => paths.length > 0))
     }
   }
@@ -236,15 +236,15 @@ export class Follower {
   }
 
   #lacksFiles(): boolean {
-    const { unavailable, kept } = this.copy.differences
+    const { unavailable, kept: lost } = this.copy.differences
     if (unavailable.length > 0) return true
-    if (kept.length === 0) return false
+    if (lost.length === 0) return false
 
     // After the author's restore, a withheld file is listed with the files that the author may have lost.
     const marks = new Set(this.watch.latest?.unreadable)
     return (
       marks.size > 0 &&
-      kept.some(path =>
+      lost.some(path =>
         isMarkedUnreadable(marks, pathInside(this.saved.path, path).split('/'), this.#ports.files.safeName)
       )
     )

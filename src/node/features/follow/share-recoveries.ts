@@ -54,7 +54,7 @@ export interface ShareRecoveriesPorts extends ShareRecoveryPorts {
 interface ShareState {
   saved: SavedRecovery
   /** The followers that have requested a folder version since the node started, by `keyOf`. */
-  keepers: Map<string, PossibleFollower & { kept: number; hasCopy: boolean }>
+  keepers: Map<string, PossibleFollower & { lostCount: number; hasCopy: boolean }>
   /** The path of the share at the last recovery attempt. */
   path?: string | undefined
   running?: { recovery: ShareRecovery; outdated: AbortController; ended: Promise<void> } | undefined
@@ -95,14 +95,17 @@ export class ShareRecoveries {
     return this.forgottenShares.has(share) || this.#states.get(share)?.running?.recovery.isPaused === false
   }
 
-  onVersionRequested({ author, folder, after, once, kept = 0 }: VersionRequest, peer: PeerKey): void {
+  onVersionRequested(
+    { author, folder, after, once, kept: lostCount = 0 }: VersionRequest,
+    peer: PeerKey
+  ): void {
     const { self, shares } = this.#ports
     if (once || author !== self || !('share' in folder) || !shares.folders.folderFor(peer, folder)) return
     const { share, path } = folder
     const state = this.#stateOf(share)
     const key = keyOf({ peer, path })
-    setMostRecent(state.keepers, key, { peer, path, kept, hasCopy: after > 0 }, MAX_FOLLOWERS)
-    if (kept === 0 && key in state.saved.settled) {
+    setMostRecent(state.keepers, key, { peer, path, lostCount, hasCopy: after > 0 }, MAX_FOLLOWERS)
+    if (lostCount === 0 && key in state.saved.settled) {
       delete state.saved.settled[key]
       this.#save().catch(this.#ports.onError)
     }
@@ -146,7 +149,12 @@ export class ShareRecoveries {
     // Followers count the files that this node has lost only after they have received a folder version.
     const hasVersion = !isMissing && !scanned?.errors.some(({ reason }) => reason === 'not-in-backup')
     const { saved, keepers } = this.#stateOf(id)
-    if (hasVersion && !saved.wanted && keepers.size > 0 && keepers.values().every(({ kept }) => kept === 0))
+    if (
+      hasVersion &&
+      !saved.wanted &&
+      keepers.size > 0 &&
+      keepers.values().every(({ lostCount }) => lostCount === 0)
+    )
       throw conflictError(
         `no follower has reported files missing from ${path} after a restore; files that you deleted are not recovered`
       )
@@ -216,7 +224,8 @@ export class ShareRecoveries {
       for (const version of recovery.complete) await this.#ports.versions.restoreToHistory(version)
     if (!recovery.isCancelled) {
       if (saved.wanted === 'folder' && recovery.hasVersions) shares.folders.confirmMissingAsDeleted(share)
-      for (const keeper of responders) if (keeper.kept > 0) saved.settled[keyOf(keeper)] = keeper.kept
+      for (const keeper of responders)
+        if (keeper.lostCount > 0) saved.settled[keyOf(keeper)] = keeper.lostCount
     }
     state.isPartial = recovery.isPartial
     saved.wanted = undefined
@@ -227,7 +236,7 @@ export class ShareRecoveries {
     const { folders } = this.#ports.shares
     const files = Math.max(
       0,
-      ...keepers.entries().map(([key, { kept }]) => (settled[key] === kept ? 0 : kept))
+      ...keepers.entries().map(([key, { lostCount }]) => (settled[key] === lostCount ? 0 : lostCount))
     )
     const isFetching = wanted !== undefined
     const isElsewhere = folders.isMissing(share) && keepers.values().some(({ hasCopy }) => hasCopy)

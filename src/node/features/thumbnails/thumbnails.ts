@@ -125,8 +125,8 @@ export class Thumbnails {
     let subject: Pick<ThumbnailRequest, 'cid' | 'folder'>
     if (target === undefined) {
       const folder = isDownloaded ? (query.path ?? '') : cleanPath(query.path ?? '')
-      const hasKeptList = peerFolders.offlineOwner(peer, { signal, offline: true }) !== undefined
-      if (peer === self || hasKeptList) return await maker.make(view, { folder }, size, signal)
+      const hasMemberCatalog = peerFolders.offlineOwner(peer, { signal, offline: true }) !== undefined
+      if (peer === self || hasMemberCatalog) return await maker.make(view, { folder }, size, signal)
       // Showing thumbnails for search results must not make this node dial each provider.
       if (folder === '' || !isConnected(peer)) return {}
       subject = { folder }

@@ -156,7 +156,7 @@ export class DownloadRun {
   ): Promise<FinishedRun> {
     this.#realTarget = await abortable(ports.destinations.realPath(record.target), this.haltSignal)
 
-    const fullProviders = this.#expected.filter(peer => !ports.candidates.holders.includes(peer))
+    const fullProviders = this.#expected.filter(peer => !ports.candidates.fileProviders.includes(peer))
     const pool = new SourcePool(
       { ...record, peers: [...new Set([...(record.peers ?? []), ...fullProviders])] },
       ports

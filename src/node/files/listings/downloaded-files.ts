@@ -24,7 +24,7 @@ import type { Placement } from '../placement/placements.ts'
 import type { Reshares } from '../reshare/reshares.ts'
 import { entriesIn } from '../saving/local-changes.ts'
 import { inspectPath, isIntact } from '../saving/on-disk.ts'
-import { originOf } from '../saving/origins.ts'
+import { fileAudienceOf } from '../saving/origins.ts'
 import type { PartFiles, SavingPorts } from '../saving/ports.ts'
 import { foldersAbove } from '../share/published-paths.ts'
 import type { SavedFiles } from './saved-files.ts'
@@ -187,7 +187,7 @@ export class DownloadedFiles {
     if (placement !== undefined) return await this.#filesIn(placement, only)
     if (copy === undefined || (isGuest && copy.cid !== record.cid)) return []
 
-    const origin = originOf(record)
+    const origin = fileAudienceOf(record)
     return (
       only?.flatMap(path => [...downloadedFiles.rowsAt(copy.id, path)]) ?? [...downloadedFiles.rows(copy.id)]
     )

@@ -3,7 +3,7 @@
  */
 import { folderOf, locationsOf, remoteFolderPath } from '../../../base/hit-folders.ts'
 import { folderMatches, matchingFolderOf, type ParsedQuery } from '../../../catalog/index.ts'
-import type { FolderHolder, HitLocation } from '../../../search/index.ts'
+import type { FolderProvider, HitLocation } from '../../../search/index.ts'
 import type { ListedEntry } from '../../../wire/entry.ts'
 import { isFolder } from '../../../wire/list-message.ts'
 import type { Hit, Provider } from '../../api/api.ts'
@@ -144,14 +144,14 @@ export function fileHitsOf({ hits }: HitFolder): HitFolder['hits'] {
 }
 
 /** Returns the holders of a row, with its download target first. */
-export function holdersOf({ whole, partial }: FolderGroup<RemoteFolder>): FolderHolder[] {
+export function holdersOf({ whole, partial }: FolderGroup<RemoteFolder>): FolderProvider[] {
   return [
     ...whole.map(holderOf),
     ...partial.map(folder => ({ ...holderOf(folder), isPartial: true as const }))
   ]
 }
 
-function holderOf(folder: RemoteFolder): FolderHolder {
+function holderOf(folder: RemoteFolder): FolderProvider {
   const { peerId, provider, path, files, size, isOwn, isReachable, modified, isCopy, isOtherVersion } = folder
   return {
     peerId,

@@ -2,7 +2,7 @@
  * Orders and numbers the rows of one result page. Pure.
  */
 import { compareNames, folderOf } from '../../../base/hit-folders.ts'
-import type { FolderHolder, ResultRow } from '../../../search/index.ts'
+import type { FolderProvider, ResultRow } from '../../../search/index.ts'
 import { folderNameOf, originRankOf, ownerAmong, targetOf } from '../listings/folder-groups.ts'
 
 /** The number of matches that get row numbers across all folders, and the minimum per folder. */
@@ -93,7 +93,7 @@ export function numberRows(
  * of their own.
  */
 export function wasHeading(
-  folders: ReadonlyArray<Pick<FolderHolder, 'peerId' | 'path'>>,
+  folders: ReadonlyArray<Pick<FolderProvider, 'peerId' | 'path'>>,
   earlier: RowNumbering
 ): boolean {
   return folders.some(folder => earlier.folders.has(`heading ${targetOf(folder)}`))

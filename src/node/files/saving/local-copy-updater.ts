@@ -17,7 +17,7 @@ import { forEachLimit } from '../../timing/for-each-limit.ts'
 import {
   AWAITING_CONFIRMATION,
   type DownloadedFileRow,
-  type FileOrigin,
+  type FileAudience,
   type IndexChange,
   isFolderRow,
   isSpareVersion,
@@ -46,7 +46,7 @@ import {
   manifestOf,
   writtenContentOf
 } from './on-disk.ts'
-import { mayReuseContent, originOf } from './origins.ts'
+import { fileAudienceOf, mayReuseContent } from './origins.ts'
 import { OutdatedFileError } from './outdated-file.ts'
 import { type PlanStep, UpdatePlanner } from './plan.ts'
 import type {
@@ -100,8 +100,8 @@ export interface VersionChanges extends Pick<IndexChange, 'copy' | 'nodes' | 'cl
 interface StepOutcome extends PlanStep {
   /** The saved file, set once the wanted content is at the row's path. */
   file?: FolderFile
-  /** The origin of the file. Undefined for a file that this run has fetched. */
-  origin?: FileOrigin
+  /** The audience of the file. Undefined for a file that this run has fetched. */
+  audience?: FileAudience
 }
 
 export class LocalCopyUpdater {
@@ -177,7 +177,7 @@ export class LocalCopyUpdater {
       await this.#planner.preserveReplacedFiles(wanted)
     }
 
-    for (const step of steps) if (step.row.placing !== null) await this.#recoverOrigin(step)
+    for (const step of steps) if (step.row.placing !== null) await this.#recoverAudience(step)
     if (!isEmpty && this.copy.isFolder) this.#checkUnconfirmedVersion(steps)
     this.#deferUnconfirmedSteps(wanted)
     if (this.#isMirror && !this.copy.follow?.isDiverged)
@@ -220,7 +220,13 @@ export class LocalCopyUpdater {
       Object.assign(row, { state: 'pending', note: row.note === 'empty' ? row.note : null })
     const follow = this.copy.follow && { ...this.copy.follow, isAdopting: false }
     const { cid } = this.#record
-    const copy = { ...change.copy, cid, supersededCid: undefined, origin: originOf(this.#record), follow }
+    const copy = {
+      ...change.copy,
+      cid,
+      supersededCid: undefined,
+      origin: fileAudienceOf(this.#record),
+      follow
+    }
     await writeInSlices(this.#ports.downloadedFiles, this.copy.id, { ...change, copy, rows }, this.#signal)
 
     if (this.#record.update !== undefined) {
@@ -409,7 +415,7 @@ export class LocalCopyUpdater {
     )
     const removed = withRemovals(this.copy.removed, trashed, this.#startedAt)
     const outcome = {
-      copy: { hasFinished: true, origin: originOf(this.#record), removed, changes: this.#changes() },
+      copy: { hasFinished: true, origin: fileAudienceOf(this.#record), removed, changes: this.#changes() },
       dropped: [...this.#deleted.filter(isDropped).map(({ row }) => row), ...deleted].map(
         ({ source }) => source
       ),
@@ -577,10 +583,10 @@ export class LocalCopyUpdater {
   }
 
   /**
-   * Restores the origin of a file written by an interrupted run, which did not record it. The file would
+   * Restores the audience of a file written by an interrupted run, which did not record it. The file would
    * otherwise count as local when it is moved or replaced.
    */
-  async #recoverOrigin({ row, action, found }: PlanStep): Promise<void> {
+  async #recoverAudience({ row, action, found }: PlanStep): Promise<void> {
     const cid = cidOf(found)
     if (cid === undefined || cid === row.written?.cid || (action !== 'replace' && row.wanted !== null)) return
     const isPlaced =
@@ -600,17 +606,17 @@ export class LocalCopyUpdater {
     const before = earlier.findWrittenRow(placed, content.cid)?.origin
     const isTrusted =
       row.placing === content.cid || row.origin === 'changed' || mayReuseContent(before, this.#record)
-    if (isOld) step.origin = row.origin
-    else if (!isTrusted || (await isPrivate(placed, content.cid))) step.origin = 'local'
-    if (step.origin === 'local' && this.#record.finish === 'hold' && localContent.isPublic(content.cid))
-      step.origin = 'public'
+    if (isOld) step.audience = row.origin
+    else if (!isTrusted || (await isPrivate(placed, content.cid))) step.audience = 'local'
+    if (step.audience === 'local' && this.#record.finish === 'hold' && localContent.isPublic(content.cid))
+      step.audience = 'public'
     if (!isOld) row.isUsers = action === 'found'
     step.file = {
       path: row.path,
       placed,
       manifest: manifestOf(content),
       placedAt: Math.max(stats.mtimeMs, this.#startedAt),
-      wasThere: step.origin !== undefined && step.origin !== 'public',
+      wasThere: step.audience !== undefined && step.audience !== 'public',
       stamp: content.stamp ?? undefined
     }
   }
@@ -634,13 +640,13 @@ export class LocalCopyUpdater {
     if (moved === undefined) return
     const { stats, content } = donor.found as InspectedFile
     const manifest: Manifest = manifestOf(content as NonNullable<typeof content>)
-    const { origin } = donor.row
+    const audience = donor.row.origin
     if (trashed !== undefined) this.#report.removed.splice(this.#report.removed.lastIndexOf(from), 1)
     if (moved.path !== to) this.#onSavedBeside(step.row, moved.path)
     else if (step.action === 'replace') this.#report.replaced.push(to)
     if (from !== to) this.#moved.push({ from, to })
     donor.action = donor.row.savedAs === null ? 'forget' : 'orphan'
-    step.origin = origin
+    step.audience = audience
     step.row.adoption = donor.row.adoption
     step.file = {
       path: step.row.path,
@@ -648,7 +654,7 @@ export class LocalCopyUpdater {
       stamp: moved.stamp,
       manifest,
       placedAt: stats.mtimeMs,
-      wasThere: origin !== 'public'
+      wasThere: audience !== 'public'
     }
     for (const path of [from, to]) this.#markForSync(path)
   }
@@ -760,11 +766,11 @@ export class LocalCopyUpdater {
     Object.assign(file, { placed: path, placedAt: stats.mtimeMs })
   }
 
-  #finalRow({ row, action, file, origin, error }: StepOutcome): DownloadedFileRow {
+  #finalRow({ row, action, file, audience, error }: StepOutcome): DownloadedFileRow {
     if (file !== undefined) {
       const wanted = { cid: file.manifest.root, size: file.manifest.size }
       const state = row.savedAs === null ? null : 'conflict'
-      return { ...row, wanted, placing: null, origin: origin ?? originOf(this.#record), state }
+      return { ...row, wanted, placing: null, origin: audience ?? fileAudienceOf(this.#record), state }
     }
     // Record the wanted content, so that the file is recognised if the user undoes the edit.
     if (action === 'edited') row.written ??= row.wanted && { ...row.wanted, stamp: null, digests: null }

@@ -3,14 +3,14 @@
  * reveals to the download's sources what this node has. Pure.
  */
 import type { PeerKey } from '../../../base/ports.ts'
-import type { FileOrigin } from '../downloaded-files/downloaded-file-index.ts'
+import type { FileAudience } from '../downloaded-files/downloaded-file-index.ts'
 import { hasEnded, stateOf } from '../source-state.ts'
 import type { DownloadToSave } from './ports.ts'
 
 type Download = Pick<DownloadToSave, 'finish' | 'sourcePolicy' | 'peers' | 'sources'>
 
-/** Returns the origin of the files that a download fetches. */
-export function originOf(download: Download): FileOrigin {
+/** Returns the audience of the files that a download fetches. */
+export function fileAudienceOf(download: Download): FileAudience {
   if (download.finish !== 'keep-private') return download.finish === 'hold' ? 'public' : 'local'
   const activePeers = download.sources.flatMap(source => (hasEnded(stateOf(source)) ? [] : source.peerId))
   const requestedPeers = peersOf(download)
@@ -18,10 +18,10 @@ export function originOf(download: Download): FileOrigin {
 }
 
 /** Private content is reused only by a private download from the same peers. */
-export function mayReuseContent(origin: FileOrigin | undefined, next: Download): boolean {
-  if (origin === 'public') return true
-  if (origin?.startsWith('from ') !== true || next.finish !== 'keep-private') return false
-  const known = origin.split(' ').slice(1)
+export function mayReuseContent(audience: FileAudience | undefined, next: Download): boolean {
+  if (audience === 'public') return true
+  if (audience?.startsWith('from ') !== true || next.finish !== 'keep-private') return false
+  const known = audience.split(' ').slice(1)
   return peersOf(next).length > 0 && peersOf(next).every(peer => known.includes(peer))
 }
 

@@ -89,7 +89,7 @@ export class AnnouncementReceiver {
    * Handles the catalog heads that a peer has pushed. After a head that fails verification, the rest of the
    * message is dropped.
    */
-  async onHeads(from: PeerKey, heads: readonly HeadNotice[], areKept = false): Promise<void> {
+  async onHeads(from: PeerKey, heads: readonly HeadNotice[], areMemberHeads = false): Promise<void> {
     const { known, opener, clock, onVerdict, log } = this.#init
     let checks = 0
 
@@ -110,8 +110,8 @@ export class AnnouncementReceiver {
       }
 
       if (this.#init.isBlocked(opened.signed.head.provider)) continue
-      const isCurrent = this.#isCurrent(opened.signed, from, areKept && !noPages)
-      if (!isCurrent || areKept) continue
+      const isCurrent = this.#isCurrent(opened.signed, from, areMemberHeads && !noPages)
+      if (!isCurrent || areMemberHeads) continue
 
       const verdict = known.onHead(opened.signed, hops, from, clock.now(), noPages, ageS)
       log(`announce: ${headText(opened.signed.head)} pushed by ${from}, ${verdictText(verdict)}`)
@@ -185,8 +185,8 @@ export class AnnouncementReceiver {
     return [this.#countVerdict('forwarded', 'accept'), `${verdictText(verdict)}, ${route}`]
   }
 
-  #isCurrent(signed: SignedHead, from: PeerKey, hasKeptPages: boolean): boolean {
-    const source = hasKeptPages || from === signed.head.provider ? from : undefined
+  #isCurrent(signed: SignedHead, from: PeerKey, hasMemberPages: boolean): boolean {
+    const source = hasMemberPages || from === signed.head.provider ? from : undefined
     return this.#init.onVerified(signed, from, source)
   }
 

@@ -27,7 +27,7 @@ export interface CatalogResponderInit {
   own: OwnCatalog
   known: RemoteCatalogs
   /** The stored member catalogs; undefined outside a group. */
-  kept?: MemberCatalogs | undefined
+  memberCatalogs?: MemberCatalogs | undefined
   clock: Clock
 }
 
@@ -48,7 +48,7 @@ export class CatalogResponder {
     request: CatalogMessage,
     signal: AbortSignal
   ): AsyncGenerator<CatalogMessage> {
-    const others = 'kept' in request && request.kept ? this.#init.kept : this.#init.known
+    const others = 'kept' in request && request.kept ? this.#init.memberCatalogs : this.#init.known
     switch (request.type) {
       case 'get-page-list':
         yield await this.#buildPageListResponse(from, this.#findPageList(request.provider, others), signal)

@@ -14,7 +14,7 @@ import type { OutdatedPeers } from './outdated-peers.ts'
 import { StrikeList } from './strike-list.ts'
 
 /** Where one connection comes from. */
-export interface ConnectionOrigin {
+export interface ConnectionLocation {
   /** The remote IP address. Undefined for a relayed connection. */
   ip: string | undefined
   /**
@@ -68,7 +68,7 @@ export interface AccessPorts {
   /** The group membership. Undefined in the open network. */
   group?: Pick<Membership, 'isMember' | 'isRemoved' | 'onChange'> | undefined
   /** Returns the origins of the peer's open connections. */
-  originsOf(peer: PeerKey): ConnectionOrigin[]
+  locationsOf(peer: PeerKey): ConnectionLocation[]
   runsP2pnode(peer: PeerKey): boolean
   /** Returns the time on the clock used to expire strikes (protocol violations), in ms. */
   now(): number
@@ -113,7 +113,7 @@ export class AccessPolicy {
 
   trustOf(peer: PeerKey): PeerTrust {
     const local = this.#ports
-      .originsOf(peer)
+      .locationsOf(peer)
       .filter(({ networks }) => networks === 'this-machine' || networks.length > 0)
     const isTrusted = local.some(
       ({ ip, networks }) =>

@@ -104,7 +104,7 @@ export class IndexPublishing {
       text: '',
       onDone: () => {
         this.#walks.delete(run)
-        onDone(walk.holders)
+        onDone(walk.nearestServers)
       }
     })
     this.#walks.add(run)
@@ -114,9 +114,9 @@ export class IndexPublishing {
   /** Withdraws all records from connected index servers. On other servers the records expire. */
   async withdrawAll(signal: AbortSignal): Promise<void> {
     const { publisher, links } = this.#options
-    const holders = [...publisher.storingServers(this.#now())].filter(peer => links.isConnected(peer))
+    const servers = [...publisher.storingServers(this.#now())].filter(peer => links.isConnected(peer))
     const withdraw = { type: 'withdraw' as const, words: [], entries: [] }
-    await Promise.allSettled(holders.map(peer => links.request(peer, withdraw, { signal })))
+    await Promise.allSettled(servers.map(peer => links.request(peer, withdraw, { signal })))
   }
 
   #perform(commands: readonly PublishCommand<PeerKey, WordKey, Entry>[]): void {

@@ -1,5 +1,5 @@
 /**
- * The serving side of the word index, which responds to peers' requests using an `IndexHolder`.
+ * The serving side of the word index, which responds to peers' requests using an `IndexRecordServer`.
  */
 import { Counters } from '../../../base/counters.ts'
 import type { Clock, PeerKey } from '../../../base/ports.ts'
@@ -13,7 +13,7 @@ import {
   wordCount
 } from '../../../catalog/index.ts'
 import {
-  IndexHolder,
+  IndexRecordServer,
   indexWords,
   MAX_CLOSER_SERVERS,
   MAX_RESPONSE_HITS,
@@ -62,12 +62,12 @@ export interface IndexResponderOptions {
 export class IndexResponder implements IndexServer {
   readonly counts = new Counters<'finds' | 'stores' | 'withdraws' | 'unreadable' | 'no-time'>()
   readonly #options: IndexResponderOptions
-  readonly #holder: IndexHolder<PeerKey, WordKey, Entry>
+  readonly #records: IndexRecordServer<PeerKey, WordKey, Entry>
   readonly #nicknames = new Map<PeerKey, string>()
 
   constructor(options: IndexResponderOptions) {
     this.#options = options
-    this.#holder = new IndexHolder({
+    this.#records = new IndexRecordServer({
       store: new MemoryRecordStore<PeerKey, WordKey, Entry>({
         idOf: entryId,
         cidOf: entry => entry.cid,
@@ -95,29 +95,29 @@ export class IndexResponder implements IndexServer {
 
   /** Returns the records stored on this node under `key` that match `query`. */
   find(key: WordKey, query: ParsedQuery): IndexHit[] {
-    return this.#holder.findLocal(key, query, MAX_RESPONSE_HITS).map(hit => this.#toIndexHit(hit))
+    return this.#records.findLocal(key, query, MAX_RESPONSE_HITS).map(hit => this.#toIndexHit(hit))
   }
 
   /** Removes expired records. */
   expire(): void {
-    this.#holder.expire(this.#now())
+    this.#records.expire(this.#now())
     for (const peer of this.#nicknames.keys())
-      if (!this.#holder.hasRecordsOf(peer)) this.#nicknames.delete(peer)
+      if (!this.#records.hasRecordsOf(peer)) this.#nicknames.delete(peer)
   }
 
   /** Removes all records. Called when this node stops being a server. */
   clear(): void {
-    this.#holder.clear()
+    this.#records.clear()
     this.#nicknames.clear()
   }
 
   stats(): Record<string, number> {
-    const { count, bytes } = this.#holder.sizes
+    const { count, bytes } = this.#records.sizes
     return {
       records: count,
       'record-bytes': bytes,
       ...this.counts.toJSON(),
-      ...this.#holder.drops.toJSON()
+      ...this.#records.drops.toJSON()
     }
   }
 
@@ -138,7 +138,7 @@ export class IndexResponder implements IndexServer {
     const { self, nickname, links, ignoresOthers } = this.#options
     const now = this.#now()
     const query = text === '' ? undefined : this.#parse(text)
-    const found = this.#holder.find({ from, key, query: ignoresOthers ? undefined : query }, now)
+    const found = this.#records.find({ from, key, query: ignoresOthers ? undefined : query }, now)
     if (found === 'over-rate') return OVER_RATE
     this.counts.add('finds')
     const own = query === undefined ? [] : this.#options.ownEntries(query, MAX_RESPONSE_HITS).matches
@@ -155,7 +155,7 @@ export class IndexResponder implements IndexServer {
   #put(from: PeerKey, store: Request<'store'>): IndexMessage {
     const { links } = this.#options
     const key = wordKey(store.words)
-    const verdicts = this.#holder.put(
+    const verdicts = this.#records.put(
       {
         from,
         key,
@@ -181,7 +181,7 @@ export class IndexResponder implements IndexServer {
   #withdraw(from: PeerKey, { words, entries }: Request<'withdraw'>): IndexMessage {
     const key = words.length === 0 ? undefined : wordKey(words)
     const items = entries.length === 0 ? undefined : (entries as Entry[])
-    const records = this.#holder.withdraw({ from, key, items }, this.#now())
+    const records = this.#records.withdraw({ from, key, items }, this.#now())
     if (records === 'over-rate') return OVER_RATE
     this.counts.add('withdraws')
     return { type: 'taken', records }

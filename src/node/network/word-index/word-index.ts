@@ -6,7 +6,6 @@
 import type { Clock, PeerKey, Random } from '../../../base/ports.ts'
 import { type EntryStore, entryId, MATCH_ALL_QUERY, matchingEntries } from '../../../catalog/index.ts'
 import {
-  HOLDERS_PER_KEY,
   IndexPublisher,
   type IndexWalk,
   indexWords,
@@ -17,6 +16,7 @@ import {
   needsWordIndex,
   refreshIntervalMs,
   requestTimeoutMs,
+  SERVERS_PER_KEY,
   ServerTable,
   SessionLengthEstimator,
   type WordKey,
@@ -281,7 +281,7 @@ export class WordIndex {
       this.#responder.expire()
     }
     if (now >= this.#nextSelfWalkAt() && this.#table.size > 0) {
-      this.#lastSelfWalk = { at: now, wasSparse: this.#table.size < HOLDERS_PER_KEY }
+      this.#lastSelfWalk = { at: now, wasSparse: this.#table.size < SERVERS_PER_KEY }
       this.#publishing.findNearestServers(this.#space.selfKey, () => {})
     }
     this.#updateWalkTimer()
@@ -357,7 +357,7 @@ export class WordIndex {
       key,
       space: this.#space,
       known: this.#nearestServers(key),
-      closest: HOLDERS_PER_KEY,
+      closest: SERVERS_PER_KEY,
       extra: 0,
       maxRequests: MAX_WALK_CANDIDATES,
       timeoutMs: peer => requestTimeoutMs({ isWarm: links.isConnected(peer), rttMs: links.rttMs(peer) }),

@@ -20,10 +20,10 @@ import { mapStrings } from './words.ts'
 
 export function FloodChart({
   flood,
-  copies
+  deliveries
 }: {
   flood: Flood | undefined
-  copies: readonly QueryDelivery[]
+  deliveries: readonly QueryDelivery[]
 }) {
   const w = mapStrings.value
   const { box, size } = useSize()
@@ -40,7 +40,7 @@ export function FloodChart({
 
   const me = status.value?.peerId ?? ''
   const { width, height, isNarrow } = size
-  const layout = useMemo(() => mapLayout(me, copies, size), [me, copies, width, height, isNarrow])
+  const layout = useMemo(() => mapLayout(me, deliveries, size), [me, deliveries, width, height, isNarrow])
 
   const names = nicknames(flood)
   const textOf = ({ peer, hops, hits }: NodeMarker): LabelText | undefined => {
@@ -69,11 +69,13 @@ export function FloodChart({
     return mark.hops === 1 && !isNarrow ? [{ ...label, rest: '' }] : []
   }
 
-  const reached = copies.filter(({ again }) => !again)
+  const reached = deliveries.filter(({ again }) => !again)
   const deepest = Math.max(1, ...reached.map(({ hops }) => hops))
   const found = reached.filter(({ hits }) => hits > 0).length
   const title =
-    flood === undefined ? w.map.restPicture(copies.length) : w.map.picture(flood.text, reached.length, found)
+    flood === undefined
+      ? w.map.restPicture(deliveries.length)
+      : w.map.picture(flood.text, reached.length, found)
 
   return (
     <figure class={isViewer.value ? 'chart' : 'chart browsable'} ref={box}>
@@ -89,7 +91,7 @@ export function FloodChart({
           holes={collapsed}
           lines={
             <>
-              <Routes layout={layout} copies={copies} isRest={flood === undefined} />
+              <Routes layout={layout} deliveries={deliveries} isRest={flood === undefined} />
               <TransferLines layout={layout} />
             </>
           }
@@ -120,14 +122,14 @@ function ringLabels(ttl: number, deepest: number, isNarrow: boolean): LabelText[
 
 function Routes({
   layout,
-  copies,
+  deliveries,
   isRest
 }: {
   layout: MapLayout
-  copies: readonly QueryDelivery[]
+  deliveries: readonly QueryDelivery[]
   isRest: boolean
 }) {
-  const duplicates = useMemo(() => duplicateDeliveries(layout, copies), [layout, copies])
+  const duplicates = useMemo(() => duplicateDeliveries(layout, deliveries), [layout, deliveries])
   const { travelled, ahead, back } = frameAt(layout, isRest ? Number.POSITIVE_INFINITY : replayPosition.value)
   const dropped = duplicates.filter(({ hops }) => hops <= completedHops.value)
   return (

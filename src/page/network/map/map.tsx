@@ -20,7 +20,7 @@ export function NetworkMap() {
   const nearby = useTwoHopPeers(flood === undefined)
   return (
     <div class="sea-map">
-      <FloodChart flood={flood} copies={flood?.visits ?? nearby} />
+      <FloodChart flood={flood} deliveries={flood?.visits ?? nearby} />
       {flood !== undefined && <Timeline flood={flood} />}
       <MapLegend flood={flood} />
       {flood !== undefined && <TraceTable flood={flood} />}

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
-import { HolderAgreement } from '../../../../src/search/word-index/index.ts'
+import { ServerAgreement } from '../../../../src/search/word-index/index.ts'
 
-describe('HolderAgreement', () => {
+describe('ServerAgreement', () => {
   it('counts a result once, when a second index server returns it', () => {
-    const agreement = new HolderAgreement<string>()
+    const agreement = new ServerAgreement<string>()
     assert.equal(agreement.record('ana', ['a', 'b']), 0)
     assert.equal(agreement.record('bob', ['b', 'c']), 1)
     assert.equal(agreement.record('eve', ['b', 'c', 'a']), 2)
@@ -11,7 +11,7 @@ describe('HolderAgreement', () => {
   })
 
   it('does not count a result that the same index server returns twice', () => {
-    const agreement = new HolderAgreement<string>()
+    const agreement = new ServerAgreement<string>()
     assert.equal(agreement.record('eve', ['a', 'a']), 0)
     assert.equal(agreement.record('eve', ['a']), 0)
     assert.equal(agreement.record('ana', ['a', 'a']), 1)
@@ -19,7 +19,7 @@ describe('HolderAgreement', () => {
 
   it('ignores results from index servers that return fake hits, even if those servers are exposed only later', () => {
     const liars = new Set(['mallory'])
-    const agreement = new HolderAgreement<string>(peer => liars.has(peer))
+    const agreement = new ServerAgreement<string>(peer => liars.has(peer))
     assert.equal(agreement.record('ann', ['a']), 0)
     assert.equal(agreement.record('mallory', ['a']), 0)
     assert.equal(agreement.record('bob', ['b']), 0)

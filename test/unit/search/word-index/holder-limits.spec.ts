@@ -2,8 +2,8 @@ import assert from 'node:assert/strict'
 import { matches, parseQuery } from '../../../../src/catalog/index.ts'
 import {
   FIND_REQUEST_RATE,
-  type HolderLimits,
-  IndexHolder,
+  type IndexRecordLimits,
+  IndexRecordServer,
   MAX_KEYS_MARKED_FULL,
   MAX_RATE_LIMITED_PEERS,
   MAX_RECORD_BYTES,
@@ -29,8 +29,8 @@ function files(count: number, prefix: string, bytes = 100): Entry[] {
 }
 
 /** Creates a holder with a node's default limits, except that the store rate is unlimited. */
-function newHolder(given: Partial<HolderLimits> = { storeRate: ANY_RATE }) {
-  const holder = new IndexHolder<string, string, Entry>({
+function newHolder(given: Partial<IndexRecordLimits> = { storeRate: ANY_RATE }) {
+  const holder = new IndexRecordServer<string, string, Entry>({
     store: new MemoryRecordStore({
       idOf: ({ cid }) => cid,
       cidOf: ({ cid }) => cid,
@@ -55,7 +55,7 @@ function newHolder(given: Partial<HolderLimits> = { storeRate: ANY_RATE }) {
   return { holder, put, find }
 }
 
-describe('IndexHolder: storage limits', () => {
+describe('IndexRecordServer: storage limits', () => {
   it('allow 2,000 records per provider, across all words', () => {
     const { holder, put } = newHolder()
     assert.deepEqual(put('ann', files(MAX_RECORDS_PER_PROVIDER - 1, 'a')), { stored: 1_999 })
@@ -97,7 +97,7 @@ describe('IndexHolder: storage limits', () => {
   })
 })
 
-describe('IndexHolder: the `full` flag', () => {
+describe('IndexRecordServer: the `full` flag', () => {
   it('is set when a response is capped at 200 files', () => {
     const { put, find } = newHolder()
     put('ann', files(MAX_RESPONSE_HITS - 1, 'a'))
@@ -154,7 +154,7 @@ describe('IndexHolder: the `full` flag', () => {
   })
 })
 
-describe('IndexHolder: rate limits', () => {
+describe('IndexRecordServer: rate limits', () => {
   it('add each record of a refused request to the drop counter, and add one if the request has no records', () => {
     const { holder } = newHolder({})
     const put = (count: number) =>

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict'
 import * as fc from 'fast-check'
 import { matches, parseQuery } from '../../../../src/catalog/index.ts'
 import {
-  type HolderLimits,
-  IndexHolder,
-  MAX_HOLDER_RANK,
+  type IndexRecordLimits,
+  IndexRecordServer,
+  MAX_SERVER_RANK,
   MemoryRecordStore
 } from '../../../../src/search/word-index/index.ts'
 import type { Entry } from '../../../../src/wire/entry.ts'
@@ -29,10 +29,10 @@ function newStore(): MemoryRecordStore<string, string, Entry> {
 }
 
 /** `rank` is the number of known servers that are closer to a key than the holder. */
-function newHolder(given: Partial<HolderLimits> = {}, rank = 0) {
+function newHolder(given: Partial<IndexRecordLimits> = {}, rank = 0) {
   const store = newStore()
   const flooders: string[] = []
-  const holder = new IndexHolder({
+  const holder = new IndexRecordServer({
     store,
     limits: given,
     countCloserServers: () => rank,
@@ -48,7 +48,7 @@ function newHolder(given: Partial<HolderLimits> = {}, rank = 0) {
   return { store, holder, flooders, put, find }
 }
 
-describe('IndexHolder', () => {
+describe('IndexRecordServer', () => {
   it('returns records that match the entire query, each cid once with its providers', () => {
     const { put, find } = newHolder()
     put('ann', [entry('blue whale.txt'), entry('blue sky.txt')])
@@ -71,7 +71,11 @@ describe('IndexHolder', () => {
     assert.equal(holder.drops.get('enough'), 1)
   })
 
-  const limits: Array<{ name: string; limits: Partial<HolderLimits>; drop: 'full-word' | 'full-store' }> = [
+  const limits: Array<{
+    name: string
+    limits: Partial<IndexRecordLimits>
+    drop: 'full-word' | 'full-store'
+  }> = [
     { name: 'records per word', limits: { perKey: 3 }, drop: 'full-word' },
     { name: 'total records', limits: { records: 3 }, drop: 'full-store' },
     { name: 'total bytes', limits: { bytes: 600 }, drop: 'full-store' }
@@ -105,7 +109,7 @@ describe('IndexHolder', () => {
   })
 
   it('refuses records if too many other servers are closer to the key', () => {
-    const { put, store, holder } = newHolder({}, MAX_HOLDER_RANK)
+    const { put, store, holder } = newHolder({}, MAX_SERVER_RANK)
     assert.deepEqual(put('ann', many(2)), ['refused', 'refused'])
     assert.equal(store.count, 0)
     assert.equal(holder.drops.get('far'), 2)

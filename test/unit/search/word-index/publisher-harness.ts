@@ -16,10 +16,10 @@ export type Command = PublishCommand<number, string, Item>
 
 export const item = (...words: string[]): Item => ({ id: words.join(' '), words })
 
-/** Drives an `IndexPublisher` against simulated holders, by default peers 1 to 5. */
+/** Drives an `IndexPublisher` against simulated servers, by default peers 1 to 5. */
 export class PublisherHarness {
   now = 0
-  holders = [1, 2, 3, 4, 5]
+  servers = [1, 2, 3, 4, 5]
   verdict: (words: readonly string[], to: number) => StoreVerdict | 'failed' | 'declined' = () => 'stored'
   closer: number[] = []
   readonly located: string[] = []
@@ -62,7 +62,7 @@ export class PublisherHarness {
       const words = command.words.join('+')
       if (command.kind === 'locate') {
         this.located.push(words)
-        this.#perform(this.publisher.onServersLocated(command.key, this.holders, this.now))
+        this.#perform(this.publisher.onServersLocated(command.key, this.servers, this.now))
       } else if (command.kind === 'withdraw') {
         this.withdrawn.push({ words, to: command.to, items: command.items.map(({ id }) => id) })
       } else {

@@ -3,7 +3,7 @@ import {
   MAX_PUBLISHED_ITEMS,
   MAX_PUBLISHED_KEYS,
   MAX_PUBLISHED_WORD_PAIRS,
-  MAX_REMEMBERED_HOLDERS
+  MAX_REMEMBERED_SERVERS
 } from '../../../../src/search/word-index/index.ts'
 import {
   type Command,
@@ -18,7 +18,7 @@ import {
 describe('IndexPublisher', () => {
   it('publishes every word of a file to five index servers', () => {
     const harness = new PublisherHarness()
-    harness.holders = [1, 2, 3, 4, 5, 6, 7]
+    harness.servers = [1, 2, 3, 4, 5, 6, 7]
     harness.add(item('blue', 'whale'))
     harness.run(5_000)
     assert.deepEqual(harness.words().sort(), ['blue', 'whale'])
@@ -89,11 +89,11 @@ describe('IndexPublisher', () => {
 
   it('looks up a word’s index servers again soon if an index server names a closer server', () => {
     const harness = new PublisherHarness()
-    harness.holders = [1, 2, 3, 4, 9]
+    harness.servers = [1, 2, 3, 4, 9]
     harness.closer = [5, 9, 3, 12]
     harness.add(item('blue'))
     harness.run(5_000)
-    harness.holders = [1, 2, 3, 4, 5]
+    harness.servers = [1, 2, 3, 4, 5]
     harness.run(10_000)
     assert.equal(harness.located.length, 2)
     assert.deepEqual(new Set(harness.stores.slice(-5).map(({ to }) => to)), new Set([1, 2, 3, 4, 5]))
@@ -103,7 +103,7 @@ describe('IndexPublisher', () => {
 
   it('backs off its lookups if a server reported as closer to the key is never found', () => {
     const harness = new PublisherHarness()
-    harness.holders = [1, 2, 3, 4, 9]
+    harness.servers = [1, 2, 3, 4, 9]
     harness.closer = [5]
     harness.add(item('blue'))
     harness.run(REFRESH)
@@ -115,10 +115,10 @@ describe('IndexPublisher', () => {
 
   it('looks up a word’s index servers again soon if there are fewer than five', () => {
     const harness = new PublisherHarness()
-    harness.holders = [1, 2]
+    harness.servers = [1, 2]
     harness.add(item('blue'))
     harness.run(5_000)
-    harness.holders = [1, 2, 3, 4, 5]
+    harness.servers = [1, 2, 3, 4, 5]
     harness.run(10_000)
     assert.deepEqual(new Set(harness.stores.map(({ to }) => to)), new Set([1, 2, 3, 4, 5]))
   })
@@ -128,7 +128,7 @@ describe('IndexPublisher', () => {
     harness.add(item('blue'))
     harness.run(5_000)
     harness.verdict = (_words, to) => (to === 4 ? 'failed' : 'stored')
-    harness.holders = [1, 2, 3, 5, 6]
+    harness.servers = [1, 2, 3, 5, 6]
     harness.run(REFRESH + 11_000)
     assert.equal(harness.located.length, 2)
     assert.ok(harness.stores.some(({ to }) => to === 6))
@@ -136,13 +136,13 @@ describe('IndexPublisher', () => {
 
   it('replaces a failed index server within seconds, even if its lookups had backed off during an earlier shortage of servers', () => {
     const harness = new PublisherHarness()
-    harness.holders = [1, 2]
+    harness.servers = [1, 2]
     harness.add(item('blue'))
     harness.run(REFRESH)
-    harness.holders = [1, 2, 3, 4, 5]
+    harness.servers = [1, 2, 3, 4, 5]
     harness.run(3 * REFRESH)
     harness.verdict = (_words, to) => (to === 4 ? 'failed' : 'stored')
-    harness.holders = [1, 2, 3, 5, 6]
+    harness.servers = [1, 2, 3, 5, 6]
     harness.run(2 * REFRESH)
     const lostAt = harness.stores.findLast(({ to }) => to === 4)?.at ?? 0
     const foundAt = harness.stores.find(({ to }) => to === 6)?.at ?? Infinity
@@ -163,10 +163,10 @@ describe('IndexPublisher', () => {
 
   it('retries soon if no index server was found', () => {
     const harness = new PublisherHarness()
-    harness.holders = []
+    harness.servers = []
     harness.add(item('blue'))
     harness.run(5_000)
-    harness.holders = [1, 2, 3, 4, 5]
+    harness.servers = [1, 2, 3, 4, 5]
     harness.run(5_000)
     assert.equal(harness.stores.length, 0)
     harness.run(10_000)
@@ -221,7 +221,7 @@ describe('IndexPublisher', () => {
     const removed = item('blue')
     harness.add(removed)
     harness.run(5_000)
-    harness.holders = [0, 1, 2, 3, 4]
+    harness.servers = [0, 1, 2, 3, 4]
     harness.remove(removed)
     harness.run(5_000)
     assert.deepEqual(harness.withdrawn.map(({ to }) => to).sort(), [0, 1, 2, 3, 4, 5])
@@ -233,7 +233,7 @@ describe('IndexPublisher', () => {
     const removed = item('blue')
     harness.add(removed)
     harness.run(5_000)
-    harness.holders = [-5, -4, -3, -2, -1]
+    harness.servers = [-5, -4, -3, -2, -1]
     harness.closer = [-5]
     harness.run(REFRESH + MINUTE)
     harness.closer = []
@@ -259,15 +259,15 @@ describe('IndexPublisher', () => {
     const removed = item('blue')
     harness.closer = [1]
     harness.add(removed)
-    // All holders but one change with each lookup: after 10 s, then 20 s, and so on.
+    // All servers but one change with each lookup: after 10 s, then 20 s, and so on.
     for (const [i, pauseMs] of [5_000, 10_000, 20_000, 40_000].entries()) {
-      harness.holders = [0, ...[1, 2, 3, 4].map(peer => 100 * (5 - i) + peer)]
+      harness.servers = [0, ...[1, 2, 3, 4].map(peer => 100 * (5 - i) + peer)]
       harness.run(pauseMs)
     }
     assert.equal(new Set(harness.stores.map(({ to }) => to)).size, 1 + 16)
     harness.remove(removed)
     harness.run(5_000)
-    assert.equal(harness.withdrawn.length, MAX_REMEMBERED_HOLDERS)
+    assert.equal(harness.withdrawn.length, MAX_REMEMBERED_SERVERS)
     assert.ok(harness.withdrawn.some(({ to }) => to === 0))
     assert.ok(harness.withdrawn.every(({ to }) => to !== 501 && to !== 502))
   })
@@ -328,7 +328,7 @@ describe('IndexPublisher', () => {
 
   it('sends as many records in one request as fit into a frame', () => {
     const harness = new PublisherHarness()
-    harness.holders = [1]
+    harness.servers = [1]
     harness.add(...Array.from({ length: 150 }, (_, i) => ({ ...item('blue'), id: `${i}` })))
     harness.run(5_000)
     assert.deepEqual(
@@ -336,7 +336,7 @@ describe('IndexPublisher', () => {
       [64, 64, 22]
     )
     const long = new PublisherHarness()
-    long.holders = [1]
+    long.servers = [1]
     long.add(...Array.from({ length: 30 }, (_, i) => ({ ...item('blue'), id: `${i}`, bytes: 5_000 })))
     long.run(5_000)
     assert.deepEqual(
@@ -389,7 +389,7 @@ describe('IndexPublisher', () => {
 
   it('limits the number of files per word', () => {
     const harness = new PublisherHarness()
-    harness.holders = [1]
+    harness.servers = [1]
     harness.add(...Array.from({ length: 500 }, (_, i) => ({ ...item('common'), id: `${i}` })))
     harness.run(5_000)
     assert.equal(harness.stores.flatMap(each => each.items).length, 200)

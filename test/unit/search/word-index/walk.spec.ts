@@ -48,7 +48,7 @@ describe('IndexWalk', () => {
       for (const peer of servers.nearest(KEY, 3)) servers.set(peer, found(1))
       const walk = walkTo(servers)
       run(servers, walk)
-      assert.deepEqual(walk.holders, servers.nearest(KEY, 3), `seed ${seed}`)
+      assert.deepEqual(walk.nearestServers, servers.nearest(KEY, 3), `seed ${seed}`)
       assert.ok(walk.requestCount <= 16, `${walk.requestCount} requests with seed ${seed}`)
     }
   })
@@ -97,7 +97,7 @@ describe('IndexWalk', () => {
     walk.onResponse(slow, { found: 1, closer: [] })
     walk.next(1_000)
     assert.equal(walk.isDone, true)
-    assert.deepEqual(walk.holders, servers.nearest(KEY, 3))
+    assert.deepEqual(walk.nearestServers, servers.nearest(KEY, 3))
   })
 
   it('continues past unresponsive servers until enough servers have responded', () => {
@@ -106,7 +106,7 @@ describe('IndexWalk', () => {
     for (const peer of nearest.slice(0, 3)) servers.set(peer, { kind: 'silent' })
     const walk = walkTo(servers)
     const tookMs = run(servers, walk)
-    assert.deepEqual(walk.holders, nearest.slice(3))
+    assert.deepEqual(walk.nearestServers, nearest.slice(3))
     assert.ok(tookMs <= 2 * 1_500 + 1_000, `${tookMs} ms`)
   })
 
@@ -115,7 +115,7 @@ describe('IndexWalk', () => {
     for (const peer of servers.peers) servers.set(peer, { kind: 'answer', afterMs: 900, found: 1 })
     const walk = walkTo(servers, { known: servers.peers, timeoutMs: () => 300 })
     assert.equal(run(servers, walk), 900)
-    assert.equal(walk.holders.length, 3)
+    assert.equal(walk.nearestServers.length, 3)
   })
 
   it('ends when all servers fail', () => {
@@ -123,7 +123,7 @@ describe('IndexWalk', () => {
     for (const peer of servers.peers) servers.set(peer, { kind: 'error', afterMs: 10 })
     const walk = walkTo(servers)
     run(servers, walk)
-    assert.deepEqual(walk.holders, [])
+    assert.deepEqual(walk.nearestServers, [])
   })
 
   it('ends immediately if no server is known', () => {
@@ -141,7 +141,7 @@ describe('IndexWalk', () => {
       groupOf: peer => (owned.has(peer) ? '192.0.2' : undefined)
     })
     run(servers, walk)
-    assert.deepEqual(walk.holders, [nearest[0], ...nearest.slice(6, 8)])
+    assert.deepEqual(walk.nearestServers, [nearest[0], ...nearest.slice(6, 8)])
   })
 
   it('queries the next server in a subnet if the closest one fails', () => {
@@ -153,7 +153,7 @@ describe('IndexWalk', () => {
       groupOf: peer => (nearest.slice(0, 2).includes(peer) ? 'same' : undefined)
     })
     run(servers, walk)
-    assert.equal(walk.holders[0], nearest[1])
+    assert.equal(walk.nearestServers[0], nearest[1])
   })
 
   it('stops after 24 requests if servers keep returning fake peers', () => {

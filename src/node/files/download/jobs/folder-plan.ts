@@ -74,7 +74,7 @@ export async function planFolder(
       // The listing needs the root node of each large file. If the owner is offline, only the peers that list
       // the files have it.
       if (candidates.files.has(cid))
-        for (const peer of expectedPeers()) if (candidates.holders.includes(peer)) pool.addSource(peer)
+        for (const peer of expectedPeers()) if (candidates.fileProviders.includes(peer)) pool.addSource(peer)
       return readFolder(cid, pool, findLocal, { signal, isOptional: mayMiss && cid !== record.cid, old })
     })
 

@@ -15,7 +15,7 @@ export const SLOTS_PER_SOURCE: Readonly<Record<DownloadKind, number>> = {
 
 export class SourceSlots {
   /** The ids of the downloads that hold a slot, by kind and source. */
-  readonly #holders = new Map<string, Set<string>>()
+  readonly #occupants = new Map<string, Set<string>>()
   /** The account whose folder download each source is serving. */
   readonly #accounts = new Map<PeerKey, string>()
 
@@ -31,7 +31,7 @@ export class SourceSlots {
   }
 
   hasFreeSlot(peer: PeerKey, kind: DownloadKind): boolean {
-    return (this.#holdersAt(peer, kind)?.size ?? 0) < SLOTS_PER_SOURCE[kind]
+    return (this.#occupantsAt(peer, kind)?.size ?? 0) < SLOTS_PER_SOURCE[kind]
   }
 
   /** Whether the download is a file, and each of its sources is already serving another file. */
@@ -39,7 +39,7 @@ export class SourceSlots {
     return (
       kind === 'file' &&
       sources.length > 0 &&
-      sources.every(peer => this.#holdersAt(peer, kind) !== undefined)
+      sources.every(peer => this.#occupantsAt(peer, kind) !== undefined)
     )
   }
 
@@ -60,14 +60,14 @@ export class SourceSlots {
       kind === 'folder' && !isFirst && (this.#accounts.get(peer) ?? account) !== account
     if (isReservedForOther) return false
 
-    return this.hasFreeSlot(peer, kind) || this.#holdersAt(peer, kind)?.has(id) === true
+    return this.hasFreeSlot(peer, kind) || this.#occupantsAt(peer, kind)?.has(id) === true
   }
 
-  #holdersAt(peer: PeerKey, kind: DownloadKind): Set<string> | undefined {
-    return this.#holders.get(`${kind} ${peer}`)
+  #occupantsAt(peer: PeerKey, kind: DownloadKind): Set<string> | undefined {
+    return this.#occupants.get(`${kind} ${peer}`)
   }
 
   #add(peer: PeerKey, kind: DownloadKind, id: string): void {
-    this.#holders.set(`${kind} ${peer}`, (this.#holdersAt(peer, kind) ?? new Set<string>()).add(id))
+    this.#occupants.set(`${kind} ${peer}`, (this.#occupantsAt(peer, kind) ?? new Set<string>()).add(id))
   }
 }

@@ -11,7 +11,7 @@ const MAX_LOOKED_UP = 2_000
  * The maximum number of peers to use that have some of a folder's files; the peers with the most files are
  * chosen.
  */
-const MAX_HOLDERS = 8
+const MAX_FILE_PROVIDERS = 8
 const MAX_FOUND = 64
 
 /** Returns an id for the newest connection to a peer, or undefined if the peer is not connected. */
@@ -25,7 +25,7 @@ export class SourceCandidates {
   /** The cids of the folder's files that are looked up. */
   files: ReadonlySet<string> = new Set()
   #known: readonly PeerKey[] = []
-  #holders = new Map<PeerKey, Set<string>>()
+  #fileProviders = new Map<PeerKey, Set<string>>()
   /** Peers that the download has found by itself. */
   readonly #found = new Set<PeerKey>()
   /**
@@ -35,8 +35,8 @@ export class SourceCandidates {
   readonly #missed = new Map<PeerKey, { connection: number | undefined; wasSilent: boolean }>()
 
   /** The peers that list some of the folder's files. */
-  get holders(): PeerKey[] {
-    return [...this.#holders.keys()]
+  get fileProviders(): PeerKey[] {
+    return [...this.#fileProviders.keys()]
   }
 
   /**
@@ -58,29 +58,32 @@ export class SourceCandidates {
   }
 
   /**
-   * Chooses the peers with the most files. A lookup costs one row per file and holder, so it is skipped if no
+   * Chooses the peers with the most files. A lookup costs one row per file and peer, so it is skipped if no
    * peer could be better than the chosen ones.
    *
    * @param providers - peers that currently serve the complete download
    */
-  lookUpFileHolders(
-    holdersOf: (cid: string) => readonly PeerKey[],
+  lookUpFileProviders(
+    providersOf: (cid: string) => readonly PeerKey[],
     providers: readonly PeerKey[] = []
   ): void {
-    const complete = providers.filter(peer => this.#holders.get(peer)?.size === this.files.size)
-    if (complete.length >= MAX_HOLDERS) return
+    const complete = providers.filter(peer => this.#fileProviders.get(peer)?.size === this.files.size)
+    if (complete.length >= MAX_FILE_PROVIDERS) return
 
-    const holders = new Map<PeerKey, Set<string>>()
+    const fileProviders = new Map<PeerKey, Set<string>>()
     for (const cid of this.files)
-      for (const peer of holdersOf(cid)) holders.set(peer, (holders.get(peer) ?? new Set<string>()).add(cid))
+      for (const peer of providersOf(cid))
+        fileProviders.set(peer, (fileProviders.get(peer) ?? new Set<string>()).add(cid))
 
-    this.#holders = new Map([...holders].sort(([, a], [, b]) => b.size - a.size).slice(0, MAX_HOLDERS))
+    this.#fileProviders = new Map(
+      [...fileProviders].sort(([, a], [, b]) => b.size - a.size).slice(0, MAX_FILE_PROVIDERS)
+    )
     this.#merge()
   }
 
   /** False only if the peer lists other files of the folder, but not this one. */
   mayHave(peer: PeerKey, cid: string): boolean {
-    return this.#holders.get(peer)?.has(cid) !== false || !this.files.has(cid)
+    return this.#fileProviders.get(peer)?.has(cid) !== false || !this.files.has(cid)
   }
 
   /** Returns the connected candidates that have not failed on their current connection. */
@@ -119,7 +122,7 @@ export class SourceCandidates {
   }
 
   #merge(): void {
-    this.peers = [...new Set([...this.#known, ...this.#holders.keys(), ...this.#found])].sort()
+    this.peers = [...new Set([...this.#known, ...this.#fileProviders.keys(), ...this.#found])].sort()
     this.key = this.peers.join()
   }
 }

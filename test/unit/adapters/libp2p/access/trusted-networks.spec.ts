@@ -104,7 +104,7 @@ class Laptop {
       outdated: new OutdatedPeers(() => 0),
       blocks: new Blocklist({ load: async () => [], save: async () => {} }),
       lan: this.lan,
-      originsOf: () => this.#connections.map(connection => networks.originOf(connection)),
+      locationsOf: () => this.#connections.map(connection => networks.locationOf(connection)),
       runsP2pnode: () => true,
       now: () => 0
     })

@@ -1,17 +1,17 @@
 import assert from 'node:assert/strict'
 import { SourceCandidates } from '../../../../../../src/node/files/download/sources/source-candidates.ts'
 
-describe("The holders of a folder's files", () => {
+describe("The providers of a folder's files", () => {
   it('are not looked up again while enough of them have every file, but as soon as one of those leaves', () => {
     const candidates = new SourceCandidates()
     candidates.setFiles(['a', 'b'])
     const lookUp = (providers: string[]): number => {
       let lookups = 0
-      const holdersOf = () => {
+      const providersOf = () => {
         lookups++
         return providers
       }
-      candidates.lookUpFileHolders(holdersOf, providers)
+      candidates.lookUpFileProviders(providersOf, providers)
       return lookups
     }
 
@@ -22,6 +22,6 @@ describe("The holders of a folder's files", () => {
     )
 
     assert.equal(lookUp(crowd.slice(1)), 2)
-    assert.deepEqual(candidates.holders, crowd.slice(1, 9))
+    assert.deepEqual(candidates.fileProviders, crowd.slice(1, 9))
   })
 })
