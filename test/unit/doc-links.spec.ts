@@ -48,12 +48,11 @@ describe('links in the documentation', () => {
     )
   })
 
-  it("stay within the package, except on pages that cite the program's source or tests", () => {
+  it('stay within the package in the guides, the reference and the teaching pages', () => {
     const { files } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'))
     const packaged = globSync([...files, 'README.md'], { cwd: ROOT }).map(file => join(ROOT, file) + sep)
-    const exclude = ['docs/reference/{access,data-folder,replicas}.md', 'docs/teaching/simulator.md']
 
-    const outside = globSync('docs/{guides,reference,teaching}/*.md', { cwd: ROOT, exclude })
+    const outside = globSync('docs/{guides,reference,teaching}/*.md', { cwd: ROOT })
       .flatMap(links)
       .filter(({ path }) => !packaged.some(entry => (path + sep).startsWith(entry)))
     assert.deepEqual(
