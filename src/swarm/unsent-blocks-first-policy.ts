@@ -1,7 +1,6 @@
 /**
  * Makes a source prefer blocks that it has not sent to any peer yet (first copies). Concurrent downloaders
- * can get the other blocks from one another, so the source's uplink needs to carry each block only once
- * (decision 29).
+ * can get the other blocks from one another, so the source's uplink needs to carry each block only once.
  *
  * While first copies are being sent, one repeated block at a time is admitted. That costs a saturated uplink
  * little, and keeps it busy when the receivers of the first copies are slow.

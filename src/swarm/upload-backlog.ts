@@ -1,7 +1,7 @@
 /**
  * Makes a slow uplink send the blocks of a file one at a time when it has many concurrent downloaders. A
  * downloader can forward a block only once it is complete, so eight blocks sharing the uplink would leave
- * their receivers' uplinks idle eight times as long (decision 29).
+ * their receivers' uplinks idle eight times as long.
  */
 import type { PeerKey } from '../base/ports.ts'
 import { BLOCK_BYTES } from '../wire/limits.ts'
