@@ -2,7 +2,7 @@
  * Worker thread: parses the tags of music files, reading a bounded part of each.
  */
 import { closeSync, fstatSync } from 'node:fs'
-import { type IAudioMetadata, parseBlob } from 'music-metadata'
+import type { IAudioMetadata } from 'music-metadata'
 import type { MusicFile } from '../../../node/files/share/tags/ports.ts'
 import { MAX_TAG_BYTES } from '../../../wire/limits.ts'
 import { ARTIST_SEPARATOR, audioPropertiesOf, type MusicMetadata } from '../../../wire/tags.ts'
@@ -10,6 +10,9 @@ import { serveRequests } from '../../os/request-thread.ts'
 import { type RandomAccessFile, readAudioProperties } from './audio-properties.ts'
 import { isUnchanged, openToRead, readFully } from './file-metadata.ts'
 import type { TagResponse } from './tag-thread.ts'
+
+// With a static import, esbuild omits the call that initialises this package in the bundle.
+const { parseBlob } = await import('music-metadata')
 
 /** The read budget per file. It is large because most formats store the cover picture among the tags. */
 const MAX_READ_BYTES = 16 * 1024 * 1024
@@ -82,8 +85,8 @@ function tagsOf({ common, native, format }: IAudioMetadata, file: RandomAccessFi
       ['TPE1', 'TP1'],
       artists.some(name => credited.includes(name)) ? artists : [credited, ...artists]
     ),
-    ...namesIn(['TPE2', 'TP2'], common.albumartists ?? [common.albumartist ?? '']),
-    ...namesIn(['TCOM', 'TCM'], common.composer)
+    ...namesIn(['TPE2', 'TP2'], common.albumArtists ?? [common.albumArtist ?? '']),
+    ...namesIn(['TCOM', 'TCM'], common.composers)
   ].map(name => oneLine(String(name)))
   const distinct = Map.groupBy(names.filter(Boolean), name => name.toLowerCase()).values()
   const artist = Array.from(distinct, ([name]) => name).join(ARTIST_SEPARATOR)
@@ -96,8 +99,8 @@ function tagsOf({ common, native, format }: IAudioMetadata, file: RandomAccessFi
     ...audioPropertiesOf({
       duration: asUint32(duration),
       bitrate: asUint32(bitrate),
-      disc: asUint32(common.disk.no ?? 0),
-      track: asUint32(common.track.no ?? 0)
+      disc: asUint32(common.discNumber),
+      track: asUint32(common.trackNumber)
     })
   }
 }
