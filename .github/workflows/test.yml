@@ -65,6 +65,14 @@ jobs:
         with:
           node-version: 26
       - run: npm audit --omit=dev
+      # Dependabot skips a dependency that is an alias.
+      - name: Check that gossipsub is the latest release
+        if: ${{ !cancelled() }}
+        run: |
+          pinned=$(node -p "require('./package.json').dependencies['@chainsafe/libp2p-gossipsub']")
+          latest="npm:@libp2p/gossipsub@$(npm view @libp2p/gossipsub version)"
+          echo "pinned: $pinned, latest: $latest"
+          [ "$pinned" = "$latest" ]
 
   # `npm test` and `npm run test:system` on every push, and `npm run test:long` every night.
   suites:
