@@ -109,7 +109,8 @@ function contenders(against: string | undefined): Map<string, Contender> {
     return all
   }
 
-  const flags = ['--local', '--ignore-stdin', '--disable-clipboard', '--yes']
+  // The content is random, so compression would only cost croc time.
+  const flags = ['--local', '--no-compress', '--ignore-stdin', '--disable-clipboard', '--yes']
   return all.set(croc.stdout.replace(' version', '').trim(), {
     send: path => ['croc', ...flags, 'send', path],
     code: /Code is: (\S+)\n/,
