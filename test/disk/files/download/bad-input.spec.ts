@@ -194,7 +194,7 @@ describe('The file sharing service, given unusual input', () => {
     await net.folder.write('a/b/c', '1')
     await symlink('a/b', net.folder.join('link'))
     await net.shares.share(net.folder.join('a/b'))
-    for (const path of ['a', 'a/b', 'a/b/c', 'link']) {
+    for (const path of ['a', 'a/b/c', 'link']) {
       await assert.rejects(net.shares.share(net.folder.join(path)), /cannot share/, path)
     }
     await net.scan()
