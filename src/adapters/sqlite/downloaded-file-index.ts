@@ -1,6 +1,9 @@
 /**
  * `placed.db`: the index of local copies (what downloads and updates of followed folders have written to
  * disk) and their files. It is created by the first write, and set aside when it is damaged.
+ *
+ * Before the node replaces, removes, reuses or reshares a file, it must know that it wrote the file, and that
+ * the file is unchanged. The cost is that a first download writes each file's row up to three times.
  */
 
 import type { DatabaseSync, SQLInputValue, SQLOutputValue } from 'node:sqlite'

@@ -1,5 +1,7 @@
 /**
  * `versions.db`: the signed versions of saved folders. It is created by the first write.
+ *
+ * It is a database because a JSON file would be rewritten for each of thousands of folders.
  */
 import { stoppingError } from '../../node/api/errors.ts'
 import type { FolderRecord, FolderRecordStore } from '../../node/files/versions/ports.ts'

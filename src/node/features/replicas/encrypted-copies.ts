@@ -1,5 +1,7 @@
 /**
  * Makes the encrypted copies that `put --encrypt` shares in place of the originals.
+ *
+ * A copy is stored on disk because encrypting while sending would need a second kind of shared file.
  */
 
 import { basename } from 'node:path'

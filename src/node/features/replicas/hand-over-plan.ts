@@ -1,5 +1,8 @@
 /**
  * Decides which content a leaving node hands over, and records the content that fails or is excluded.
+ *
+ * A share is ordered as a whole. Ordering its files as well would double the space, and ordering only its
+ * files would break links to the folder.
  */
 import { basename } from 'node:path'
 import type { Clock, PeerKey } from '../../../base/ports.ts'

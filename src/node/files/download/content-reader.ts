@@ -1,5 +1,8 @@
 /**
  * Random-access reads of content, from local files or from a running download. Every byte is verified.
+ *
+ * Blocks that are already on disk are verified again, which costs a hash for each read but detects disk
+ * damage.
  */
 
 import type { PeerKey } from '../../../base/ports.ts'

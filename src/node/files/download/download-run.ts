@@ -1,5 +1,8 @@
 /**
  * One run of a download: executes the required jobs in sequence, until they finish or the run is halted.
+ *
+ * A finished run keeps serving its content until it is reshared, so that the last downloaders keep their
+ * sources.
  */
 
 import { abortable } from '../../../base/abort.ts'

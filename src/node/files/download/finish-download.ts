@@ -1,5 +1,8 @@
 /**
  * Finishes a download whose run has finalized its files: records the files, and reshares them.
+ *
+ * A file that was already at the destination is not reshared here, because its sources may never have been
+ * asked whether it is restricted.
  */
 
 import { dirname } from 'node:path'

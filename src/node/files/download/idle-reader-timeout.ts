@@ -1,6 +1,8 @@
 /**
  * Stops downloads whose last reader has left. Fetching stops first and the run ends later, because a player
  * reconnects when it seeks.
+ *
+ * The download stays in the list, paused. A cache that evicted its data instead would fetch that data twice.
  */
 
 import type { Clock } from '../../../base/ports.ts'

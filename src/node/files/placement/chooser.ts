@@ -2,6 +2,8 @@
  * Chooses where a download or a follow is saved: an earlier placement of its origin, else the plain name,
  * else a label or number. It has no state and does no I/O; all facts come from `ChooserFacts`. Rules:
  * docs/reference/saving.md.
+ *
+ * Facts are requested only when they are needed, because most choices need no listing from a peer.
  */
 import { basename, dirname, join } from 'node:path'
 import type { PeerKey } from '../../../base/ports.ts'

@@ -2,6 +2,9 @@
  * Gathers the facts about the folders in a search result. Only a folder's provider knows its cid and whether
  * it is a download, so a cached catalog is used only for a provider that does not answer, and to avoid
  * listing files.
+ *
+ * If several peers have a folder of one name and its owner has not answered, unconnected providers are
+ * dialled, because the owner, such as the teacher of a class, need not be a neighbour.
  */
 import { setImmediate as yieldToOthers } from 'node:timers/promises'
 import { abortable } from '../../../base/abort.ts'

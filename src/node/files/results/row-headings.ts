@@ -1,5 +1,8 @@
 /**
  * Nests result rows under the matching folders that contain them. Pure.
+ *
+ * Except for music collections, headings are compared as exactly as rows. Otherwise, projects from one
+ * template that have subfolders would hide each other.
  */
 import { folderOf } from '../../../base/hit-folders.ts'
 import { byPreference, mayShareRow, targetOf } from '../listings/folder-groups.ts'

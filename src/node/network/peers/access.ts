@@ -1,6 +1,9 @@
 /**
  * The access policy: which peers may connect, fetch, store and relay. Quotas and the roles of accounts are
  * decided elsewhere.
+ *
+ * It is checked for each new connection, new stream and requested cid. The connection check covers gossip,
+ * the DHT and the relay, whose protocols libp2p registers itself.
  */
 
 import type { PeerKey } from '../../../base/ports.ts'

@@ -10,7 +10,10 @@ export function isDeniedByAllProviders({ providers }: Providers): boolean {
   return providers.length > 0 && providers.every(({ denied }) => denied)
 }
 
-/** Sorts hits by row number. A hit comes last if all its providers deny having the file. */
+/**
+ * Sorts hits by row number. A hit comes last if all its providers deny having the file. A denial does not
+ * prove a lie, because records can outlive files.
+ */
 export function sortDeniedLast<H extends Pick<Hit, 'row' | 'providers'>>(hits: Iterable<H>): H[] {
   return [...hits].sort(
     (a, b) => Number(isDeniedByAllProviders(a)) - Number(isDeniedByAllProviders(b)) || a.row - b.row

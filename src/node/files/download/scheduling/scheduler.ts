@@ -1,6 +1,11 @@
 /**
  * Decides which downloads run, which search, and why each of the others waits. Pure. The rules are in
  * docs/reference/downloads.md, and `request-order.ts` orders the requests of the running downloads.
+ *
+ * Uncoordinated downloads would compete for sources, disk space and destinations, and could block each other.
+ * A download is rescheduled after listing and after planning. An early listing is therefore an ordinary run
+ * that stops before it writes, and only missing files reserve disk space. A waiting download has no job: it
+ * plans again on its next turn, and so finds the files that were saved meanwhile.
  */
 import type { PeerKey } from '../../../../base/ports.ts'
 import { realPathsOverlap } from '../../../paths.ts'

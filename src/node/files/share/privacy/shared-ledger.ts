@@ -1,6 +1,10 @@
 /**
  * The part of the privacy ledger that all nodes of a process have in common. It stays open while they restart.
  * Each node uses it through its own `PrivacyLedger`.
+ *
+ * A gap means that the ledger may lack records. It is recorded for every node, and each node clears only its
+ * own. A group node also has a gap if the ledger does not list it, if a damaged ledger was set aside, or if
+ * the node's own data folder is a copy.
  */
 import { FileLocations, type FileLocationsPorts } from './file-locations.ts'
 import { PrivatePaths } from './private-paths.ts'
