@@ -60,6 +60,7 @@ export class GroupPages {
     page.setDefaultTimeout(SOON.within)
     const { objects } = await (this.net.node(node) as ProcessNode).cli('open', '--print')
     await page.goto(String(objects[0]?.url))
+    await page.locator('.node').waitFor({ state: 'attached' })
     return page
   }
 
