@@ -66,7 +66,8 @@ function isOggPage(bytes: Buffer): boolean {
 
 function mpegProperties(format: IFormat, file: RandomAccessFile): AudioProperties {
   const { codecProfile = '', duration, bitrate, numberOfSamples = 0, sampleRate = 1 } = format
-  if (codecProfile.startsWith('V')) return { duration, bitrate }
+  // Only a header states a quality such as `V4`. The parser infers the profile `VBR` from the first frames.
+  if (/^V\d/.test(codecProfile)) return { duration, bitrate }
   const header = file.read(0, 10)
   const tagBytes =
     header.toString('latin1', 0, 3) === 'ID3'
