@@ -29,5 +29,5 @@ async function demo({ out, proc, signal }: Context, given: string | undefined) {
   })
   signal.throwIfAborted()
   if (!out.json)
-    proc.stdout.write(`\nNext, start your own node and open its page: ${programInvocation(proc)} open\n`)
+    proc.stdout.write(`Next, start your own node and open its page: ${programInvocation(proc)} open\n`)
 }
