@@ -87,6 +87,18 @@ describe('A laptop in a cafe', () => {
     await assert.rejects(guest.get({ target: `${peerId}/diary.txt` }), { code: 'not-found' })
   })
 
+  it('lets a stranger who has its link know why it serves nothing', async () => {
+    const { diary } = await startAtHome()
+    await moveToCafe()
+    const { link } = await net.node(LAPTOP).link(diary.cid)
+
+    await assert.rejects(net.node(GUEST).get({ target: link, timeoutMs: 20_000 }), {
+      code: 'no-source',
+      reason: 'refused-as-stranger',
+      message: /on that computer, run: p2pnode lan trust$/
+    })
+  })
+
   it("closes an embedder's protocol to a stranger, in both directions", async () => {
     const PROTOCOL = '/example/hello/1.0.0'
     const heard: number[] = []

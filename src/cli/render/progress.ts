@@ -138,7 +138,10 @@ export function pipedStateText({ state, waitingFor = [] }: Download): string {
   return state === 'queued' ? t`queued at ${peers}` : t`waiting for ${peers}`
 }
 
-export function noSourceReason({ sources }: Download): string {
+export function noSourceReason({ sources, reason }: Download): string {
+  if (reason === 'refused-as-stranger' || reason === 'refused-by-named-peer')
+    return `: ${t`the source shares nothing with this node`}`
+
   const isAny = (pattern: RegExp): boolean => sources.some(({ state }) => pattern.test(state))
   // With several sources, the message does not say that the file was withdrawn, because a source that lacks
   // the data may just be another downloader.

@@ -1,6 +1,7 @@
 /**
  * Tells the user where the audience "everyone" ends, and which peers are on the other side.
  */
+import type { PeerKey } from '../../base/ports.ts'
 import type { Problem, Reason } from '../../base/reasons.ts'
 import type { Boundary } from '../../node/api/access-shapes.ts'
 import { boundaryProblems, everyoneText } from '../../node/network/peers/boundary-text.ts'
@@ -58,6 +59,15 @@ export class BoundaryReport {
     const view = this.view()
     const problems = view === undefined ? [] : boundaryProblems(view, this.#context.self)
     return problems.filter(({ reason }) => reason !== 'refused-as-stranger')
+  }
+
+  /** Explains why a peer treats this node as a stranger, if it does. */
+  refusalBy(peer: PeerKey): Problem | undefined {
+    const view = this.view()
+    if (view === undefined) return undefined
+
+    const refusals = view.refusals.filter(({ peerId }) => peerId === peer)
+    return boundaryProblems({ ...view, strangers: [], refusals }, this.#context.self)[0]
   }
 
   /** Logs each kind of problem when it appears, because the log is all that a foreground node shows. */
