@@ -307,6 +307,24 @@ describe("Ana's course while she is offline", () => {
     assert.deepEqual([examOf(BEN), textsIn(copyOf(BEN)).get('about.txt')], ['2', 'about'])
   })
 
+  it('names the file that its only holder has edited, long before the timeout', async () => {
+    await start()
+    await get(CLEO)
+    await leave()
+    write(copyOf(CLEO, 'about.txt'), 'my own notes')
+
+    let waiting: string | undefined
+    const download = node(BEN).get(
+      { target: `${ids[CLEO]}/Course`, timeoutMs: 60_000 },
+      { onProgress: event => (waiting = (event as { waiting?: string }).waiting) }
+    )
+    const failure = assert.rejects(download, /about\.txt has changed/)
+    await net.sleep(15_000)
+
+    assert.match(waiting ?? '', /about\.txt has changed.*retrying until the timeout$/)
+    await failure
+  })
+
   it('is found by a queued download once a holder connects', async () => {
     await start()
     await get(CLEO)

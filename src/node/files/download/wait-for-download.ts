@@ -15,6 +15,8 @@ import type { DownloadView } from './download-view.ts'
 const STALL_CHECK_MS = 500
 /** The time allowed for finding another source when the known ones cannot be dialled, in ms. */
 const UNDIALABLE_TIMEOUT_MS = 3_000
+/** The time without a source after which a download says what it lacks, in ms. */
+const STALL_NOTICE_MS = 10_000
 
 /** @throws NodeError if the download fails or has had no source for `timeoutMs`; or the reason of `signal` */
 export async function* waitForDownload(
@@ -23,6 +25,7 @@ export async function* waitForDownload(
   { timeoutMs, clock, signal }: { timeoutMs?: number; clock: Clock; signal: AbortSignal }
 ): AsyncGenerator<GetEvent> {
   const since = clock.steadyNow()
+  let told: string | undefined
   for (let seen: number | undefined; ;) {
     signal.throwIfAborted()
 
@@ -31,11 +34,10 @@ export async function* waitForDownload(
     if (state.status === 'done')
       return yield { type: 'done', ...view.renderOutcome(), ...(state.wasThere && { alreadySaved: true }) }
 
-    if (item.changes.count !== seen) {
+    const waiting = waitingText(item, view, since, clock.steadyNow())
+    if (item.changes.count !== seen || waiting !== told) {
       seen = item.changes.count
-      const isWaiting =
-        item.job?.pool.awaitsNetworkPath === true && clock.steadyNow() - since >= UNDIALABLE_TIMEOUT_MS
-      const waiting = isWaiting ? `${item.job?.problem.message}; retrying until the timeout` : undefined
+      told = waiting
       yield { type: 'progress', ...view.render(), ...(waiting !== undefined && { waiting }) }
 
       const interval = Promise.withResolvers<void>()
@@ -58,6 +60,21 @@ export async function* waitForDownload(
     const stuck = stallError(item, view, hasTimedOut)
     if (stuck !== undefined) throw stuck
   }
+}
+
+/** Explains a wait for a source that the download's state does not explain, with the error that may follow. */
+function waitingText(item: DownloadItem, view: DownloadView, since: number, now: number): string | undefined {
+  const isUnexplained = (): boolean => {
+    const { waitReason, waitingFor } = view.render()
+    return waitReason === 'no-source' && waitingFor === undefined
+  }
+  const isDue =
+    item.job?.pool.awaitsNetworkPath === true
+      ? now - since >= UNDIALABLE_TIMEOUT_MS
+      : now - Math.max(since, stalledSince(item)) >= STALL_NOTICE_MS && isUnexplained()
+
+  const error = isDue ? stallError(item, view, true) : undefined
+  return error && `${error.message}; retrying until the timeout`
 }
 
 /** Returns the error with which a download failed. */
