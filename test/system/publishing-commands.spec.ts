@@ -139,8 +139,10 @@ describe('Publishing from the command line', function () {
 
     const embedded = await nodes.start(user, [], { shares: [library] })
     const names = embedded.node.shares().map(({ name }) => name)
+    const { warnings } = await embedded.node.status()
     await embedded.stop()
     assert.deepEqual(names.sort(), ['library', 'manual', 'restricted'])
+    assert.ok(warnings.includes(`${variable} is no longer shared, because the settings no longer name it`))
 
     assert.deepEqual(await namesAfter(['--config', await nodes.write('no-shares.yaml', 'name: ana')]), [])
   })

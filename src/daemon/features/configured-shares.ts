@@ -22,6 +22,8 @@ import { withheldSharesFile } from '../core/group-storage.ts'
 import type { NodeContext } from '../core/node-context.ts'
 
 const FILE = 'configured-shares.json'
+/** How long the withdrawal of a share is a warning, so that `start --background` prints it, in ms. */
+const WITHDRAWAL_NOTICE_MS = 60_000
 
 export class ConfiguredShares {
   readonly #context: NodeContext
@@ -114,14 +116,18 @@ export class ConfiguredShares {
 
   /** Handles a share that an earlier start named, and that is no longer configured. */
   async #onUnlisted({ id, path }: ConfiguredShare, isReplaced: boolean): Promise<void> {
-    const { log } = this.#context
+    const { log, clock } = this.#context
     if (!isReplaced)
       return log.warn(
         `${path} is still shared from a previous run; to stop sharing it: p2pnode unshare ${id}`
       )
 
     await this.#shares.unshare(id)
-    log.info(`${path} is no longer shared, because the settings no longer name it`)
+    const until = clock.steadyNow() + WITHDRAWAL_NOTICE_MS
+    this.#warn(
+      `${path} is no longer shared, because the settings no longer name it`,
+      () => clock.steadyNow() >= until || this.#shares.list().some(share => share.path === path)
+    )
   }
 
   async #add(path: string, real: string): Promise<void> {
