@@ -17,7 +17,6 @@ const chromium = await findChromium()
 
 describe(`Settings on a desktop${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}`, function () {
   requires(this, 'Linux')
-  this.bail(true)
   const resources = new AsyncDisposableStack()
   let desktop: Awaited<ReturnType<typeof aDesktop>>
   let page: Page

@@ -16,7 +16,6 @@ const chromium = await findChromium()
 
 describe(`the pages of a group${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}`, function () {
   this.timeout(120_000)
-  this.bail(true)
   const resources = new AsyncDisposableStack()
   let pages: GroupPages
   let page: Page
