@@ -216,6 +216,17 @@ describe('The rows of a search in generated libraries', function () {
       RUNS
     ))
 
+  it('tell two downloads apart that lack different files of one size', async () => {
+    const downloaded = FLAT[0] as Texts
+    const folders = ['ana', 'me'].map((peer, i): Folder => {
+      const files = edited(downloaded, ['delete', i])
+      return { peer, name: 'Unit A', target: `${peer}/Unit A`, files, downloaded }
+    })
+
+    const rows = await peersWith(folders, false).rows('unit')
+    assert.partialDeepStrictEqual(rows, [{ target: 'ana/Unit A', have: 'some' }])
+  })
+
   it('yield every matching file when all of them are downloaded as a range, on any number of pages @slow', async () =>
     await fc.assert(
       fc.property(
