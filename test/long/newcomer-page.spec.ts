@@ -208,7 +208,11 @@ describe(`a newcomer on the page${chromium === undefined ? ' [skipped: no chromi
     })) {
       if (tab === 'Map') await button(phone, 'More').tap()
       await phone.getByRole('navigation').getByRole('link', { name: tab }).tap()
-      assert.ok((await phone.locator(content).first().boundingBox())!.y < PHONE.viewport.height - 100, tab)
+      // A view may replace its first row while it loads.
+      const { y } = await eventually(
+        async () => (await phone.locator(content).first().boundingBox()) ?? assert.fail(tab)
+      )
+      assert.ok(y < PHONE.viewport.height - 100, tab)
       assert.ok((await button(phone, 'Share or send').boundingBox())!.y < PHONE.viewport.height, tab)
     }
   })
