@@ -90,16 +90,13 @@ describe('on a desktop', function () {
     assert.deepEqual([(await fetch(url)).status, (await status()).nickname], [200, 'ana'])
   })
 
-  it("`restart --upgrade --yes` preserves the running node's settings even if its command-line flags were not recorded @long", async () => {
-    await p2pnode('start', '--background', '--name', 'ana', '--no-reshare', '--upload-rate', '1MB')
-    const settings = async () => (await p2pnode('config', 'show', '--json')).out
-    const [before, file] = [await settings(), join(desktop.data, 'api.json')]
+  it('`restart --upgrade` leaves a node running whose flags were not recorded @long', async () => {
+    await p2pnode('start', '--background', '--name', 'ana')
+    const file = join(desktop.data, 'api.json')
     await writeFile(file, JSON.stringify({ ...JSON.parse(await readFile(file, 'utf8')), args: undefined }))
-    assert.match((await p2pnode('restart', '--upgrade')).err, /add --yes/)
-    assert.equal((await p2pnode('restart', '--upgrade', '--yes')).code, 0)
-    const { args } = JSON.parse(await readFile(file, 'utf8'))
-    for (const flag of ['--name=ana', '--no-reshare']) assert.ok(args.includes(flag), flag)
-    assert.equal(await settings(), before)
+
+    assert.match((await p2pnode('restart', '--upgrade', '--yes')).err, /has not recorded its flags; stop it/)
+    assert.equal((await status()).nickname, 'ana')
   })
 
   it('a newer program offers to restart an older node, which keeps its identity and flags', async () => {
