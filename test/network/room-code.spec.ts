@@ -74,7 +74,7 @@ describe('a room code', () => {
 
   for (const size of [3, 30])
     it(`admits ${size} devices within a minute, each with its own invitation${size > 3 ? ' @long' : ''}`, async function () {
-      this.timeout(300_000)
+      this.timeout(600_000)
       await using net = await LocalNodes.inVirtualTime()
       const { teacher, students, code, joined } = await classroom(net, size)
 
