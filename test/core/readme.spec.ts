@@ -169,6 +169,8 @@ describe('the README', function () {
         // The longer path of this test moves a command to its own line.
         .replace(/:\n +/g, ': ')
         .replace(/\d{4}-\d\d-\d\d/g, date => ' '.repeat(date.length))
+        // On a busy machine, the provider may confirm its hit too late.
+        .replace('(unconfirmed)', note => ' '.repeat(note.length))
         // The tree depends on the links that the nodes have found by now.
         .replace(/^(?:[│ ]*[├└]─ .*\n)+/m, tree => (/ana: 1 hit/.test(tree) ? 'tree\n' : tree))
         .replace(/~\w{4}|[\d.]+ m?s\b|^LICENSE: .*\n/gm, '')
