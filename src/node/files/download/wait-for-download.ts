@@ -34,7 +34,8 @@ export async function* waitForDownload(
     if (state.status === 'done')
       return yield { type: 'done', ...view.renderOutcome(), ...(state.wasThere && { alreadySaved: true }) }
 
-    const waiting = waitingText(item, view, since, clock.steadyNow())
+    const cause = waitingCause(item, view, since, clock.steadyNow())
+    const waiting = cause && `${cause}; retrying${timeoutMs === undefined ? '' : ' until the timeout'}`
     if (item.changes.count !== seen || waiting !== told) {
       seen = item.changes.count
       told = waiting
@@ -63,7 +64,12 @@ export async function* waitForDownload(
 }
 
 /** Explains a wait for a source that the download's state does not explain, with the error that may follow. */
-function waitingText(item: DownloadItem, view: DownloadView, since: number, now: number): string | undefined {
+function waitingCause(
+  item: DownloadItem,
+  view: DownloadView,
+  since: number,
+  now: number
+): string | undefined {
   const isUnexplained = (): boolean => {
     const { waitReason, waitingFor } = view.render()
     return waitReason === 'no-source' && waitingFor === undefined
@@ -73,8 +79,7 @@ function waitingText(item: DownloadItem, view: DownloadView, since: number, now:
       ? now - since >= UNDIALABLE_TIMEOUT_MS
       : now - Math.max(since, stalledSince(item)) >= STALL_NOTICE_MS && isUnexplained()
 
-  const error = isDue ? stallError(item, view, true) : undefined
-  return error && `${error.message}; retrying until the timeout`
+  return isDue ? stallError(item, view, true)?.message : undefined
 }
 
 /** Returns the error with which a download failed. */
