@@ -266,6 +266,7 @@ describe('A follow that runs without a person', () => {
     remove('b')
     await net.write('ana/Music/a', 'restored')
     ana = await net.join('ana')
+    await ana.api.confirmShares()
     await publish()
     assert.deepEqual(await net.read(COPY), { a: 'restored', 'a (2)': 'new', b: 'new' })
   })
