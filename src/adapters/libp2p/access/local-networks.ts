@@ -107,16 +107,22 @@ export class LocalNetworks {
     return openedAt - this.#readAt <= maxAge && this.#readAt <= Date.now()
   }
 
-  /** Whether the routing and ARP tables must be read again to classify a peer that connects from `ip` now. */
+  /**
+   * Whether the routing and ARP tables must be read again to classify a peer that connects from `ip` now. A
+   * move may show only in the router, and a peer that is admitted by mistake is remembered, so a cheap reading
+   * is never reused.
+   */
   needsRefreshFor(ip: string): boolean {
     this.detectChanges()
     if (scopeOfIp(ip) !== 'private' && !isInNetworkOf(ip, this.#lanInterfaces())) return false
     const isUnprobed = !this.mayProbe && this.list().some(({ isGatewayUnknown }) => isGatewayUnknown)
     const isUnread = isUnprobed || this.#attachments.values().some(({ network }) => network === undefined)
     this.mayProbe = true
+    if (this.#isReadingCheap || isUnread) return true
+
     // The routing and ARP tables must still be fresh when the connection's handshake ends, so the check uses
     // a later time.
-    return isUnread || !this.isFreshForConnection(Date.now() + MAX_READING_AGE_MS / 2)
+    return !this.isFreshForConnection(Date.now() + MAX_READING_AGE_MS / 2)
   }
 
   async refresh(): Promise<void> {

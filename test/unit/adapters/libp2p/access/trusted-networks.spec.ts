@@ -1,5 +1,5 @@
 /**
- * LAN trust on macOS, with the output of `netstat` and `arp` and the list of interfaces supplied by the test.
+ * LAN trust on macOS and Linux, with the routing table, the ARP table and the interfaces supplied by the test.
  */
 
 import assert from 'node:assert/strict'
@@ -13,6 +13,7 @@ import { AccessEnforcer } from '../../../../../src/adapters/libp2p/access/access
 import { LocalNetworks } from '../../../../../src/adapters/libp2p/access/local-networks.ts'
 import { interfaceAddresses } from '../../../../../src/adapters/libp2p/host/addresses.ts'
 import { Machine } from '../../../../../src/adapters/libp2p/host/machine.ts'
+import { seededRandom } from '../../../../../src/base/random.ts'
 import { AccessPolicy } from '../../../../../src/node/network/peers/access.ts'
 import { Blocklist } from '../../../../../src/node/network/peers/blocklist.ts'
 import { LanTrust, type SavedTrust } from '../../../../../src/node/network/peers/lan-trust.ts'
@@ -51,6 +52,7 @@ class Laptop {
   /** The router's MAC address. Undefined if the ARP table is hidden. */
   router: string | undefined
   isOnline = true
+  machine = new Machine()
   processes = 0
   saved: SavedTrust | undefined
   lan!: LanTrust
@@ -79,7 +81,7 @@ class Laptop {
   async start(configured: string[] = []): Promise<this> {
     await this.watch?.stop()
     const networks = new LocalNetworks({
-      machine: new Machine(),
+      machine: this.machine,
       connections: () => this.#connections,
       mayProbe: false,
       onError: assert.ifError
@@ -128,6 +130,14 @@ class Laptop {
     this.#host.dispatchEvent(new CustomEvent('connection:open', { detail }))
   }
 
+  /** Passes a new connection through the gater. Resolves with whether the gater has denied it. */
+  async arrive(): Promise<boolean> {
+    const deny = this.watch.gater().denyInboundEncryptedConnection as (
+      ...facts: unknown[]
+    ) => Promise<boolean>
+    return await deny(undefined, { remoteAddr: multiaddr('/ip4/192.168.1.9/tcp/1') })
+  }
+
   async pass(seconds: number): Promise<void> {
     for (let left = seconds; left >= 0; left -= 5) {
       if (left > 0) mock.timers.tick(5_000)
@@ -150,9 +160,9 @@ class Laptop {
   }
 }
 
-describe('LAN trust on macOS', () => {
+function runOn(system: NodeJS.Platform): void {
   beforeEach(() => {
-    pretendSystem('darwin')
+    pretendSystem(system)
     mock.timers.enable({ apis: ['Date', 'setInterval'], now: 1e12 })
     const now = performance.now.bind(performance)
     mock.method(performance, 'now', () => now() + skewMs)
@@ -163,6 +173,34 @@ describe('LAN trust on macOS', () => {
     rereadInterfaces()
     stopPretending()
   })
+}
+
+describe('LAN trust on Linux', () => {
+  runOn('linux')
+
+  it('is decided for each connection by the router that is there when it opens, in any history of moves', async () => {
+    const random = seededRandom(1)
+    const laptop = new Laptop({ router: HOME })
+    laptop.machine = new Machine([], {
+      ...laptop.machine.hardware,
+      defaultGateway: async () => '192.168.1.1',
+      readArpTable: async () => new Map([['192.168.1.1', laptop.router as string]])
+    })
+    await laptop.start()
+
+    for (let step = 0; step < 200; step++) {
+      laptop.router = random.next() < 0.5 ? HOME : CAFE
+      await laptop.pass(random.next() < 0.5 ? 0 : 5)
+      await laptop.arrive()
+      laptop.connect()
+      assert.equal(laptop.trustsPeer, laptop.router === HOME, `step ${step}`)
+      await laptop.pass(0)
+    }
+  })
+})
+
+describe('LAN trust on macOS', () => {
+  runOn('darwin')
 
   describe('with --trust-lan', () => {
     it('warns if the given subnet matches no local network, without suggesting the `lan trust` command', async () => {
@@ -286,12 +324,7 @@ describe('LAN trust on macOS', () => {
     const laptop = await new Laptop({ router: HOME }).start()
     await laptop.pass(1_000)
     const before = laptop.processes
-    const deny = laptop.watch.gater().denyInboundEncryptedConnection as (
-      ...facts: unknown[]
-    ) => Promise<boolean>
-    const arrive = (): Promise<boolean> =>
-      deny(undefined, { remoteAddr: multiaddr('/ip4/192.168.1.9/tcp/1') })
-    assert.deepEqual(await Promise.all([arrive(), arrive()]), [false, false])
+    assert.deepEqual(await Promise.all([laptop.arrive(), laptop.arrive()]), [false, false])
     laptop.connect()
     assert.deepEqual([laptop.trustsPeer, laptop.processes - before], [true, 2])
   })
