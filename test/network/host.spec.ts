@@ -8,7 +8,7 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { generateKeyPair } from '@libp2p/crypto/keys'
-import type { PeerId } from '@libp2p/interface'
+import type { ConnectionGater, PeerId } from '@libp2p/interface'
 import type { SingleKadDHT } from '@libp2p/kad-dht'
 import { peerIdFromPrivateKey } from '@libp2p/peer-id'
 import { multiaddr } from '@multiformats/multiaddr'
@@ -40,7 +40,12 @@ const TCP = '/ip4/127.0.0.1/tcp/0'
 async function startHost(
   resources: AsyncDisposableStack,
   listen: string[] = [TCP],
-  options: { dht?: boolean; policy?: DialPolicy; onWrite?: (key: string) => void } = {}
+  options: {
+    dht?: boolean
+    policy?: DialPolicy
+    gater?: ConnectionGater
+    onWrite?: (key: string) => void
+  } = {}
 ): Promise<Host> {
   const { dht = true, policy = new DialPolicy({ dial: true, access: undefined }), onWrite } = options
   const path = await mkdtemp(join(tmpdir(), 'p2pnode-host-'))
@@ -57,6 +62,7 @@ async function startHost(
     privateKey: await loadIdentity(join(path, 'key')),
     datastore: folder.datastore,
     listen,
+    ...(options.gater && { gater: options.gater }),
     strictListen: true,
     dht,
     policy,
@@ -383,4 +389,23 @@ describe('the libp2p host', () => {
     await exchange.ensureConnected(peer, AbortSignal.timeout(30_000))
     assert.equal(exchange.isConnected(peer), true)
   })
+})
+
+it('a host opens no connection whose transport has closed while a gater was deciding', async () => {
+  await using resources = new AsyncDisposableStack()
+  const target = await startHost(resources)
+  const gater: ConnectionGater = {
+    async denyOutboundEncryptedConnection(_peer, transport) {
+      await eventually(() => target.getConnections().length > 0)
+      await target.stop()
+      await eventually(() => transport.status !== 'open')
+      return false
+    }
+  }
+  const host = await startHost(resources, [TCP], { gater })
+  let opened = 0
+  host.addEventListener('connection:open', () => opened++)
+
+  await assert.rejects(host.dial(target.getMultiaddrs()), { name: 'ConnectionClosedError' })
+  assert.equal(opened, 0)
 })

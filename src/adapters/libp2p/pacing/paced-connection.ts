@@ -2,7 +2,12 @@
  * Yamux with a send window for the whole connection. On the wire it is ordinary yamux: frames of any size,
  * and pings.
  */
-import type { Connection, Stream, StreamMuxerFactory } from '@libp2p/interface'
+import {
+  type Connection,
+  ConnectionClosedError,
+  type Stream,
+  type StreamMuxerFactory
+} from '@libp2p/interface'
 import type { AbstractMessageStream, AbstractStream, SendResult } from '@libp2p/utils'
 import type { Uint8ArrayList } from 'uint8arraylist'
 import { withOverrides } from '../../../base/with-overrides.ts'
@@ -38,6 +43,11 @@ export function withPacing(yamux: () => StreamMuxerFactory): () => StreamMuxerFa
 
     return withOverrides(factory, {
       createStreamMuxer(transport) {
+        // libp2p does not check this after awaiting a gater. Yamux would miss the `close` event, and would
+        // throw when it is aborted.
+        if (transport.status !== 'open')
+          throw new ConnectionClosedError('the connection closed before it was established')
+
         const muxer = factory.createStreamMuxer(transport)
         const paced = new PacedConnection(
           muxer as unknown as YamuxInternals,
