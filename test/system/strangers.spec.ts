@@ -23,6 +23,7 @@ import { perTest } from '../support/per-test.ts'
 type Test = ReturnType<typeof perTest>
 
 const WITHIN = { within: 60_000 }
+const [HOME_ROUTER, CAFE_ROUTER] = ['02:00:00:00:00:0a', '02:00:00:00:ca:fe']
 const chromium = await findChromium()
 const ifChromium = chromium === undefined ? ' (skipped: no chromium in PATH)' : ''
 const prefixOf = ({ namespace }: LanHost) => ['ip', 'netns', 'exec', namespace]
@@ -33,6 +34,12 @@ async function printedBy({ data }: ProcessNode, host: LanHost, ...words: string[
   await using run = new ProgramRun([...words, '--data', data], { prefix: prefixOf(host) })
   await run.ended
   return `${run.lines.join('\n')}\n${run.stderr}`.replaceAll(/\s+/g, ' ')
+}
+
+/** Gives the third host, which is the router of the first, another hardware address. */
+async function moveBehind({ lan }: LanNodes, router: string): Promise<void> {
+  await lan.ip(2, 'link', 'set', 'eth0', 'address', router)
+  await lan.ip(0, 'neighbour', 'flush', 'all')
 }
 
 /** Starts a send, and returns its code. */
@@ -98,15 +105,38 @@ describe(`A laptop on an untrusted LAN${ifLan}`, function () {
     const net = test.use(await LanNodes.create({ hosts: 3 }))
     await net.lan.ip(0, 'route', 'add', 'default', 'via', '10.77.0.3')
     const [laptop, housemate] = await Promise.all([net.start(0, through(net, 1)), net.start(1)])
-    await untilNeighbours(laptop, housemate)
+    await eventually(
+      async () => (await laptop.status()).boundary?.named[0]?.peerId === housemate.peerId,
+      WITHIN
+    )
 
     await housemate.stop()
     await rm(housemate.data, { recursive: true })
-    await net.lan.ip(2, 'link', 'set', 'eth0', 'address', '02:00:00:00:ca:fe')
-    await net.lan.ip(0, 'neighbour', 'flush', 'all')
+    await moveBehind(net, CAFE_ROUTER)
     const guest = await net.start(1)
 
     await eventually(async () => (await laptop.status()).boundary?.strangers.length === 1, WITHIN)
+    assert.deepEqual(await guest.browse(laptop.peerId), [])
+  })
+
+  it('takes no connection with a stranger home, where it would count as a neighbour', async () => {
+    const net = test.use(await LanNodes.create({ hosts: 3 }))
+    await net.lan.ip(0, 'route', 'add', 'default', 'via', '10.77.0.3')
+    await moveBehind(net, HOME_ROUTER)
+    const laptop = await net.start(0)
+    await moveBehind(net, CAFE_ROUTER)
+    const guest = await net.start(1)
+    await eventually(async () => (await laptop.status()).boundary?.strangers.length === 1, WITHIN)
+
+    await net.lan.ip(1, 'link', 'set', 'eth0', 'down')
+    await moveBehind(net, HOME_ROUTER)
+    await eventually(async () => (await everyoneOf(laptop)) === 'lan', WITHIN)
+    await eventually(async () => (await laptop.status()).boundary?.strangers.length === 0, WITHIN)
+    assert.deepEqual(await laptop.peers(), [])
+
+    await moveBehind(net, CAFE_ROUTER)
+    await net.lan.ip(1, 'link', 'set', 'eth0', 'up')
+    await guest.connect(laptop.address)
     assert.deepEqual(await guest.browse(laptop.peerId), [])
   })
 

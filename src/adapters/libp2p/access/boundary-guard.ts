@@ -156,7 +156,7 @@ export class BoundaryGuard extends HostService<BoundaryGuardOptions> {
     const networksKey = JSON.stringify(networks.list().map(each => [each.attachment, each.gateway]))
     const isSameNetwork = networksKey === this.#networksKey
     this.#networksKey = networksKey
-    if (!isSameNetwork && joined.onNetworksRead()) this.#startOver()
+    if (!isSameNetwork && joined.onNetworksRead()) this.#onNewRouter()
 
     const reviewed = (isSameNetwork && peers) || host().getPeers().map(String)
     const facts = new Map(access.hasStrangers ? reviewed.map(peer => [peer, this.#observe(peer)]) : [])
@@ -271,6 +271,22 @@ export class BoundaryGuard extends HostService<BoundaryGuardOptions> {
     }
 
     if (!this.#startOver()) onNetworkChanged()
+  }
+
+  /**
+   * Ends the LAN connections that do not belong. They are from the previous network, but would now be judged as
+   * if they came from this one.
+   */
+  #onNewRouter(): void {
+    const { host, access, networks } = this.options
+
+    for (const connection of access.hasStrangers ? host().getConnections() : []) {
+      const belongs = this.#verdicts.get(connection.remotePeer.toString()) === 'belongs'
+      if (!belongs && networks.arrivalOf(connection).place === 'private')
+        connection.abort(new Error('this node has changed networks'))
+    }
+
+    this.#startOver()
   }
 
   /** Makes every peer that belongs start again, so that it sends its catalog heads only if it still may. */
