@@ -55,7 +55,9 @@ describe('In-memory LANs', () => {
       hook.disable()
 
       assert.deepEqual([net.edges, sockets], [[], []])
-      assert.match(net.diagram(), /node3->>node4: mdns-query\n.*node\d->>node\d: mdns-response/s)
+      // Only the node that starts second is sure to have a listener for its first query.
+      assert.match(net.diagram(), /node[34]->>node[34]: mdns-query/)
+      assert.match(net.diagram(), /node[34]->>node[34]: mdns-response/)
       assert.deepEqual(
         net.trace().filter(({ from, to }) => from < 3 !== to < 3),
         []
