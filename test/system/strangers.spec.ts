@@ -119,26 +119,33 @@ describe(`A laptop on an untrusted LAN${ifLan}`, function () {
     assert.deepEqual(await guest.browse(laptop.peerId), [])
   })
 
-  it('takes no connection with a stranger home, where it would count as a neighbour', async () => {
-    const net = test.use(await LanNodes.create({ hosts: 3 }))
-    await net.lan.ip(0, 'route', 'add', 'default', 'via', '10.77.0.3')
-    await moveBehind(net, HOME_ROUTER)
-    const laptop = await net.start(0)
-    await moveBehind(net, CAFE_ROUTER)
-    const guest = await net.start(1)
-    await eventually(async () => (await laptop.status()).boundary?.strangers.length === 1, WITHIN)
+  for (const hasVpn of [false, true])
+    it(`takes no connection with a stranger home${hasVpn ? ' while a VPN has the default route @long' : ''}`, async () => {
+      const net = test.use(await LanNodes.create({ hosts: 3 }))
+      const move = async (router: string) => {
+        await moveBehind(net, router)
+        // The VPN's packets pass through the router.
+        if (hasVpn) await net.lan.ip(0, 'neighbour', 'replace', '10.77.0.3', 'lladdr', router, 'dev', 'eth0')
+      }
+      await net.lan.ip(0, 'route', 'add', 'default', 'via', '10.77.0.3')
+      await move(HOME_ROUTER)
+      const laptop = await net.start(0)
+      if (hasVpn) await net.lan.ip(0, 'route', 'del', 'default')
+      await move(CAFE_ROUTER)
+      const guest = await net.start(1)
+      await eventually(async () => (await laptop.status()).boundary?.strangers.length === 1, WITHIN)
 
-    await net.lan.ip(1, 'link', 'set', 'eth0', 'down')
-    await moveBehind(net, HOME_ROUTER)
-    await eventually(async () => (await everyoneOf(laptop)) === 'lan', WITHIN)
-    await eventually(async () => (await laptop.status()).boundary?.strangers.length === 0, WITHIN)
-    assert.deepEqual(await laptop.peers(), [])
+      await net.lan.ip(1, 'link', 'set', 'eth0', 'down')
+      await move(HOME_ROUTER)
+      await eventually(async () => (await everyoneOf(laptop)) === 'lan', WITHIN)
+      await eventually(async () => (await laptop.status()).boundary?.strangers.length === 0, WITHIN)
+      assert.deepEqual(await laptop.peers(), [])
 
-    await moveBehind(net, CAFE_ROUTER)
-    await net.lan.ip(1, 'link', 'set', 'eth0', 'up')
-    await guest.connect(laptop.address)
-    assert.deepEqual(await guest.browse(laptop.peerId), [])
-  })
+      await move(CAFE_ROUTER)
+      await net.lan.ip(1, 'link', 'set', 'eth0', 'up')
+      await guest.connect(laptop.address)
+      assert.deepEqual(await guest.browse(laptop.peerId), [])
+    })
 
   it('refuses plain HTTP from that LAN @long', async () => {
     const { laptop, hosts } = await start()

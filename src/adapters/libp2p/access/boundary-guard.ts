@@ -12,6 +12,7 @@ import type { Boundary } from '../../../node/api/access-shapes.ts'
 import { type AccessPolicy, isOpenToStrangers } from '../../../node/network/peers/access.ts'
 import { type ConnectionFacts, type Verdict, verdictOn } from '../../../node/network/peers/boundary.ts'
 import { MAX_INTERNET_HOPS } from '../../../node/network/peers/joined-networks.ts'
+import type { LocalNetwork } from '../../../node/network/peers/lan-trust.ts'
 import { inSubnets } from '../../../node/network/peers/subnet.ts'
 import { PROTOCOL_IDS } from '../../../wire/protocol-ids.ts'
 import type { StrangerReason } from '../../../wire/search-message.ts'
@@ -50,6 +51,8 @@ export class BoundaryGuard extends HostService<BoundaryGuardOptions> {
   readonly #identities = new WeakMap<Connection, Identity>()
   /** Resolves when a connection has been identified, or has closed. */
   readonly #identifying = new WeakMap<Connection, PromiseWithResolvers<void>>()
+  /** The networks through which each connection arrived when it opened. */
+  readonly #firstNetworks = new WeakMap<Connection, readonly LocalNetwork[]>()
   /** The last verdict on each connected peer. */
   readonly #verdicts = new Map<PeerKey, Verdict>()
   /** The distance from the Internet that peers see. */
@@ -156,7 +159,7 @@ export class BoundaryGuard extends HostService<BoundaryGuardOptions> {
     const networksKey = JSON.stringify(networks.list().map(each => [each.attachment, each.gateway]))
     const isSameNetwork = networksKey === this.#networksKey
     this.#networksKey = networksKey
-    if (!isSameNetwork && joined.onNetworksRead()) this.#onNewRouter()
+    if (!isSameNetwork && joined.onNetworksRead()) this.#startOver()
 
     const reviewed = (isSameNetwork && peers) || host().getPeers().map(String)
     const facts = new Map(access.hasStrangers ? reviewed.map(peer => [peer, this.#observe(peer)]) : [])
@@ -184,6 +187,10 @@ export class BoundaryGuard extends HostService<BoundaryGuardOptions> {
       const arrival = networks.arrivalOf(connection)
       const identity = this.#identities.get(connection)
       const facts = { ...arrival, peer, internetHops: identity?.internetHops }
+      if (this.#belongsOnlyAfterMove(connection, facts)) {
+        connection.abort(new Error('this node has changed networks'))
+        return []
+      }
       if (identity === undefined) return arrival.place === 'this-machine' ? facts : []
 
       const ips = [arrival.ip, ...this.#listenAddressesOf(connection).map(ipOf)].flatMap(ip => ip ?? [])
@@ -193,6 +200,18 @@ export class BoundaryGuard extends HostService<BoundaryGuardOptions> {
       if (port !== undefined) access.joined.onForwarded(arrival.networks, port)
       return facts
     })
+  }
+
+  /**
+   * A connection outlives a move that keeps this machine's address, although its peer has stayed behind. Only a
+   * new connection shows that the peer is on the present network.
+   */
+  #belongsOnlyAfterMove(connection: Connection, facts: ConnectionFacts): boolean {
+    const { joined } = this.options.access
+    if (facts.networks.some(({ attachment }) => attachment === null)) return false
+
+    const networks = getOrInsert(this.#firstNetworks, connection, () => facts.networks)
+    return verdictOn(facts, joined) === 'belongs' && verdictOn({ ...facts, networks }, joined) !== 'belongs'
   }
 
   /** A peer belongs if any of its connections does. Until one can be judged, it is treated as a stranger. */
@@ -271,22 +290,6 @@ export class BoundaryGuard extends HostService<BoundaryGuardOptions> {
     }
 
     if (!this.#startOver()) onNetworkChanged()
-  }
-
-  /**
-   * Ends the LAN connections that do not belong. They are from the previous network, but would now be judged as
-   * if they came from this one.
-   */
-  #onNewRouter(): void {
-    const { host, access, networks } = this.options
-
-    for (const connection of access.hasStrangers ? host().getConnections() : []) {
-      const belongs = this.#verdicts.get(connection.remotePeer.toString()) === 'belongs'
-      if (!belongs && networks.arrivalOf(connection).place === 'private')
-        connection.abort(new Error('this node has changed networks'))
-    }
-
-    this.#startOver()
   }
 
   /** Makes every peer that belongs start again, so that it sends its catalog heads only if it still may. */
