@@ -352,7 +352,7 @@ describe('the file of a text index', () => {
     return { words: words.length, pages: pages.length }
   }
 
-  it('keeps no word or page of a removed document, after many additions and removals', async () => {
+  it('keeps no word or page of a removed document, after many additions and removals @long', async () => {
     const index = store.open('share')
     const removed: number[] = []
 

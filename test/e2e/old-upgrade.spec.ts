@@ -97,7 +97,7 @@ for (const [release, fixture, names] of RELEASES)
       })
 
       for (const fate of fixture === 'data-7' ? ['lost', 'damaged'] : [])
-        it(`publishes nothing that was unshared or restricted after placed.db is ${fate}`, async () => {
+        it(`publishes nothing that was unshared or restricted after placed.db is ${fate}${fate === 'damaged' ? ' @long' : ''}`, async () => {
           await (await startAndVerify('ben')).end('SIGTERM')
           await (fate === 'lost'
             ? rm(pathOf('ben/placed.db'))

@@ -178,7 +178,7 @@ describe('A folder that keeps changing', () => {
     await eventually(() => assert.deepEqual(contentOf(copy), contentOf(owner.path)))
   })
 
-  it('reaches the other members while one of them fills a group folder', async () => {
+  it('reaches the other members while one of them fills a group folder @long', async () => {
     const link = { delayMs: ROUND_TRIP_MS / 2 }
     await using net = await Testnet.start({ nodes: 2, time: 'virtual', link, topology: () => [] })
     const [ana, ben] = [net.node(0), net.node(1)]
@@ -194,7 +194,7 @@ describe('A folder that keeps changing', () => {
     assert.ok(namesIn(path).length >= 75 - MAX_LAG_MS / STEP_MS, `${namesIn(path).length} files have arrived`)
   })
 
-  it("reaches an inbox during a pupil's upload", async () => {
+  it("reaches an inbox during a pupil's upload @long", async () => {
     await using room = await Classroom.start()
     const groupFolder = (await room.ben.node.groupFolders.list())[0]?.id
     const { signal } = new AbortController()

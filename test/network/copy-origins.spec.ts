@@ -277,7 +277,7 @@ describe("The origin of a copy of Ana's course", () => {
 
     const isOnHome = async () => JSON.stringify(await course.node(BEN).news()).includes('Course')
 
-    it('serves Home and her path while she is offline', async () => {
+    it('serves Home and her path while she is offline @long', async () => {
       await startWithAnswers('Week/notes.txt')
       await eventually(isOnHome)
 

@@ -284,7 +284,7 @@ describe('A search that is the first to miss an owner', () => {
     ['killed', 10],
     ['frozen', 50]
   ] as const)
-    it(`finds the copies of a ${fault} owner, in pages of ${limit}`, async () => {
+    it(`finds the copies of a ${fault} owner, in pages of ${limit}${limit > 2 ? ' @long' : ''}`, async () => {
       await using net = await Testnet.start({
         nodes: 3,
         time: 'virtual',

@@ -160,7 +160,7 @@ describe('a batch of downloads', () => {
     assert.equal((await ben.downloads()).length, 2)
   })
 
-  it('continues after its client has disconnected', async () => {
+  it('continues after its client has disconnected @long', async () => {
     const paths = Array.from({ length: 60 }, (_, i) => `${i}.txt`)
     await share(ana, 'Music', paths)
     await using cleo = await startWithAccount()

@@ -65,7 +65,7 @@ describe('A download whose source folder changes midway', () => {
     ])
   })
 
-  it('moves an outdated file to the trash each time the source changes, and still reports the trash folder after a restart', async () => {
+  it('moves an outdated file to the trash each time the source changes, and still reports the trash folder after a restart @long', async () => {
     await using net = await LocalNodes.inVirtualTime()
     const { ana, ben, id } = await beginBarn(net, ['1.txt'])
     for (const label of ['second', 'third']) {

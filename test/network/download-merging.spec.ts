@@ -25,7 +25,7 @@ async function startPeers(net: LocalNodes, anas: Files = ANA, cleos: Files = CLE
 
 describe('A folder download that overlaps an earlier download', () => {
   for (const parents of [true, false]) {
-    const how = parents ? 'with its parents' : 'without its parents'
+    const how = parents ? 'with its parents' : 'without its parents @long'
 
     it(`adds the provider's name only to the album folder whose content differs from the album saved earlier, ${how}`, async () => {
       await using net = await LocalNodes.inVirtualTime()

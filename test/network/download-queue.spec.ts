@@ -345,7 +345,7 @@ describe('The download queue', function () {
     await isPartlyDeleted([undefined, undefined])
   })
 
-  it('finds a deleted file in a folder of more than 1,000 files, and restores it', async () => {
+  it('finds a deleted file in a folder of more than 1,000 files, and restores it @long', async () => {
     await using net = await LocalNodes.onLoopback()
     const [ana, ben] = [await net.join('ana'), await net.join('ben')]
     await share(net, ana, 'Films', films(1_001))

@@ -21,7 +21,7 @@ const withoutPeerId = ({ addresses }: Status): string => addresses[0]?.replace(/
 describe('A node that meets its own key', function () {
   this.timeout(60_000)
 
-  it('warns after dialling a copy of itself, until the copy stops', async () => {
+  it('warns after dialling a copy of itself, until the copy stops @long', async () => {
     await using nodes = await LocalNodes.onLoopback()
     await (await nodes.start('ana')).stop()
     await cp(nodes.path('ana/data'), nodes.path('copy/data'), { recursive: true })
@@ -59,7 +59,7 @@ describe(`A node on real adapters${ifLan}`, function () {
   const adapterOf = (net: LanNodes, index: number): string =>
     ip(net, index, '-o -4 address show scope global').split(/\s+/)[1] ?? ''
 
-  it('discovers a copy of itself, and does not blame the firewall', async () => {
+  it('discovers a copy of itself, and does not blame the firewall @long', async () => {
     await using net = await LanNodes.create({ hosts: 2 })
     const [first, second] = await Promise.all([net.start(0), net.start(1)])
     await second.stop()

@@ -108,7 +108,7 @@ class History {
 describe('an inbox', function () {
   this.timeout(120_000)
 
-  it("holds the member's files, the withdrawn ones and the creator's own after any history", async () => {
+  it("holds the member's files, the withdrawn ones and the creator's own after any history @long", async () => {
     const step = fc.record({
       kind: fc.constantFrom(...KINDS),
       choice: fc.nat(20),

@@ -202,7 +202,7 @@ describe('The store for the catalogs of offline group members', () => {
   })
 
   for (const isUnshared of [false, true])
-    it(`reuses the empty folder of an offline member's album that was ${isUnshared ? 'unshared and ' : ''}cancelled`, async () => {
+    it(`reuses the empty folder of an offline member's album that was ${isUnshared ? 'unshared and ' : ''}cancelled${isUnshared ? ' @long' : ''}`, async () => {
       await share(ana, 'Music', { ...inside('Larks/Meadow', MEADOW), 'Owls/Meadow/Hoot.mp3': 'hoot' })
       await ben.get({ target: 'ana/Music/Owls/Meadow' })
       await stopAnaWithKeptEntries(4)

@@ -81,7 +81,7 @@ describe('The changes that Home names', function () {
     assert.deepEqual(await changesAt(ben), { files: 1, named: [{ path: 'old.txt', isGone: true }] })
   })
 
-  it('are counted beyond the first ten, also in a folder that Home does not list by itself', async () => {
+  it('are counted beyond the first ten, also in a folder that Home does not list by itself @long', async () => {
     await ben.get({ target: target() })
     for (let i = 0; i < 210; i++) await write(`${i}.txt`, SECOND)
     await settle()

@@ -441,7 +441,7 @@ describe("Ana's course while she is offline", () => {
     assert.deepEqual([asked(BEN, ANA, since), asked(BEN, CLEO, since), await listedBy(CLEO)], [[], [], []])
   })
 
-  it('is asked about once per share, and as at most 64 subfolders a minute, only after a change', async () => {
+  it('is asked about once per share, and as at most 64 subfolders a minute, only after a change @long', async () => {
     await start()
     const names = Array.from({ length: 70 }, (_, i) => `Part ${i}`)
     for (const name of names) write(join(root(), name, 'a.txt'), name)

@@ -104,7 +104,7 @@ describe('Repeating a download after an update', () => {
 })
 
 describe('Checking a large saved folder', () => {
-  it('needs no separate call for an unchanged file, and still finds edits and deletions', async () => {
+  it('needs no separate call for an unchanged file, and still finds edits and deletions @long', async () => {
     await using copy = await startUpdatedCopy(2_100)
     for (const repeat of [copy.update, copy.getAll]) {
       await repeat()

@@ -19,24 +19,29 @@ import { checkScopeLaw } from './model/scope-law.ts'
 const never = { signal: new AbortController().signal }
 const COURSE = { 'about.txt': 'about', 'Week 1/exam.txt': 'on 12 May', 'Week 1/draft.txt': 'a draft' }
 
+function itHolds(check: (seed: number) => Promise<unknown>, seeds: number[]) {
+  for (const seed of seeds)
+    it(`holds for the random history ${seed}${seed === seeds[0] ? '' : ' @long'}`, () => check(seed))
+}
+
 describe('The law of saving', () => {
-  for (const seed of [3, 92]) it(`holds for the random history ${seed}`, () => checkSavingLaw(seed))
+  itHolds(checkSavingLaw, [3, 92])
 })
 
 describe('The law of scopes', () => {
-  for (const seed of [1, 8, 20]) it(`holds for the random history ${seed}`, () => checkScopeLaw(seed))
+  itHolds(checkScopeLaw, [1, 8, 20])
 })
 
 describe('The law of the offline owner', () => {
-  for (const seed of [4, 9, 13]) it(`holds for the random history ${seed}`, () => checkOfflineLaw(seed))
+  itHolds(checkOfflineLaw, [4, 9, 13])
 })
 
 describe('The law of one origin', () => {
-  for (const seed of [4027]) it(`holds for the random history ${seed}`, () => checkOriginLaw(seed))
+  itHolds(checkOriginLaw, [4027])
 })
 
 describe('The law of naming', () => {
-  for (const seed of [1, 2, 8]) it(`holds for the random history ${seed}`, () => checkNamingLaw(seed))
+  itHolds(checkNamingLaw, [1, 2, 8])
 })
 
 describe("Ben's copy of Ana's course", () => {

@@ -22,7 +22,7 @@ async function failureOf(exploring: Promise<void>): Promise<ExploreError> {
 }
 
 describe('Six nodes in random histories', () => {
-  it('find files, finish downloads, update their copies and give no strikes', async () => {
+  it('find files, finish downloads, update their copies and give no strikes @long', async () => {
     await explore(everyday, { seeds: [1, 2], length: 15, maxShrinkRuns: 0 })
 
     assert.ok(Object.values(verified).every(count => count > 0))

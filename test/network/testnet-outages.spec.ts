@@ -20,7 +20,7 @@ const OUTAGES: Record<string, Outage> = {
 describe('A test network whose nodes organise themselves', () => {
   afterEach(() => Testnet.stopAll())
 
-  it('has one trace for each seed, through a cut, a flood and a download', async () => {
+  it('has one trace for each seed, through a cut, a flood and a download @long', async () => {
     const first = await traceOfOneRun(4, 1)
 
     assert.ok(first.some(line => /block|packed/.test(line)))

@@ -91,7 +91,7 @@ describe('A script in virtual time', () => {
   afterEach(() => Testnet.stopAll())
 
   for (let seed = FIRST_SEED; seed < FIRST_SEED + RUNS; seed++)
-    it(`replays from its seed (${seed})`, async () => {
+    it(`replays from its seed (${seed})${seed > FIRST_SEED ? ' @long' : ''}`, async () => {
       const first = await traceOf(seed)
       // Other work in the process draws random numbers too.
       const stranger = setInterval(() => Math.random(), 5)

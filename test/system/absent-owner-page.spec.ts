@@ -14,7 +14,7 @@ const chromium = await findChromium()
 describe(`An offline owner's folder on the page${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}`, function () {
   this.timeout(180_000)
 
-  it('is listed under its owner, and is opened, updated and downloaded through a holder', async function () {
+  it('is listed under its owner, and is opened, updated and downloaded through a holder @long', async function () {
     if (chromium === undefined) return this.skip()
     await using resources = new AsyncDisposableStack()
     const names = ['Eva Lind', 'Ben Okafor', 'Dev']

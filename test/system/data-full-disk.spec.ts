@@ -77,7 +77,7 @@ describe('When space is freed on a full data disk', function () {
         await eventually(() => assert.equal(ben.node.follows.list()[0]?.state, 'up-to-date'), SOON)
     })
 
-  it('the node automatically saves its record of the restricted files that it found while the disk was full', async () => {
+  it('the node automatically saves its record of the restricted files that it found while the disk was full @long', async () => {
     await using stack = new AsyncDisposableStack()
     const { disk, data, ana, ben, folder } = await start(stack)
     await ana.node.share(folder, { to: [ben.peerId] })

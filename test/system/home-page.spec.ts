@@ -184,7 +184,7 @@ describe(`Home${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}
     assert.equal(await button(row, 'Download again: letter.txt').count(), 0)
   })
 
-  it('shows the cause of a refusal in both languages, and its command only on request', async () => {
+  it('shows the cause of a refusal in both languages, and its command only on request @long', async () => {
     await rename(pages.path(1, 'downloads/Notes'), pages.path(1, 'Elsewhere too'))
     const { code, message, reason } = followConflictError('/Notes')
 

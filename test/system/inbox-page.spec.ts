@@ -97,7 +97,7 @@ describe(`an inbox in the web interface${chromium === undefined ? ' [skipped: no
     await inspect(teacher, 'inbox-member')
   })
 
-  it('names the files that a hand-in leaves out, whether saved or uploaded', async () => {
+  it('names the files that a hand-in leaves out, whether saved or uploaded @long', async () => {
     const own = pages.path(BEN, 'downloads/Homework 1/ben')
     await writeFiles(own, { '.gitignore': 'a', '.DS_Store': 'b' })
 
@@ -118,7 +118,7 @@ describe(`an inbox in the web interface${chromium === undefined ? ' [skipped: no
     await pupil.getByText('.env was left out').waitFor({ state: 'detached' })
   })
 
-  it('withdraws a file from its row, and does not count a member who withdrew everything', async () => {
+  it('withdraws a file from its row, and does not count a member who withdrew everything @long', async () => {
     await using teacher = await pages.open(TEACHER, { bypassCSP: true })
     await teacher.goto(node(TEACHER).api + inbox)
     await row(pupil, 'essay.txt').locator('.menu-button').click()
@@ -192,7 +192,7 @@ describe(`an inbox in the web interface${chromium === undefined ? ' [skipped: no
   })
 
   for (const locale of ['en-GB', 'es-ES'])
-    it(`keeps every view and its menus inside the window (${locale})${locale === 'en-GB' ? '' : ' @long'}`, async () => {
+    it(`keeps every view and its menus inside the window (${locale}) @long`, async () => {
       const course = await writeFiles(pages.path(TEACHER, LONG), {
         [`${LONG}.txt`]: 'a finger table',
         'b/c.md': 'c'
@@ -261,7 +261,7 @@ describe(`an inbox in the web interface${chromium === undefined ? ' [skipped: no
     await row(pupil, 'late.txt').getByText('Not received yet').waitFor()
   })
 
-  it('offers to locate a restored inbox, and names its members, while they are offline', async () => {
+  it('offers to locate a restored inbox, and names its members, while they are offline @long', async () => {
     for (const i of [BEN, ABSENT, NAMESAKE]) await node(i).stop()
     await rename(pages.path(TEACHER, 'downloads/Homework 1'), pages.path(TEACHER, 'stick'))
     const restored = await pages.net.add([], {})

@@ -216,7 +216,7 @@ describe('the web interface', () => {
     assert.deepEqual(faults, [])
   }).timeout(120_000)
 
-  it('sends a folder from the folder picker with a transfer code, and lists the files that were left out', async () => {
+  it('sends a folder from the folder picker with a transfer code, and lists the files that were left out @long', async () => {
     const path = join(sharer.folder, 'mail')
     await mkdir(path)
     await writeFile(join(path, 'letter.txt'), 'dear friend')
@@ -301,7 +301,7 @@ describe('the web interface', () => {
     await page.getByText('postcard.txt was left out. A file or folder is missing').waitFor()
   }).timeout(120_000)
 
-  it('says that many loose files become one share, and shares them as one', async () => {
+  it('says that many loose files become one share, and shares them as one @long', async () => {
     const { page } = await open(sharer)
     await drop(page.locator('main'), ...Array.from({ length: 21 }, (_, i) => `scan ${i}.txt`))
     await page.getByText('More than 20 loose files are shared together').waitFor()

@@ -24,7 +24,7 @@ async function shareAlbum(stack: AsyncDisposableStack, count: number, size: numb
 describe('Downloads on a disk with unusual inode numbers', function () {
   this.timeout(120_000)
 
-  it('are served from a mergerfs pool after their author goes offline', async function () {
+  it('are served from a mergerfs pool after their author goes offline @long', async function () {
     requires(this, 'root and mergerfs')
     await using stack = new AsyncDisposableStack()
     const downloads = await mountPool(stack)

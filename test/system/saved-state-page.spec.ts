@@ -56,7 +56,7 @@ describe(`a saved folder in the page${chromium === undefined ? ' [skipped: no ch
   afterEach(() => pages.assertClean())
   after(() => resources.disposeAsync())
 
-  it('has its update in Transfers, and receives a search result', async () => {
+  it('has its update in Transfers, and receives a search result @long', async () => {
     await save('Atlas', { 'Greece/sparta.txt': 'sparta' })
     await visit('transfers')
     await listRow(page, 'Atlas').getByText('You have it').waitFor()
@@ -74,7 +74,7 @@ describe(`a saved folder in the page${chromium === undefined ? ' [skipped: no ch
     assert.equal(await page.locator('.download').count(), 1)
   })
 
-  it('keeps its conflict after the update of a subfolder, and after it is removed from the list', async () => {
+  it('keeps its conflict after the update of a subfolder, and after it is removed from the list @long', async () => {
     await save('History', { 'plan.txt': 'plan', 'Rome/caesar.txt': 'caesar' })
     await writeFiles(saved('History'), { 'plan.txt': 'mine' })
     await publish('History', { 'plan.txt': 'theirs' })

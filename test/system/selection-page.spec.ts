@@ -41,7 +41,7 @@ describe(`a file selection in the web interface${chromium === undefined ? ' [ski
     page.locator('.lines li').filter({ has: page.getByLabel(`Select ${name}`, { exact: true }) })
   const saved = (path = '') => readdir(join(ben.folder, 'downloads', path))
 
-  it('becomes one download, and only the selected files are marked as downloading or downloaded', async () => {
+  it('becomes one download, and only the selected files are marked as downloading or downloaded @long', async () => {
     await ana.cli('config', 'set', 'upload-rate', '20KB')
     await using page = await openPage(browser, ben, faults)
     await page.goto(`${ben.api}/#/browse?at=${ana.peerId}&path=Files`)

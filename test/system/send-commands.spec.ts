@@ -43,7 +43,7 @@ describe('the `send`, `get` and `cat` commands with a transfer code and no runni
     await incoming.ended
   })
 
-  it('confirm receipt of a file written to stdout only after the pipe has accepted it, and leave no local copy', async function () {
+  it('confirm receipt of a file written to stdout only after the pipe has accepted it, and leave no local copy @long', async function () {
     requires(this, 'a POSIX shell')
     const { nodes, hub, run } = commands
     const sent = await send(hub, [await nodes.write('note', 'dear bob')])

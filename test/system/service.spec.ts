@@ -109,7 +109,7 @@ describe('p2pnode service', function () {
     ])
   })
 
-  it('installs a systemd unit that restarts the node after a crash or while its address is missing, but not after `p2pnode stop` or an invalid flag', async function () {
+  it('installs a systemd unit that restarts the node after a crash or while its address is missing, but not after `p2pnode stop` or an invalid flag @long', async function () {
     const out = await withSystemd(this, SCRIPT)
     const log = await readFile(join(home, 'systemd.log'), 'utf8')
     assert.doesNotMatch(log, /p2pnode\.service:\d+:/, 'what systemd says of a line of the unit')

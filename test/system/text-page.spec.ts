@@ -195,7 +195,7 @@ describe(`Search inside documents on the page${chromium === undefined ? ' [skipp
     await row.getByText('1 document can be found by its text.').waitFor()
   })
 
-  it("finds and opens the user's copies while their owner is offline", async () => {
+  it("finds and opens the user's copies while their owner is offline @long", async () => {
     const secret = { 'Heaps.txt': 'A memory leak grows.', 'Stacks.pdf': pdf(['No memory leak here']) }
     await shareText(ana, 'Seminar', secret, [ben.peerId])
     await eventually(async () => (await ben.search('text:memory leak')).hits.length === 2)

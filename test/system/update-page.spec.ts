@@ -55,7 +55,7 @@ describe(`folders that are saved or followed${chromium === undefined ? ' [skippe
   afterEach(() => pages.assertClean())
   after(() => resources.disposeAsync())
 
-  it('updates a changed folder wherever it was saved', async () => {
+  it('updates a changed folder wherever it was saved @long', async () => {
     const cases = [
       { name: 'plain', flags: [], saved: 'downloads/plain' },
       { name: 'nested', flags: ['--parents'], saved: 'downloads/Term/nested' },

@@ -130,7 +130,7 @@ describe('updating a download', () => {
     assert.match((await update(next)).err, /already up to date/)
   })
 
-  itUnprivileged('reports what a failed update has already replaced and removed', async () => {
+  itUnprivileged('reports what a failed update has already replaced and removed @long', async () => {
     await ben.get({ target: await publish('album', { a: 'a1', b: 'b1', 'locked/c': 'c1' }) })
     const next = await publish('album', { a: 'a2', 'locked/c': 'c2' })
     await chmod(net.path('ben/downloads/album/locked'), 0o555)
