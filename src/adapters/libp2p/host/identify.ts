@@ -2,7 +2,12 @@
  * The identify protocol sends all of this node's addresses to every peer. WebSocket peers are therefore
  * served by a second pair of identify services, which see only the public addresses.
  */
-import { type IdentifyPushComponents as Components, identify, identifyPush } from '@libp2p/identify'
+import {
+  type IdentifyPushComponents as Components,
+  type IdentifyPush,
+  identify,
+  identifyPush
+} from '@libp2p/identify'
 import type { Connection, IdentifyResult, StreamHandler } from '@libp2p/interface'
 import { withOverrides } from '../../../base/with-overrides.ts'
 import { isWebSocket, scopeOf } from './addresses.ts'
@@ -56,10 +61,38 @@ export function identifyServices(
       })
       return service
     },
-    identifyPush: components => identifyPush()(full(components)),
+    identifyPush: components => pushToEveryPeer(full(components)),
     publicIdentify: components => identify({ runOnConnectionOpen: false })(publicOnly(components)),
-    publicIdentifyPush: components => identifyPush()(publicOnly(components))
+    publicIdentifyPush: components => pushToEveryPeer(publicOnly(components))
   }
+}
+
+/**
+ * Creates a push service that sends each change to every identified peer. libp2p's own skips a peer that it is
+ * still identifying, and stops at the first connection whose peer it has not stored.
+ */
+function pushToEveryPeer(components: Components): IdentifyPush {
+  const { events, connectionManager } = components
+  const identified = new WeakSet<Connection>()
+  /** The connections that were not yet identified at a change. */
+  const behind = new WeakSet<Connection>()
+
+  const service = identifyPush()(
+    withComponents(components, {
+      connectionManager: withOverrides(connectionManager, {
+        getConnections: peer => connectionManager.getConnections(peer).filter(each => identified.has(each))
+      })
+    })
+  )
+
+  events.addEventListener('self:peer:update', () => {
+    for (const each of connectionManager.getConnections()) if (!identified.has(each)) behind.add(each)
+  })
+  events.addEventListener('peer:identify', ({ detail: { connection } }) => {
+    identified.add(connection)
+    if (behind.delete(connection)) void service.push()
+  })
+  return service
 }
 
 function viewOf(components: Components, forWebSockets: boolean, replaced: Partial<Components>): Components {
@@ -69,5 +102,9 @@ function viewOf(components: Components, forWebSockets: boolean, replaced: Partia
         .getConnections(peer)
         .filter(({ remoteAddr }) => isWebSocket(remoteAddr) === forWebSockets)
   })
-  return Object.create(components, Object.getOwnPropertyDescriptors({ connectionManager, ...replaced }))
+  return withComponents(components, { connectionManager, ...replaced })
+}
+
+function withComponents(components: Components, replaced: Partial<Components>): Components {
+  return Object.create(components, Object.getOwnPropertyDescriptors(replaced))
 }
