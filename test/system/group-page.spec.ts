@@ -40,7 +40,7 @@ describe(`the pages of a group${chromium === undefined ? ' [skipped: no chromium
     await page.getByText(en.nobodyWithoutLan).waitFor()
   })
 
-  it('shows the end of a PeerId only for equal names @long', async () => {
+  it('shows the end of a PeerId only for equal names', async () => {
     await node(0).group.create('Systems Programming')
     // A room code labels each invitation like this.
     const labels = NAMES.map((name, i) => `${name}~${node(i).peerId.slice(-4)}`)
@@ -112,7 +112,7 @@ describe(`the pages of a group${chromium === undefined ? ' [skipped: no chromium
     await page.reload()
   })
 
-  it('opens each of several shares with one name, and shows peers what each contains @long', async () => {
+  it('opens each of several shares with one name, and shows peers what each contains', async () => {
     const shares = { 'a/Photos': 'beach.txt', 'b/Photos': 'hill.txt', 'v1.2': 'notes.txt' }
     for (const [path, file] of Object.entries(shares))
       await node(0).cli('share', '--wait', await writeFiles(pages.path(0, path), { [file]: file }))

@@ -126,7 +126,7 @@ describe(`unfinished work on the page${chromium === undefined ? ' [skipped: no c
     await inspect(page, 'audience-nobody')
   })
 
-  it('shows the progress of a folder only for the folder, and what cancelling it leaves @long', async () => {
+  it('shows the progress of a folder only for the folder, and what cancelling it leaves', async () => {
     const files = { 'a.txt': 'small', 'b.bin': randomBytes(8e6) }
     await ben.cli('share', '--wait', await writeFiles(pages.path(1, 'Films'), files))
     await ben.cli('config', 'set', 'upload-rate', '100KB')
@@ -161,7 +161,7 @@ describe(`unfinished work on the page${chromium === undefined ? ' [skipped: no c
     await page.getByText(en.saved.unshared).waitFor()
   })
 
-  it('asks before another group replaces a page that is uploading, and says where a stopped upload ended @long', async () => {
+  it('asks before another group replaces a page that is uploading, and says where a stopped upload ended', async () => {
     await ana.group.create('Family')
     await ana.cli('group', 'create', '--group', 'club', 'Club')
     const { id } = await ana.groupFolders.create('Album')
