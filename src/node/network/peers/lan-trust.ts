@@ -214,10 +214,17 @@ export class LanTrust {
         const which = text === undefined ? 'a private network' : checked(text)
         throw badInputError('subnet', `this machine is not on ${which}; choose a subnet from: p2pnode lan ls`)
       }
-      const others = this.#saved.networks.filter(
-        saved => !chosen.some(network => matchesNetwork(saved, network))
+
+      // A grant that names the router is never replaced by one that cannot, as behind a VPN.
+      const renewed = chosen.filter(
+        network =>
+          network.gateway !== null ||
+          !this.#saved.networks.some(saved => saved.gateway !== null && matchesNetwork(saved, network))
       )
-      return [...others, ...chosen.map(network => this.#newGrant(network))]
+      const others = this.#saved.networks.filter(
+        saved => !renewed.some(network => matchesNetwork(saved, network))
+      )
+      return [...others, ...renewed.map(network => this.#newGrant(network))]
     })
   }
 
@@ -331,7 +338,11 @@ export class LanTrust {
   }
 
   #newGrant({ subnet, gateway, attachment, isGatewayUnknown }: LocalNetwork): Grant {
-    const isTemporary = isGatewayUnknown || attachment === null
+    // If a router has been seen on this subnet, a VPN may be hiding it.
+    const mayHideRouter =
+      gateway === null &&
+      this.#saved.networks.some(saved => saved.subnet === subnet && saved.gateway !== null)
+    const isTemporary = isGatewayUnknown || mayHideRouter || attachment === null
     return { subnet, gateway, since: this.#ports.clock.now(), ...(isTemporary && { attachment }) }
   }
 

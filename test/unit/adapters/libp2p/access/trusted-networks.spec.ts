@@ -302,6 +302,24 @@ describe('LAN trust on macOS', () => {
     assert.equal(laptop.trustsPeer, false)
   })
 
+  for (const seen of [HOME, undefined])
+    it(`is not extended to a cafe by \`lan trust\` at home behind a VPN (router MAC address: ${seen})`, async () => {
+      const laptop = await new Laptop({ savedGateway: HOME, hasGateway: false }).start()
+      const isTrustedBehind = async (router: string | undefined) => {
+        laptop.router = router
+        laptop.sleep()
+        await laptop.pass(5)
+        return laptop.trustsPeer
+      }
+      laptop.router = seen
+
+      await laptop.lan.trust()
+
+      assert.equal(laptop.trustsPeer, true)
+      assert.deepEqual(laptop.saved?.networks, [{ subnet: SUBNET, gateway: HOME, since: 1 }])
+      assert.deepEqual([await isTrustedBehind(CAFE), await isTrustedBehind(HOME)], [false, true])
+    })
+
   it('spawns few processes while the network is unchanged', async () => {
     const laptop = await new Laptop({ router: HOME }).start()
     await laptop.pass(3_600)
