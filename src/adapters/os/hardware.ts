@@ -10,7 +10,8 @@ export interface Hardware {
   readonly platform: NodeJS.Platform
   /** Returns the addresses of all adapters. */
   interfaces(): InterfaceAddress[]
-  defaultGateway(): Promise<string | undefined>
+  /** Returns the gateways of the IPv4 default routes, the preferred one first. */
+  defaultGateways(): Promise<string[]>
   /** Returns hardware addresses by IPv4 address. */
   readArpTable(): Promise<Map<string, string>>
   /** Resolves an IPv4 address, and returns the table. */

@@ -98,7 +98,7 @@ export class Lans {
     return {
       platform: 'linux',
       interfaces: () => this.#of(index).map(interfaceOf),
-      defaultGateway: async () => routers()[0]?.[0],
+      defaultGateways: async () => routers().map(([ip]) => ip),
       readArpTable,
       solicitArp: readArpTable,
       createSocket: () => this.#multicastSocket(index, killed, node)

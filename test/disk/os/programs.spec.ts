@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import childProcess, { execFileSync } from 'node:child_process'
 import { chmodSync, symlinkSync } from 'node:fs'
 import { readArpTable } from '../../../src/adapters/libp2p/host/arp-table.ts'
-import { defaultGateway } from '../../../src/adapters/libp2p/host/default-route.ts'
+import { defaultGateways } from '../../../src/adapters/libp2p/host/default-route.ts'
 import { programPath, run } from '../../../src/adapters/os/programs.ts'
 import { requires } from '../../support/platform.ts'
 import { pretendSystem, replaceBuiltin, stopPretending } from '../../support/pretend.ts'
@@ -32,7 +32,7 @@ describe('A system program', () => {
       done(null, { stdout: '' })
     }
     replaceBuiltin(childProcess, 'execFile', fake)
-    await Promise.allSettled([defaultGateway(), readArpTable()])
+    await Promise.allSettled([defaultGateways(), readArpTable()])
     assert.deepEqual(started, ['D:\\Win\\System32\\netstat.exe', 'D:\\Win\\System32\\arp.exe'])
     for (const relative of ['', '.', '\\Windows', 'C:Windows']) {
       process.env.SystemRoot = relative

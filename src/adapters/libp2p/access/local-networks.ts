@@ -154,21 +154,20 @@ export class LocalNetworks {
   }
 
   /**
-   * Reads the default gateway and the ARP table. `gateway` is empty if there is none, and undefined if the
-   * routes cannot be read.
+   * Reads the ARP table, and the preferred default gateway that is on a LAN, which excludes a VPN's. `gateway`
+   * is empty if there is none, and undefined if the routes cannot be read.
    */
   async #readTables(own: InterfaceAddress[]): Promise<{ gateway: string | undefined; table: ArpTable }> {
     const { onError } = this.#options
     const { hardware } = this.#options.machine
-    const gateway = await hardware.defaultGateway().then(
-      ip => ip ?? '',
+    const gateway = await hardware.defaultGateways().then(
+      all => all.find(ip => isInNetworkOf(ip, own)) ?? '',
       error => void onError(error)
     )
     let table: ArpTable = new Map()
     try {
       table = await hardware.readArpTable()
-      if (this.mayProbe && gateway && !table.has(gateway) && isInNetworkOf(gateway, own))
-        table = await hardware.solicitArp(gateway)
+      if (this.mayProbe && gateway && !table.has(gateway)) table = await hardware.solicitArp(gateway)
     } catch (error) {
       onError(error)
     }

@@ -1,5 +1,5 @@
 /**
- * Finds the default gateway, and sorts this node's addresses so that those on the gateway's network come
+ * Finds the default gateways, and sorts this node's addresses so that those on a gateway's network come
  * first.
  */
 
@@ -19,24 +19,24 @@ const LINUX_ROUTE = /^\S+\t00000000\t(?!00000000)([0-9A-F]{8})\t\w+\t\d+\t\d+\t(
 const NETSTAT_ROUTE = /^\s*(?:default|0\.0\.0\.0\s+0\.0\.0\.0)\s+(\d+\.\d+\.\d+\.\d+)\s+(?:[\d.]+ +(\d+))?/gm
 
 /**
- * Returns the IPv4 address of the default gateway with the lowest metric.
+ * Returns the IPv4 addresses of the default gateways, lowest metric first.
  *
  * @throws if the routing table cannot be read
  */
-export async function defaultGateway(signal?: AbortSignal): Promise<string | undefined> {
+export async function defaultGateways(signal?: AbortSignal): Promise<string[]> {
   if (process.platform === 'linux')
-    return parseDefaultGateway(await readFile('/proc/net/route', { encoding: 'utf8', signal }))
+    return parseDefaultGateways(await readFile('/proc/net/route', { encoding: 'utf8', signal }))
   const options = { timeout: NETSTAT_TIMEOUT_MS, windowsHide: true, signal }
-  return parseDefaultGateway((await run('netstat', ['-rn'], options)).stdout)
+  return parseDefaultGateways((await run('netstat', ['-rn'], options)).stdout)
 }
 
 /** @param table - /proc/net/route, or the output of `netstat -rn` on macOS and Windows */
-export function parseDefaultGateway(table: string): string | undefined {
+export function parseDefaultGateways(table: string): string[] {
   const routes = [...table.matchAll(LINUX_ROUTE), ...table.matchAll(NETSTAT_ROUTE)]
   const metricOf = (route: RegExpExecArray): number => Number(route[2] ?? Number.MAX_SAFE_INTEGER)
-  const gateway = routes.sort((a, b) => metricOf(a) - metricOf(b))[0]?.[1]
+  const gateways = routes.sort((a, b) => metricOf(a) - metricOf(b)).flatMap(route => route[1] ?? [])
   // Linux prints the address in host byte order, which is little-endian on the supported platforms.
-  return gateway === undefined || isIPv4(gateway) ? gateway : Buffer.from(gateway, 'hex').reverse().join('.')
+  return gateways.map(each => (isIPv4(each) ? each : Buffer.from(each, 'hex').reverse().join('.')))
 }
 
 /**

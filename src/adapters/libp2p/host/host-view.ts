@@ -84,7 +84,8 @@ export class Libp2pHostView extends HostService<HostViewOptions> implements Host
   async readDefaultRoute(): Promise<void> {
     if (!listenAddresses(this.options.host).some(address => scopeOf(address) === 'private')) return
     this.#gateway = await this.#machine.hardware
-      .defaultGateway()
+      .defaultGateways()
+      .then(([preferred]) => preferred)
       .catch(error => void this.options.onDebug?.(error, 'default gateway'))
   }
 

@@ -10,14 +10,14 @@ import { TCP } from '@multiformats/multiaddr-matcher'
 import type { Hardware } from '../../os/hardware.ts'
 import { type InterfaceAddress, interfaceAddresses, ipOf, isInNetworkOf, scopeOfIp } from './addresses.ts'
 import { readArpTable, solicitArp } from './arp-table.ts'
-import { defaultGateway } from './default-route.ts'
+import { defaultGateways } from './default-route.ts'
 
 const THIS_COMPUTER: Hardware = {
   get platform() {
     return process.platform
   },
   interfaces: interfaceAddresses,
-  defaultGateway,
+  defaultGateways,
   readArpTable,
   solicitArp,
   createSocket

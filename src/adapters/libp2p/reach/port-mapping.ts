@@ -19,7 +19,7 @@ import {
   isPublicDirectAddress,
   isWebSocket
 } from '../host/addresses.ts'
-import { defaultGateway } from '../host/default-route.ts'
+import { defaultGateways } from '../host/default-route.ts'
 import { type Host, listenAddresses } from '../host/host.ts'
 import { type Gateway, isPrivateGateway } from './router/gateway.ts'
 import { PortMappingRenewer } from './router/port-mapping-renewer.ts'
@@ -135,7 +135,7 @@ function keyOf(mapped: Mapped | undefined): string {
 
 /** Returns the home router and this node's listen address on its LAN, or undefined if there is none. */
 async function findHomeGateway(own: readonly Multiaddr[], signal: AbortSignal): Promise<Gateway | undefined> {
-  const gateway = await defaultGateway(signal)
+  const [gateway] = await defaultGateways(signal)
   if (gateway === undefined || !isPrivateGateway(gateway)) return undefined
   const lanInterfaces = interfaceAddresses().filter(it => isLanInterface(it) && isInNetworkOf(gateway, [it]))
   for (const address of own) {

@@ -49,6 +49,8 @@ function rereadInterfaces(): void {
 
 class Laptop {
   hasGateway = true
+  /** Whether a VPN has added a preferred default route through its own gateway. */
+  hasVpn = false
   /** The router's MAC address. Undefined if the ARP table is hidden. */
   router: string | undefined
   isOnline = true
@@ -71,7 +73,8 @@ class Laptop {
     Object.assign(childProcess, {
       execFile: (path: string, _args: unknown, _options: unknown, done: (...result: unknown[]) => void) => {
         this.processes++
-        const route = this.hasGateway ? 'default 192.168.1.1 UGScg en0\n' : ''
+        const vpn = this.hasVpn ? 'default 10.8.0.1 UGScg utun3\n' : ''
+        const route = vpn + (this.hasGateway ? 'default 192.168.1.1 UGScg en0\n' : '')
         const arp = this.router ? `? (192.168.1.1) at ${this.router} on en0 ifscope [ethernet]\n` : ''
         done(null, { stdout: path.endsWith('netstat') ? route : arp })
       }
@@ -183,7 +186,7 @@ describe('LAN trust on Linux', () => {
     const laptop = new Laptop({ router: HOME })
     laptop.machine = new Machine([], {
       ...laptop.machine.hardware,
-      defaultGateway: async () => '192.168.1.1',
+      defaultGateways: async () => ['192.168.1.1'],
       readArpTable: async () => new Map([['192.168.1.1', laptop.router as string]])
     })
     await laptop.start()
@@ -299,6 +302,17 @@ describe('LAN trust on macOS', () => {
     laptop.sleep()
     laptop.hasGateway = false
     await laptop.pass(5)
+    assert.equal(laptop.trustsPeer, false)
+  })
+
+  it('is granted to the first router, and to no cafe, although a VPN has the preferred default route', async () => {
+    const laptop = await Object.assign(new Laptop({ router: HOME }), { hasVpn: true }).start()
+    assert.equal(laptop.trustsPeer, true)
+
+    laptop.sleep()
+    laptop.router = CAFE
+    await laptop.pass(5)
+
     assert.equal(laptop.trustsPeer, false)
   })
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { multiaddr } from '@multiformats/multiaddr'
 import type { InterfaceAddress } from '../../../../../src/adapters/libp2p/host/addresses.ts'
 import {
-  parseDefaultGateway,
+  parseDefaultGateways,
   sortDefaultRouteFirst
 } from '../../../../../src/adapters/libp2p/host/default-route.ts'
 import { isPrivateGateway } from '../../../../../src/adapters/libp2p/reach/router/gateway.ts'
@@ -27,14 +27,14 @@ const WINDOWS = `Aktive Routen:
         127.0.0.0        255.0.0.0   Auf Verbindung         127.0.0.1    331`
 
 it('the default gateway is parsed from the routing tables of Linux, macOS and Windows', () => {
-  assert.deepEqual([LINUX, MACOS, WINDOWS].map(parseDefaultGateway), Array(3).fill('192.168.1.1'))
-  assert.equal(parseDefaultGateway('eth0\t0001A8C0\t00000000\t0001'), undefined)
+  assert.deepEqual([LINUX, MACOS, WINDOWS].map(parseDefaultGateways), Array(3).fill(['192.168.1.1']))
+  assert.deepEqual(parseDefaultGateways('eth0\t0001A8C0\t00000000\t0001'), [])
 })
 
-it('the default route with the lowest metric wins', () => {
+it('the default route with the lowest metric comes first', () => {
   const linux = `wlan0\t00000000\t0102A8C0\t0003\t0\t0\t600\t00000000\n${LINUX}`
   const windows = `0.0.0.0    0.0.0.0    192.168.2.1    192.168.2.9    281\r\n${WINDOWS}`
-  assert.deepEqual([linux, windows].map(parseDefaultGateway), ['192.168.1.1', '192.168.1.1'])
+  assert.deepEqual([linux, windows].map(parseDefaultGateways), Array(2).fill(['192.168.1.1', '192.168.2.1']))
 })
 
 it("sortDefaultRouteFirst puts the address in the default gateway's subnet first, then public, other private and loopback addresses", () => {
