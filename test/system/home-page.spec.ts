@@ -159,7 +159,9 @@ describe(`Home${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}
     await searchFor(page, 'sonnet')
     await button(page, 'Download sonnet.txt').click()
     const path = pages.path(1, 'downloads/sonnet.txt')
-    await eventually(() => rm(path).then(() => true), SOON)
+    // The file has its name before the download has finished, and a deletion in between fails the download.
+    await page.locator('.lines').getByText('You have it').first().waitFor()
+    await rm(path)
 
     await page.locator('.sidebar').getByRole('link', { name: 'Transfers' }).click()
     const row = listRow(page, 'sonnet.txt')
