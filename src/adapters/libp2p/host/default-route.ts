@@ -7,7 +7,7 @@ import { readFile } from 'node:fs/promises'
 import { isIPv4 } from 'node:net'
 import type { Multiaddr } from '@multiformats/multiaddr'
 import { run } from '../../os/programs.ts'
-import { type InterfaceAddress, ipOf, isInNetworkOf, scopeOf } from './addresses.ts'
+import { type InterfaceAddress, ipOf, isInNetworkOf, isTunnel, scopeOf } from './addresses.ts'
 
 const NETSTAT_TIMEOUT_MS = 3_000
 /** Gateway and metric of a default route in /proc/net/route. */
@@ -40,14 +40,16 @@ export function parseDefaultGateways(table: string): string[] {
 }
 
 /**
- * Sorts addresses for display: the network of the default gateway, then public and relayed addresses, then
- * other private ones such as bridges for virtual machines, then loopback.
+ * Sorts addresses for display: the network of the first default gateway that is not a VPN's, then public and
+ * relayed addresses, then other private ones such as bridges for virtual machines, then loopback.
  */
 export function sortDefaultRouteFirst(
   addresses: readonly Multiaddr[],
-  gateway: string | undefined,
+  gateways: readonly string[],
   own: readonly InterfaceAddress[]
 ): Multiaddr[] {
+  const direct = own.filter(it => !isTunnel(it))
+  const gateway = gateways.find(ip => isInNetworkOf(ip, direct)) ?? gateways[0]
   const routed = own.filter(it => gateway !== undefined && isInNetworkOf(gateway, [it]))
   const rankOf = (address: Multiaddr): number =>
     routed.some(it => it.address === ipOf(address))

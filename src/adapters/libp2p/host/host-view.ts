@@ -57,7 +57,7 @@ export class Libp2pHostView extends HostService<HostViewOptions> implements Host
   /** The current warnings, by message. */
   readonly #warnings = new Map<string, Problem & { isOver?: (() => boolean) | undefined }>()
   #roleFailure: string | undefined
-  #gateway: string | undefined
+  #gateways: readonly string[] = []
 
   get #machine(): Machine {
     return this.options.host.services.p2pnodeMachine
@@ -83,17 +83,17 @@ export class Libp2pHostView extends HostService<HostViewOptions> implements Host
   /** Reads the default route, which determines the order of `addresses`. Never rejects. */
   async readDefaultRoute(): Promise<void> {
     if (!listenAddresses(this.options.host).some(address => scopeOf(address) === 'private')) return
-    this.#gateway = await this.#machine.hardware
-      .defaultGateways()
-      .then(([preferred]) => preferred)
-      .catch(error => void this.options.onDebug?.(error, 'default gateway'))
+    this.#gateways = await this.#machine.hardware.defaultGateways().catch(error => {
+      this.options.onDebug?.(error, 'default gateway')
+      return []
+    })
   }
 
   /** Returns this node's addresses, starting with those of the interface that has the default route. */
   addresses(): string[] {
     return sortDefaultRouteFirst(
       this.options.host.getMultiaddrs(),
-      this.#gateway,
+      this.#gateways,
       this.#machine.interfaces()
     ).map(String)
   }

@@ -42,9 +42,19 @@ it("sortDefaultRouteFirst puts the address in the default gateway's subnet first
   const own = ips.map(address => ({ address, cidr: `${address}/24`, family: 'IPv4' }) as InterfaceAddress)
   const addresses = ips.map(ip => multiaddr(`/ip4/${ip}/tcp/4801`))
   assert.deepEqual(
-    sortDefaultRouteFirst(addresses.toReversed(), '192.168.1.1', own).map(String),
+    sortDefaultRouteFirst(addresses.toReversed(), ['192.168.1.1'], own).map(String),
     addresses.map(String)
   )
+})
+
+it("sortDefaultRouteFirst puts the LAN's address first although a VPN has the preferred default route", () => {
+  const own = [
+    { address: '10.8.0.2', cidr: '10.8.0.2/24', mac: '00:00:00:00:00:00', family: 'IPv4' },
+    { address: '192.168.1.20', cidr: '192.168.1.20/24', mac: '02:00:00:00:00:01', family: 'IPv4' }
+  ] as InterfaceAddress[]
+  const addresses = own.map(({ address }) => multiaddr(`/ip4/${address}/tcp/4801`))
+  const [first] = sortDefaultRouteFirst(addresses, ['10.8.0.1', '192.168.1.1'], own)
+  assert.equal(String(first), '/ip4/192.168.1.20/tcp/4801')
 })
 
 it('only a gateway with an RFC 1918 address counts as a home router for port mapping', () => {
