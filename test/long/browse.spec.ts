@@ -210,6 +210,19 @@ describe(`the web UI for browsing${chromium === undefined ? ' [skipped: no chrom
     await page.locator('.company').waitFor()
   })
 
+  it("does not move the folder picker's buttons on a phone when the listing arrives", async () => {
+    await using phone = await openPage(browser, own, faults, PHONE)
+    const listing = Promise.withResolvers<void>()
+    await phone.route(/\/folders(\?|$)/, route => listing.promise.then(() => route.continue()))
+    await pressInHeader(phone, 'Share')
+    const upload = phone.getByRole('button', { name: 'Upload files' })
+    const before = await upload.boundingBox()
+
+    listing.resolve()
+    await phone.getByRole('dialog').locator('button.main').waitFor()
+    assert.deepEqual(await upload.boundingBox(), before)
+  })
+
   it('accepts uploads from a phone, through the file input and through the receive page', async () => {
     await using phone = await openPage(browser, own, faults, PHONE)
     const choose = async (button: string, name: string): Promise<void> => {

@@ -167,7 +167,7 @@ export function PathPicker({
       <h2>{title}</h2>
       {children}
       {onTypedPath === undefined ? (
-        <p class="code">
+        <p class="code listed-path">
           <bdi>{listing?.path}</bdi>
         </p>
       ) : (
