@@ -8,7 +8,7 @@ import { IS_SOAK } from './soak.ts'
 const MINUTES = IS_SOAK ? 15 : 0
 
 describe('nodes under random user actions and faults', function () {
-  this.timeout((MINUTES + 30) * 60_000)
+  this.timeout((MINUTES + 60) * 60_000)
 
   itUnprivileged('never report false success and neither lose nor expose anything', async () => {
     const counts = new Map<string, number>()

@@ -26,6 +26,7 @@ const WAITING = [
 ].map(pathOf)
 /** The longest of the other files, which start first. */
 const LONGEST = [
+  'saving-law',
   'explore',
   'healing',
   'model',

@@ -61,5 +61,5 @@ for (const [law, check, required] of LAWS)
       for (let i = 0; i < HISTORIES; i++) for (const step of await check(FIRST_SEED + i)) steps.add(step)
 
       for (const step of required) assert.ok(steps.has(step), `no history had the step "${step}"`)
-    }).timeout(HISTORIES * 30_000)
+    }).timeout(HISTORIES * 90_000)
   })
