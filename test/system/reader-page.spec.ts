@@ -147,9 +147,9 @@ describe(`The reader and the video player${chromium === undefined ? ' [skipped: 
       'blank.txt': 'Show more'
     })) {
       await using dialog = await open(`Large/${name}`)
-      await dialog.getByText(note).waitFor({ timeout: 90_000 })
+      await dialog.getByText(note).waitFor()
     }
-  }).timeout(300_000)
+  })
 
   it('shows a picture with the wrong extension, also as a tile', async () => {
     await page.goto(`${ben.api}/#/browse?at=${ana.peerId}&path=Course/Text&view=pictures`)
@@ -247,5 +247,5 @@ describe(`The reader and the video player${chromium === undefined ? ' [skipped: 
     await inspect(page, 'text-waiting')
     await restartAna()
     await dialog.getByText('The transcript').waitFor({ timeout: SOON.within })
-  }).timeout(300_000)
+  })
 })
