@@ -89,7 +89,7 @@ export class Libp2pHostView extends HostService<HostViewOptions> implements Host
     })
   }
 
-  /** Returns this node's addresses, starting with those of the interface that has the default route. */
+  /** Returns this node's addresses, in the order of `sortDefaultRouteFirst`. */
   addresses(): string[] {
     return sortDefaultRouteFirst(
       this.options.host.getMultiaddrs(),
