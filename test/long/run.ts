@@ -1,7 +1,7 @@
 /**
  * Runs the long suite. Files that mostly wait run in parallel with CPU-bound files, so that the load stays
- * even. Tests tagged `@alone` need the whole machine and run afterwards. The files of other suites that have
- * `@long` tests run last.
+ * even. Tests tagged `@alone` need the whole machine and run afterwards. The `@long` tests of the other
+ * suites run last.
  */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
@@ -56,18 +56,25 @@ async function passes(files: Iterable<string>, ...flags: string[]): Promise<bool
   return code === 0
 }
 
+function containing(text: string): (path: string) => boolean {
+  return path => readFileSync(path, 'utf8').includes(text)
+}
+
 const all = globSync(pathOf('*')).sort().reverse()
 const computing = new Set([...LONGEST, ...all]).difference(new Set(WAITING))
-const alone = all.filter(path => readFileSync(path, 'utf8').includes('@alone'))
+const alone = all.filter(containing('@alone'))
 const results = await Promise.all(
   [WAITING, computing].map(files =>
     passes(files, '--grep', '@alone', '--invert', '--parallel', '--jobs', '3')
   )
 )
 results.push(await passes(alone, '--grep', '@alone'))
-// Whole files, because a test may rely on the state that an earlier one has left.
-const partlyLong = globSync('test/{unit,disk,network,e2e,system}/**/*.spec.ts').filter(path =>
-  readFileSync(path, 'utf8').includes('@long')
-)
-results.push(await passes(partlyLong, '--parallel', '--jobs', '4'))
+
+const partlyLong = globSync('test/{unit,disk,network,e2e,system}/**/*.spec.ts').filter(containing('@long'))
+// Where tests share a fixture, one may rely on the state that an earlier one has left, so the whole file runs.
+const sharing = new Set(partlyLong.filter(containing(' before(')))
+const independent = new Set(partlyLong).difference(sharing)
+results.push(await passes(sharing, '--parallel', '--jobs', '3'))
+results.push(await passes(independent, '--grep', '@long', '--parallel', '--jobs', '4'))
+
 process.exitCode = results.every(Boolean) ? 0 : 1
