@@ -5,13 +5,15 @@
 
 import assert from 'node:assert/strict'
 import { execFile, execFileSync, spawnSync } from 'node:child_process'
+import { existsSync } from 'node:fs'
 import { cp, mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { promisify } from 'node:util'
 import { requires } from '../support/platform.ts'
 
-const GATE = resolve(import.meta.dirname, '../../.ci/run')
+const ROOT = resolve(import.meta.dirname, '../..')
+const GATE = join(ROOT, '.ci/run')
 const TOOLS = ['awk', 'bash', 'dirname', 'grep', 'mktemp', 'rm', 'tee', 'timeout']
 const hasTimeout = spawnSync('timeout', ['--kill-after=1', '60', 'true']).status === 0
 
@@ -34,7 +36,8 @@ describe(`the CI script${hasTimeout ? '' : ' [skipped: needs GNU timeout]'}`, fu
       'npm',
       `case "$*" in
         test) echo "2 passed, 0 failed, 1 skipped"; echo "2 passed, 0 failed, 0 skipped" ;;
-        "run test:system") echo "1 passed, 0 failed, 0 skipped" ;;
+        "exec -- mocha "*) printf '%s\\n' "$@" "1 passed, 0 failed, 0 skipped" ;;
+        "run test:system") echo "6 passed, 0 failed, 0 skipped" ;;
         "run test:long") echo "7 passed, 0 failed, 0 skipped" ;;
       esac`
     )
@@ -67,6 +70,22 @@ describe(`the CI script${hasTimeout ? '' : ' [skipped: needs GNU timeout]'}`, fu
       stdout: /no chromium: E: no room\n.*could not be installed: chromium\n5 passed, 1 failed, 1 skipped\n$/s
     })
     assert.equal((await gate('long')).at(-1), '7 passed, 0 failed, 0 skipped')
+  })
+
+  // Mocha only warns about a missing file, so a renamed test would leave the gate unnoticed.
+  it('names only test files that exist', async () => {
+    await command('id', 'echo 1000')
+    const files = (await gate()).filter(line => line.startsWith('test/'))
+    assert.ok(files.length > 0)
+    assert.deepEqual(
+      files.filter(file => !existsSync(join(ROOT, file))),
+      []
+    )
+  })
+
+  it('runs only the system suite on request', async () => {
+    await command('id', 'echo 1000')
+    assert.equal((await gate('system')).at(-1), '6 passed, 0 failed, 0 skipped')
   })
 
   it('runs only the long suite on request, and installs nginx for it', async () => {
