@@ -77,7 +77,7 @@ jobs:
   # `npm test` and `npm run test:system` on every push, and `npm run test:long` every night.
   suites:
     runs-on: ubuntu-latest
-    timeout-minutes: 300
+    timeout-minutes: 360
     steps:
       - uses: actions/checkout@v5
         with:

@@ -72,7 +72,7 @@ describe(`the CI script${hasTimeout ? '' : ' [skipped: needs GNU timeout]'}`, fu
     assert.equal((await gate('long')).at(-1), '7 passed, 0 failed, 0 skipped')
   })
 
-  // Mocha only warns about a missing file, so a renamed test would leave the gate unnoticed.
+  // Mocha only warns about a missing file, so a renamed test would silently drop out of the gate.
   it('names only test files that exist', async () => {
     await command('id', 'echo 1000')
     const files = (await gate()).filter(line => line.startsWith('test/'))
