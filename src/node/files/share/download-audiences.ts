@@ -41,11 +41,10 @@ export class DownloadAudiences {
     const { resharePolicy: policy, onError } = this.#ports
     const inner = isWholePath ? this.resharesInside(real) : []
     const removed = [...inner, ...(share ? [share] : [])].map(({ saved }) => saved)
-    const remaining = this.#list.all('share').filter(other => other !== share)
 
     const found = share && !isWholePath ? this.#downloadsOf(share) : await policy.subjectsAt(real)
     const subjects = found.filter(
-      ({ path, isUnfinished }) => isUnfinished || !remaining.some(own => containsRealPath(own.real, path))
+      ({ path, isUnfinished }) => isUnfinished || !this.#isInOwnShare(path, share)
     )
     const shared = subjects
       .filter(subject => subject.copy !== undefined || subject.isUnfinished)
@@ -104,12 +103,11 @@ export class DownloadAudiences {
     if (saved.kind === 'share') return policy.decide(await policy.subjectsAt(real), saved.to)
 
     // Parts that were unshared, or that the user shares separately, keep their rules.
-    const ownShares = this.#list.all('share')
     const root = isWholePath ? [{ path: real }] : policy.rules.at(real)
     const subjects = [...root, ...this.#downloadsOf(share)]
       .flatMap(subject => [subject, ...policy.rules.at(subject.path)])
       .filter(subject => policy.rules.covering(subject).every(({ to }) => to !== 'nobody'))
-      .filter(({ path }) => !ownShares.some(own => containsRealPath(own.real, path)))
+      .filter(({ path }) => !this.#isInOwnShare(path))
     policy.decide(subjects, saved.to)
     if (saved.to === 'all') policy.rules.delete({ path: real })
   }
@@ -165,7 +163,6 @@ export class DownloadAudiences {
   /** Returns the real paths of the unshared downloads, without those inside another, or inside a share. */
   unsharedPaths(): string[] {
     const { rules } = this.#ports.resharePolicy
-    const ownShares = this.#list.all('share')
     const paths = new Set(rules.all().flatMap(({ path, to }) => (to === 'nobody' ? path : [])))
     return [...paths]
       .filter(
@@ -174,8 +171,12 @@ export class DownloadAudiences {
             .covering({ path })
             .some(outer => outer.to === 'nobody' && outer.path.normalize() !== path.normalize())
       )
-      .filter(path => !ownShares.some(own => containsRealPath(own.real, path)))
+      .filter(path => !this.#isInOwnShare(path))
       .sort()
+  }
+
+  #isInOwnShare(real: string, except?: ActiveShare): boolean {
+    return this.#list.sharesContaining(real).some(own => own.saved.kind === 'share' && own !== except)
   }
 
   #downloadsOf({ saved }: ActiveShare): DownloadSubject[] {

@@ -7,6 +7,7 @@ import type { PeerKey } from '../../../base/ports.ts'
 import type { Audience } from '../../api/api.ts'
 import { collectionOf, entriesSection } from '../../network/library/viewers.ts'
 import type { LocalContentOptions } from '../../network/local-content/local-content-registry.ts'
+import { PathIndex } from '../../path-index.ts'
 import { containsRealPath, pathInside } from '../../paths.ts'
 import { KEEP_ALIVE } from '../../timing/timers.ts'
 import type { ActiveShare } from './active-share.ts'
@@ -41,6 +42,8 @@ export class ShareList {
   readonly #saved = new Map<string, SavedShare>()
   /** The shares that are currently served, by id. */
   readonly #active = new Map<string, { share: ActiveShare; open: Open; collection: Disposable }>()
+  /** The ids of the active shares, by the real path of their root. */
+  readonly #roots = new PathIndex<string>()
   /**
    * Removed shares. A scan may still report changes to them, and saving those changes would restore the
    * shares.
@@ -122,7 +125,12 @@ export class ShareList {
 
   /** Returns the active shares whose root is at or above a real path, oldest first. */
   sharesContaining(real: string): ActiveShare[] {
-    return this.all().filter(share => containsRealPath(share.real, real))
+    return this.#roots.containing(real).flatMap(id => this.get(id) ?? [])
+  }
+
+  /** Returns the active shares whose root is at, above or below a real path, oldest first. */
+  sharesOverlapping(real: string): ActiveShare[] {
+    return this.#roots.overlapping(real).flatMap(id => this.get(id) ?? [])
   }
 
   get(id: string): ActiveShare | undefined {
@@ -185,6 +193,7 @@ export class ShareList {
       now: () => clock.now(),
       uptime: () => clock.timers.uptime(),
       isStarted: () => this.#cancelTimer !== undefined,
+      onRootFound: () => this.#indexRoot(saved.id),
       onSavedShareChanged: () => void this.save([saved]).catch(this.#ports.onError)
     }
   }
@@ -444,8 +453,14 @@ export class ShareList {
       new ShareCollection(share, this.#holdOptions.get(saved) as LocalContentOptions)
     )
     this.#active.set(saved.id, { share, open, collection })
+    this.#indexRoot(saved.id)
     this.#lists.clear()
     return share
+  }
+
+  #indexRoot(id: string): void {
+    const share = this.get(id)
+    if (share !== undefined) this.#roots.set(id, share.real)
   }
 
   async #drop({ id, path }: SavedShare): Promise<void> {
@@ -453,6 +468,7 @@ export class ShareList {
     const withdrawn = share && this.#withdraw(share)
     this.#saved.delete(id)
     this.#active.delete(id)
+    this.#roots.delete(id)
     this.#lists.clear()
     await withdrawn
     share?.entries.fetched.forgetAll()

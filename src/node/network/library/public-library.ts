@@ -81,7 +81,7 @@ export class PublicLibrary implements OwnCatalogPages {
 
   /** Ids of the shares that publish music tags. */
   taggedShares(): string[] {
-    return this.#ports.library.collections('public').flatMap(({ id, hasTags }) => (hasTags ? id : []))
+    return this.#ports.library.taggedCollections('public')
   }
 
   /**

@@ -24,6 +24,8 @@ export interface RootPorts {
   now(): number
   /** Returns a monotonic time in ms. */
   uptime(): number
+  /** Called when `realPath` may have changed. */
+  onRootFound(): void
   /** Called when `saved` has changed. */
   onSavedShareChanged(): void
 }
@@ -126,6 +128,8 @@ export class ShareRoot {
   async onFound(root: RootMetadata, hasFiles: boolean): Promise<void> {
     this.#metadata = root
     this.#missingSince = undefined
+    this.#ports.onRootFound()
+
     const inode = hasFiles ? await this.#folderInode(root) : this.#saved.inode
     const born = hasFiles ? birthtimeOf(root) : this.#saved.born
     if (this.#saved.inode === inode && this.#saved.born === born && this.#saved.missingSince === undefined)
