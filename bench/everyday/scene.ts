@@ -20,6 +20,8 @@ const QUIET_MS = 700
 const QUIET_CPU_S = 0.025
 /** Other programs run this often, because they can finish within a few clock ticks. */
 const PEER_RUNS = 5
+/** `fetch` waits five minutes for a response, which a larger batch can exceed on a slow machine. */
+const BATCH_ITEMS = 1_000
 
 /** In seconds. */
 export interface Cost {
@@ -134,10 +136,14 @@ export class Scene implements AsyncDisposable {
       signal.throwIfAborted()
     })()
 
-    await Promise.all([
-      counting,
-      this.request(node, 'POST /downloads/batch', { items: targets.map(target => ({ target })) })
-    ]).finally(() => stop.abort())
+    const queuing = (async () => {
+      for (let i = 0; i < targets.length; i += BATCH_ITEMS) {
+        const items = targets.slice(i, i + BATCH_ITEMS).map(target => ({ target }))
+        await this.request(node, 'POST /downloads/batch', { items })
+      }
+    })()
+
+    await Promise.all([counting, queuing]).finally(() => stop.abort())
   }
 
   /**
