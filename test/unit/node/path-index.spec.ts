@@ -10,8 +10,8 @@ describe('PathIndex', () => {
     .map(names => resolve('/', ...names))
   const change = fc.record({ item: fc.nat(5), real: fc.option(path, { nil: undefined }) })
 
-  it('finds what a pass over all items finds, after any history of additions, moves and removals', () => {
-    fc.assert(
+  it('finds what a pass over all items finds, after any history of additions, moves and removals', async () => {
+    await fc.assert(
       fc.property(fc.array(change, { maxLength: 20 }), path, (history, asked) => {
         const index = new PathIndex<number>()
         const all = new Map<number, string>()
