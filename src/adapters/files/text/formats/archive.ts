@@ -40,6 +40,10 @@ export class Archive {
     return names.sort((a, b) => a.length - b.length || (a < b ? -1 : 1))
   }
 
+  has(name: string): boolean {
+    return this.#files.has(keyOf(name))
+  }
+
   optional(name: string): string {
     const file = this.#files.get(keyOf(name))
     try {

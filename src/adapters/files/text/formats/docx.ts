@@ -2,22 +2,18 @@
  * Extracts the text of a Word document: its body, notes, headers and footers (ECMA-376, part 1, 17).
  */
 import { type Section, UnreadError } from '../extraction.ts'
-import type { Archive } from './archive.ts'
 import { DEFAULT_STYLE, settingOf, styleOf, stylesOf, WordLists, type WordStyle } from './docx-styles.ts'
 import { htmlText } from './html.ts'
 import { ancestor, type Element, elementsNamed, prefixed } from './markup.ts'
 import { checkBox, fieldText, inFont, isSymbolFont, UNKNOWN_SYMBOL } from './notation.ts'
-import { isTrue, Part } from './office-xml.ts'
+import { isTrue, type Part } from './office-xml.ts'
 import { inheritedStyle } from './styles.ts'
 import { joinDistinct, type TextBuilder } from './text-builder.ts'
 
-export const DOCX_BODY = /^word\/document\d*\.xml$/
-const NOTES = /^word\/(?:footnotes|endnotes)\.xml$/
-
-export function* docxSections(archive: Archive, isPreview: boolean): Generator<Section> {
-  const reader = new WordReader(archive, isPreview)
-  const names = [...archive.names(DOCX_BODY), ...archive.names(NOTES)]
-  const texts = names.map(name => reader.text(new Part(archive, name)))
+export function* docxSections(main: Part, isPreview: boolean): Generator<Section> {
+  const reader = new WordReader(main, isPreview)
+  const notes = ['endnotes', 'footnotes'].map(type => main.companion(type)).filter(part => part.exists)
+  const texts = [main, ...notes].map(part => reader.text(part))
 
   yield { text: joinDistinct([...texts, ...[...reader.margins.values()].map(part => reader.text(part))]) }
 }
@@ -43,12 +39,12 @@ class WordReader {
   #isInitial = false
   #instruction = ''
 
-  constructor(archive: Archive, isPreview: boolean) {
+  constructor(main: Part, isPreview: boolean) {
     this.#isPreview = isPreview
-    this.#styles = stylesOf(archive.optional('word/styles.xml'))
-    this.#lists = new WordLists(archive.optional('word/numbering.xml'))
+    this.#styles = stylesOf(main.companion('styles').readOptional())
+    this.#lists = new WordLists(main.companion('numbering').readOptional())
 
-    const [evenPages] = elementsNamed(archive.optional('word/settings.xml'), 'evenAndOddHeaders')
+    const [evenPages] = elementsNamed(main.companion('settings').readOptional(), 'evenAndOddHeaders')
     if (evenPages && isOn(evenPages)) this.#shownTypes.add('even')
   }
 

@@ -27,14 +27,15 @@ const CHARACTERS = new Map([
   ['footnoteReference', ' '],
   ['endnoteReference', ' ']
 ])
-/** The longest chain has a slide, a layout, a master, a chart and its shapes. The limit ends circular ones. */
-const MAX_DEPTH = 5
+/** The longest chain has a presentation, a slide, a layout, a master, a chart and its shapes. The limit ends circular ones. */
+const MAX_DEPTH = 6
 
 /** One file of a package. */
 export class Part {
   readonly archive: Archive
   readonly name: string
   readonly #depth: number
+  #markup: string | undefined
   /** By id, and by the last segment of their type. */
   #relationships: Map<string | undefined, Record<string, string>> | undefined
 
@@ -44,8 +45,18 @@ export class Part {
     this.#depth = depth
   }
 
+  get exists(): boolean {
+    return this.archive.has(this.name)
+  }
+
   read(): string {
-    return this.archive.required(this.name)
+    this.#markup ??= this.archive.required(this.name)
+    return this.#markup
+  }
+
+  /** Returns '' if the part does not exist. */
+  readOptional(): string {
+    return this.#markup ?? this.archive.optional(this.name)
   }
 
   /** Returns the part that a relationship of this id or type points to. */
@@ -65,6 +76,11 @@ export class Part {
     const { Target, TargetMode } = this.#relationships.get(idOrType) ?? {}
     if (Target === undefined || TargetMode === 'External') return undefined
     return new Part(this.archive, resolveName(this.name, Target), this.#depth + 1)
+  }
+
+  /** Returns the styles, notes or the like. Without a relationship of this type, the part is named after it. */
+  companion(type: string): Part {
+    return this.related(type) ?? new Part(this.archive, resolveName(this.name, `${type}.xml`), this.#depth)
   }
 
   /** @param rules - the rules of one format, which apply after the common ones */

@@ -2,10 +2,9 @@
  * Extracts the text of a PowerPoint presentation, slide by slide (ECMA-376, part 1, 19).
  */
 import { type Section, UnreadError } from '../extraction.ts'
-import type { Archive } from './archive.ts'
 import { DrawingLists } from './drawing-lists.ts'
 import { ancestor, type Element, elementsNamed, prefixed } from './markup.ts'
-import { isTrue, Part } from './office-xml.ts'
+import { isTrue, type Part } from './office-xml.ts'
 import { joinDistinct } from './text-builder.ts'
 
 /** The relationships from a slide to its layout, and from there to its master. */
@@ -17,8 +16,7 @@ interface Slide {
   lists: DrawingLists
 }
 
-export function* pptxSections(archive: Archive, isPreview: boolean): Generator<Section> {
-  const presentation = new Part(archive, 'ppt/presentation.xml')
+export function* pptxSections(presentation: Part, isPreview: boolean): Generator<Section> {
   // The list of sections repeats the slides, without their relationships.
   const ids = elementsNamed(presentation.read(), 'sldId').flatMap(slide => prefixed(slide, 'id') ?? [])
   const templates = new Map<string, Slide>()
@@ -48,7 +46,7 @@ export function* pptxSections(archive: Archive, isPreview: boolean): Generator<S
 
   for (const [i, id] of ids.entries()) {
     const slide = presentation.related(id)
-    if (slide === undefined) archive.failure ??= new UnreadError('damaged')
+    if (slide === undefined) presentation.archive.failure ??= new UnreadError('damaged')
     else yield { page: i + 1, text: read(slide, 0).text }
   }
 }

@@ -7,19 +7,30 @@ import { type Section, UnreadError } from '../extraction.ts'
 import { Archive } from './archive.ts'
 import { COMPOUND_SIGNATURE } from './compound-file.ts'
 import { docSections } from './doc.ts'
-import { DOCX_BODY, docxSections } from './docx.ts'
+import { docxSections } from './docx.ts'
 import { EPUB_CONTAINER, epubSections } from './epub.ts'
+import { Part } from './office-xml.ts'
 import { openDocumentSections } from './open-document.ts'
 import { plainSections } from './plain.ts'
 import { pptxSections } from './pptx.ts'
 import { rtfSections } from './rtf.ts'
 import { WORKSHEET, xlsxSections } from './xlsx.ts'
 
-/** The file that identifies each kind of archive. */
+/** The kinds of Office document, by the root element of their main part. */
+const OFFICE = new Map([
+  ['document', docxSections],
+  ['presentation', pptxSections],
+  ['workbook', xlsxSections]
+])
+const ROOT_ELEMENT = /<(?:[\w.-]+:)?(\w+)/
+/** The file that identifies each kind of archive without relationships. */
 const ZIPPED: ReadonlyArray<[RegExp, (archive: Archive, isPreview: boolean) => Iterable<Section>]> = [
-  [DOCX_BODY, docxSections],
-  [/^ppt\/presentation\.xml$/, pptxSections],
-  [WORKSHEET, xlsxSections],
+  [/^word\/document\.xml$/, (zip, isPreview) => docxSections(new Part(zip, 'word/document.xml'), isPreview)],
+  [
+    /^ppt\/presentation\.xml$/,
+    (zip, isPreview) => pptxSections(new Part(zip, 'ppt/presentation.xml'), isPreview)
+  ],
+  [WORKSHEET, (zip, isPreview) => xlsxSections(new Part(zip, 'xl/workbook.xml'), isPreview)],
   [EPUB_CONTAINER, epubSections],
   [/^content\.xml$|^meta-inf\/manifest\.xml$/, openDocumentSections]
 ]
@@ -51,9 +62,12 @@ export async function* documentSections(
 
 function* zippedSections(bytes: Buffer, isPreview: boolean): Generator<Section> {
   const archive = new Archive(bytes)
+  const main = new Part(archive, '').related('officeDocument')
+  const officeSections = main?.exists && OFFICE.get(ROOT_ELEMENT.exec(main.read())?.[1] ?? '')
   const [, sectionsOf] = ZIPPED.find(([name]) => archive.names(name).length > 0) ?? []
-  if (sectionsOf === undefined) throw new UnreadError('damaged')
 
-  yield* sectionsOf(archive, isPreview)
+  if (main && officeSections) yield* officeSections(main, isPreview)
+  else if (sectionsOf) yield* sectionsOf(archive, isPreview)
+  else throw archive.failure ?? new UnreadError('damaged')
   if (archive.failure !== undefined) throw archive.failure
 }

@@ -3,7 +3,6 @@
  */
 import { parseDate } from 'numfmt'
 import { MAX_TEXT_LENGTH, type Section, UnreadError } from '../extraction.ts'
-import type { Archive } from './archive.ts'
 import { styleOf } from './docx-styles.ts'
 import { type Element, elementsNamed, prefixed, walk } from './markup.ts'
 import { isSymbolFont, type Look, marked, withNotation } from './notation.ts'
@@ -41,10 +40,10 @@ interface CellStyle {
 /** The font of a cell applies only to `plain`, the text before the first run with a font of its own. */
 type CellText = string | { plain: string; rest: string }
 
-export function* xlsxSections(archive: Archive, isPreview: boolean): Generator<Section> {
-  const main = new Part(archive, 'xl/workbook.xml')
-  const xml = archive.optional(main.name)
-  const read = (type: string): string => archive.optional(main.related(type)?.name ?? `xl/${type}.xml`)
+export function* xlsxSections(main: Part, isPreview: boolean): Generator<Section> {
+  const { archive } = main
+  const xml = main.readOptional()
+  const read = (type: string): string => main.companion(type).readOptional()
   const workbook: Workbook = {
     strings: sharedStrings(read('sharedStrings')),
     styles: cellStyles(read('styles')),
