@@ -4,7 +4,7 @@
  */
 import { SCORES_PER_CLASS } from '../wire/passage.ts'
 import { splitExtension } from './name-pieces.ts'
-import type { MatchClass } from './text-terms.ts'
+import { MATCH_CLASS, type MatchClass } from './text-terms.ts'
 import { wordsOf } from './words.ts'
 
 /** The constants of BM25. The typical length, in characters, replaces the average of a collection. */
@@ -20,7 +20,7 @@ export interface DocumentFacts {
   matchClass: MatchClass
   /** The length of the text, in characters. */
   length: number
-  /** The number of pages that match. */
+  /** The number of pages that have all the words. */
   pages: number
   /** Whether a page has the words consecutively, whatever their form and punctuation. */
   hasPhrase: boolean
@@ -39,13 +39,15 @@ export function documentScore(facts: DocumentFacts): number {
   let [sum, weights] = [0, 0]
   for (const count of counts) {
     const weight = count === undefined ? COMMON_WORD_WEIGHT : 1
-    sum += weight * saturated(count ?? pages)
+    sum += weight * saturated(count ?? Math.max(pages, 1))
     weights += weight
   }
 
   const relevance =
     (WEIGHTS.words * sum) / weights + WEIGHTS.name * facts.nameScore + WEIGHTS.phrase * Number(hasPhrase)
-  return Math.ceil((matchClass + relevance) * SCORES_PER_CLASS)
+  // The lower half of the lowest class is for documents whose words are on different pages.
+  const inClass = matchClass === MATCH_CLASS.otherForms ? (Math.sign(pages) + relevance) / 2 : relevance
+  return Math.ceil((matchClass + inClass) * SCORES_PER_CLASS)
 }
 
 /**

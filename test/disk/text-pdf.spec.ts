@@ -3,9 +3,9 @@
  */
 import assert from 'node:assert/strict'
 import { PdfReader } from '../../src/adapters/files/text/pdf-text.ts'
-import { RAISED_BORDER, toOneLine } from '../../src/catalog/passages.ts'
+import { OPTIONAL_BORDER, toOneLine } from '../../src/catalog/passages.ts'
 import { ShareFixture } from './share-fixture.ts'
-import { found, shareDocuments, textOf } from './text-fixture.ts'
+import { found, shareDocuments, textHits, textOf } from './text-fixture.ts'
 
 interface PdfParts {
   font?: string
@@ -42,7 +42,7 @@ describe('the text of a PDF', () => {
 
   async function read(bytes: Buffer): Promise<string> {
     const pages = await Array.fromAsync(reader.pages(bytes), ({ text }) => toOneLine(text))
-    return pages.join().replaceAll(RAISED_BORDER, '^')
+    return pages.join().replaceAll(OPTIONAL_BORDER, '^')
   }
 
   describe('with right-to-left letters', () => {
@@ -168,6 +168,86 @@ describe('the text of a PDF', () => {
 
       for (const word of ['km', 'km2']) assert.deepEqual(found(textOf(fixture, share), word), ['a.pdf#1'])
     })
+  })
+
+  describe('with gaps instead of spaces', () => {
+    const font = standardFont('Courier')
+    /** Draws two letters as one string, whose gap PDFium does not see. Courier's letters are 7.2 wide. */
+    const pair = (letters: string, gap: number): string => `${gap} Tc (${letters}) Tj 0 Tc ${14.4 + gap} 0 Td`
+    const twoWords = (gap: number): string => `(villag) Tj 43.2 0 Td ${pair('ef', gap)} (air) Tj`
+
+    for (const [name, text, expected] of [
+      ['separates words at a wide gap', twoWords(3), 'village fair'],
+      ['separates them in upright text', `0 1 -1 0 300 300 Tm ${twoWords(3)}`, 'village fair'],
+      ['marks a narrow gap', twoWords(1.3), 'village^fair'],
+      ['ignores kerning', twoWords(0.5), 'villagefair'],
+      ['keeps a spaced-out word whole', '3 Tc (HEADLINE) Tj', 'HEADLINE'],
+      ['separates a word of one letter', `(i) Tj 7.2 0 Td 3 Tc (saf) Tj 0 Tc 27.6 0 Td (air) Tj`, 'is a fair']
+    ] as const)
+      it(name, async () => {
+        assert.equal(await read(pdf(text, { font })), expected)
+      })
+
+    it('joins letters that touch, although a gap was drawn between them', async () => {
+      assert.equal(
+        await read(pdf('(su) Tj -6 Tc [(b) -500 (j)] TJ 0 Tc [-500 (ect)] TJ', { font })),
+        'subject'
+      )
+    })
+
+    it('is found both as one word and as two at a narrow gap', async () => {
+      await using fixture = await ShareFixture.start()
+      const share = await shareDocuments(fixture, { 'a.pdf': pdf(twoWords(1.3), { font }) })
+
+      for (const words of ['villagefair', '"village fair"'])
+        assert.deepEqual(found(textOf(fixture, share), words), ['a.pdf#1'])
+    })
+  })
+
+  describe('with ligatures that its font maps wrongly', () => {
+    const mapped = (text: string, characters: Record<string, string>): Buffer => {
+      const pairs = Object.entries(characters).map(
+        ([code, to]) => `<${utf16Of(code).slice(2)}> <${utf16Of(to)}>`
+      )
+      return pdf(`(${text}) Tj`, {
+        font: standardFont('Courier', '/ToUnicode 6 0 R'),
+        objects: [stream(`begincmap ${pairs.length} beginbfchar ${pairs.join(' ')} endbfchar endcmap`)]
+      })
+    }
+
+    for (const [name, text, characters, expected] of [
+      ['macOS', 'e1ect, o1 ba2e 1', { 1: '↵', 2: '✏' }, 'effect, off baffle ↵'],
+      [
+        'a bitmap font of TeX',
+        'E1ect 2rst 3ow o4ce',
+        { 1: '\v', 2: '\f', 3: '\r', 4: '\x0e' },
+        'Effect first flow office'
+      ],
+      ['Calibri', '1me le2er so3 3taki', { 1: 'Ɵ', 2: 'Ʃ', 3: 'Ō' }, 'time letter soft Ōtaki']
+    ] as const)
+      it(`has the letters for ${name}`, async () => {
+        assert.equal(await read(mapped(text, characters)), expected)
+      })
+
+    it('is found whichever ligature an unmapped glyph is', async () => {
+      await using fixture = await ShareFixture.start()
+      const share = await shareDocuments(fixture, { 'a.pdf': mapped('a di1cult 1eld ac1on', { 1: '\0' }) })
+
+      for (const word of ['difficult', 'field', 'action'])
+        assert.deepEqual(found(textOf(fixture, share), word), ['a.pdf#1'])
+      assert.equal(textHits(textOf(fixture, share), 'difficult')[0]?.text, 'a difficult eld ac on')
+    })
+  })
+
+  it('has the visible text that was typed onto it', async () => {
+    const objects = [
+      '/FreeText /F 4 /Contents (answer)',
+      '/FreeText /F 2 /Contents (hidden)',
+      '/Text /Contents (note)'
+    ].map(keys => `<< /Type /Annot /Rect [0 0 99 20] /Subtype ${keys} >>`)
+
+    const text = await read(pdf('(Question) Tj', { objects, pageKeys: '/Annots [6 0 R 7 0 R 8 0 R]' }))
+    assert.equal(text, 'Question answer')
   })
 
   it('leaves out what lies outside the crop box, also on a rotated page', async () => {

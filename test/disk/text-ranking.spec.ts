@@ -67,6 +67,44 @@ describe('The order of documents', () => {
     assert.equal(responsesOf(fixture, 'long text:quorum')[0]?.matches[0]?.entry.name, 'long.md')
   })
 
+  it('matches the documents with all the words and no excluded one, and those with them on one slide first', async () => {
+    const words = ['gibbs', 'paradox', 'mixing', 'entropy']
+    const deck = fc.array(fc.subarray(words, { minLength: 1, maxLength: 2 }), { minLength: 1, maxLength: 4 })
+    const decks = await fc.sample(deck, { seed: 1, numRuns: 40 })
+    const fixture = test.use(await ShareFixture.start())
+    await shareDocuments(
+      fixture,
+      numbered(decks.length, i => [`${i}.pptx`, pptx(decks[i]!.map(slide => `deck${i} ${slide.join(' ')}`))])
+    )
+
+    const query = fc.tuple(fc.shuffledSubarray(words, { minLength: 2 }), fc.nat(1))
+    const property = fc.property(query, ([typed, exclusions]) => {
+      const [excluded, wanted] = [typed.slice(0, exclusions), typed.slice(exclusions)]
+      const hasAll = (text: string[]) => wanted.every(word => text.includes(word))
+      const matches = (slides: string[][]) => hasAll(slides.flat()) && !slides.flat().includes(excluded[0]!)
+
+      const hits = hitsOf(fixture, `text:${[...wanted, ...excluded.map(word => `-${word}`)].join(' ')}`)
+      const found = hits.map(({ name }) => Number.parseInt(name, 10))
+      assert.deepEqual(new Set(found), new Set(decks.flatMap((slides, i) => (matches(slides) ? i : []))))
+
+      const isTogether = found.map(i => decks[i]!.some(hasAll))
+      assert.deepEqual(isTogether, isTogether.toSorted().reverse())
+      for (const { passage } of hits) assert.match(passage.text, new RegExp(wanted.join('|')))
+    })
+    await fc.assert(property, { seed: 1, numRuns: 60 })
+  })
+
+  it('puts another form of the words on one slide before the exact words on two', async () => {
+    const fixture = test.use(await ShareFixture.start())
+    await shareDocuments(fixture, {
+      'finger table.pptx': pptx(['finger '.repeat(50), 'table '.repeat(50)]),
+      'other.pptx': pptx([`tables, ${'and so on, '.repeat(500)} fingers`])
+    })
+
+    assert.deepEqual(namesOf(fixture, 'text:finger table'), ['other.pptx', 'finger table.pptx'])
+    assert.deepEqual(namesOf(fixture, 'text:"finger table"'), [])
+  })
+
   it('names the best slide, however many decks match', async () => {
     const fixture = test.use(await ShareFixture.start())
     const slides = (deck: number) =>
@@ -161,7 +199,9 @@ describe('The spellings that match a word', () => {
       'h.txt': 'Events in C# are delegates. Pi is about 3.14 here.',
       'i.txt': '请见第3章节的B树。2027年期末考试。',
       'j.txt': '첫째로 각 노드는 테이블을 가진다',
-      'k.txt': 'Nodes reach consensus¹² within 5 km².'
+      'k.txt': 'Nodes reach consensus¹² within 5 km².',
+      'l.txt':
+        'Engines³ spread in the 19ᵗʰ and 20ᵗʰ century¹² from the XIX^(ème) siècle, by 5 m² and 7 m² a day.'
     })
   })
   after(() => fixture[Symbol.asyncDispose]())
@@ -194,7 +234,16 @@ describe('The spellings that match a word', () => {
     '"각 노드는"': 'j',
     '"각 노드"': 'j',
     consensus: 'k',
-    km2: 'k'
+    km2: 'k',
+    '"reach consensus"': 'k',
+    '"consensus within 5 km2"': 'k',
+    '"19th and 20th century"': 'l',
+    '"19 th and 20 th century 12"': 'l',
+    '"engines spread in the 19th and 20th century"': 'l',
+    '"century12 from"': 'l',
+    '"XIXème siècle"': 'l',
+    '"m2 and 7 m2"': 'l',
+    '"19 century"': ''
   }))
     it(`for ${query} are in: ${expected || 'nothing'}`, () =>
       assert.equal(namesOf(fixture, `text:${query}`).join(' ').replaceAll('.txt', ''), expected))

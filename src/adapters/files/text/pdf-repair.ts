@@ -1,7 +1,8 @@
 /**
  * Turns the characters that a PDF draws into the text that a reader sees. Pure.
  */
-import { RAISED_BORDER } from '../../../catalog/passages.ts'
+import { OPTIONAL_BORDER } from '../../../catalog/passages.ts'
+import { OTHER_SPELLING } from '../../../catalog/text-marks.ts'
 import { type Glyph, hasRightToLeft, inReadingOrder } from './pdf-reading-order.ts'
 
 /** The characters of a page. Its functions take an index of `text`, and are too slow to call for each. */
@@ -9,6 +10,11 @@ export interface DrawnText {
   text: string
   /** The characters that are drawn by another operator than the visible character before them. */
   runStarts: ReadonlySet<number>
+  /**
+   * The distance of each visible character from the one before, along its baseline, as a fraction of the font size.
+   * It is zero within a word of ordinary text, and NaN for a space or a line end.
+   */
+  gaps: Float32Array
   glyphAt(index: number): Glyph
   /** Whether PDFium has inferred this space or line end from a gap. */
   isGenerated(index: number): boolean
@@ -33,11 +39,23 @@ const LOOSE_ACCENT = /[´¨ˆ][aeiouı]|`(?<=[a-z]`)[aeiou]|˜(?<=[a-z]˜)[nao]|
 const T1_LETTERS = 'ĂĄĆČĎĚĘĞĹĽŁŃŇŊŐŔŘŚŠŞŤŢŰŮŸŹŽŻĲİđ§ăąćčďěęğĺľłńňŋőŕřśšşťţűůÿźžżĳ¡¿£'
 const T1_OTHERS: Readonly<Record<string, string>> = { '\x19': 'ı', '×': 'Œ', '÷': 'œ', ÿ: 'ß' }
 /**
- * TeX's bitmap fonts have no Unicode table, so their ligatures arrive as the control characters from U+001B.
+ * The characters that stand for ligatures in fonts with a missing or wrong Unicode table: the codes of TeX's T1
+ * and OT1 encodings, what macOS makes of the latter, and the glyph numbers of Calibri.
  */
-const LIGATURES = ['ff', 'fi', 'fl', 'ffi', 'ffl']
-// biome-ignore lint/suspicious/noControlCharactersInRegex: see `LIGATURES`.
-const LIGATURE = /[\x1b-\x1f](?:(?=[a-z])|(?<=[a-z].))/g
+const LIGATURES = new Map(
+  Object.entries({ ff: '\x1b\v↵', fi: '\x1c\f', fl: '\x1d\r', ffi: '\x1e\x0e', ffl: '\x1f\x0f✏' })
+    .concat(Object.entries({ ti: 'Ɵ', tt: 'Ʃ', tf: 'ƞ', tti: 'ƫ', ft: 'Ō' }))
+    .flatMap(([letters, chars]) => Array.from(chars, char => [char, letters] as const))
+)
+const ANY_LIGATURE = `[${[...LIGATURES.keys()].join('')}]`
+/** Those that begin with "ff" cannot begin a word. A carriage return may also end a line. */
+const LIGATURE = new RegExp(
+  `(?!\\r\\n)${ANY_LIGATURE}(?:(?<=[a-z].)|(?<=[A-Z].|[\f\r\x1c\x1dƟ])(?=[a-z]))`,
+  'gs'
+)
+/** A word with one glyph that its font maps to nothing, and what that glyph may be. On macOS, it is the first. */
+const WITH_UNKNOWN_GLYPH = /(?<!\S)([^\s\0]*)\0([a-z][^\s\0]*)(?!\S)/g
+const UNKNOWN_GLYPHS = ['ffi', 'fi', 'ff', 'fl', 'ti', 'tt', 'ft', '-']
 
 /** What may be an accent, or a letter of the T1 encoding. */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: these are codes of a font.
@@ -45,6 +63,8 @@ const TEX_CHARACTER = /[\0-\t\v\f\x19`\x80-\xbf×÷ÿˆˇ˘-˝]|\n(?<!\r.)/gs
 
 /** A narrower gap, as a fraction of the font size, is no space. */
 const MAX_LETTER_GAP = 0.2
+/** Letters that are closer than this touch. A gap between this and `MAX_LETTER_GAP` may be a narrow space. */
+const MAX_TOUCHING_GAP = 0.07
 const LETTER = /\p{L}/u
 const LETTER_OR_DIGIT = /[\p{L}\p{N}]/u
 
@@ -54,10 +74,22 @@ export function repairPdfText(drawn: DrawnText): string {
   for (const { index } of drawn.text.matchAll(TEX_CHARACTER)) repairTexCharacter(page, index)
   for (const { index } of drawn.text.matchAll(/ [lL]/g)) attachStroke(page, index + 1)
   for (const start of drawn.runStarts) markRaisedBorder(page, start)
+  for (let at = 1; at < drawn.gaps.length; at++) {
+    const gap = drawn.gaps[at] as number
+    if (!isAfterSpace(page, at)) {
+      if (gap > MAX_TOUCHING_GAP) separateAtGap(page, at)
+    } else if (Math.abs(gap) < MAX_TOUCHING_GAP) joinTouching(page, at)
+  }
 
-  return editedText(page)
-    .replace(LIGATURE, char => LIGATURES[char.charCodeAt(0) - 0x1b] as string)
+  const text = editedText(page)
+    .replace(LIGATURE, char => LIGATURES.get(char) ?? char)
     .replace(LOOSE_ACCENT, pair => withAccent(pair.slice(1), ACCENTS.indexOf(pair.charAt(0))))
+  return text.includes('\0') ? text.replace(WITH_UNKNOWN_GLYPH, withEverySpelling) : text
+}
+
+function withEverySpelling(word: string, before: string, after: string): string {
+  const spellings = UNKNOWN_GLYPHS.map(glyph => before + glyph + after)
+  return [/[aeiou]$/i.test(before) ? spellings.shift() : word, ...spellings].join(` ${OTHER_SPELLING}`)
 }
 
 function charAt({ text, edits }: Page, at: number): string {
@@ -144,7 +176,35 @@ function markRaisedBorder(page: Page, at: number): void {
   if (before < at - 1 && !areTouching(first, second)) return
 
   for (let i = before + 1; i < at; i++) page.edits.set(i, '')
-  page.edits.set(at, RAISED_BORDER + charAt(page, at))
+  page.edits.set(at, OPTIONAL_BORDER + charAt(page, at))
+}
+
+/** Joins letters that touch on one baseline, although PDFium has put a space or a line end between them. */
+function joinTouching(page: Page, at: number): void {
+  const before = at - (page.text[at - 1] === '\n' ? 3 : 2)
+  if (!LETTER.test(charAt(page, before)) || !LETTER.test(charAt(page, at))) return
+  if (!page.isGenerated(at - 1)) return
+
+  const [first, second] = [page.glyphAt(before), page.glyphAt(at)]
+  if (Math.abs(first.y - second.y) > MAX_TOUCHING_GAP * first.size) return
+  for (let i = before + 1; i < at; i++) page.edits.set(i, '')
+}
+
+/** Separates characters that have a gap, but no space. If the gap is narrow, both spellings are indexed. */
+function separateAtGap(page: Page, at: number): void {
+  const [before, char] = [charAt(page, at - 1), charAt(page, at)]
+  if (!LETTER_OR_DIGIT.test(before) || !LETTER_OR_DIGIT.test(char) || hasRightToLeft(before + char)) return
+
+  // In spaced-out text, every letter has a gap.
+  const inWord = [at - 1, at, at + 1].filter(i => !isAfterSpace(page, i)).map(i => page.gaps[i] ?? Number.NaN)
+  const extra = (page.gaps[at] as number) - Math.max(0, Math.min(...inWord.filter(Number.isFinite)))
+
+  if (extra > MAX_LETTER_GAP) page.edits.set(at, ` ${char}`)
+  else if (extra > MAX_TOUCHING_GAP && LETTER.test(before + char)) page.edits.set(at, OPTIONAL_BORDER + char)
+}
+
+function isAfterSpace({ gaps }: Page, at: number): boolean {
+  return Number.isNaN(gaps[at - 1])
 }
 
 /** Skips the characters that a repair has removed. */

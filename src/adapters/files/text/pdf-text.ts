@@ -16,6 +16,8 @@ const STRUCT_BYTES = 256
 const ENCRYPTION_ERRORS = [4, 5]
 /** Combo boxes, list boxes and text fields. The values of other fields are not shown as text. */
 const TEXT_FIELD_TYPES = [4, 5, 6]
+/** `FPDF_ANNOT_FREETEXT`: text that was typed onto a page. */
+const FREE_TEXT = 3
 /** The annotation flags Hidden and NoView, and the field flag Password (ISO 32000-1, 12.5.3 and 12.7.4.3). */
 const HIDDEN_FLAGS = 0x22
 const PASSWORD_FLAG = 0x2000
@@ -100,9 +102,10 @@ export class PdfReader {
     const lines = [repairPdfText(this.#drawnText(page, text))]
     pdfium.FPDFText_ClosePage(text)
 
-    for (let i = 0, count = form === 0 ? 0 : pdfium.FPDFPage_GetAnnotCount(page); i < count; i++) {
+    for (let i = 0, count = pdfium.FPDFPage_GetAnnotCount(page); i < count; i++) {
       const annotation = pdfium.FPDFPage_GetAnnot(page, i)
-      if (this.#showsValue(form, annotation)) lines.push(this.#valueOf(form, annotation))
+      const shown = this.#shownTextOf(form, annotation)
+      if (shown !== undefined) lines.push(shown)
       pdfium.FPDFPage_CloseAnnot(annotation)
     }
 
@@ -122,7 +125,7 @@ export class PdfReader {
       const isLineEndHyphen = code === 2 && pdfium.FPDFText_IsHyphen(text, i) === 1
       codes[i] = isLineEndHyphen ? 0xfffe : code > 0xffff ? 0xfffd : code
 
-      const object = code > 0x20 ? FPDFText_GetTextObject(text, i) : last
+      const object = isSpace(code) ? last : FPDFText_GetTextObject(text, i)
       if (object !== last) runStarts.add(i)
       last = object
     }
@@ -130,10 +133,48 @@ export class PdfReader {
     return {
       text: Buffer.from(codes.buffer).toString('utf16le'),
       runStarts,
+      gaps: this.#gapsOf(text, codes, runStarts),
       glyphAt: i => this.#glyphAt(text, i),
       isGenerated: i => pdfium.FPDFText_IsGenerated(text, i) === 1,
       isUnmapped: i => pdfium.FPDFText_HasUnicodeMapError(text, i) === 1
     }
+  }
+
+  /** See `DrawnText.gaps`. */
+  #gapsOf(text: Pointer, codes: Uint16Array, runStarts: ReadonlySet<number>): Float32Array {
+    const [pdfium, at] = [this.#pdfium, this.#scratch]
+    const gaps = new Float32Array(codes.length).fill(Number.NaN)
+    let box = new Float32Array(0)
+    let [cos, sin, size, emBefore, end] = [1, 0, 0, 0, -Infinity]
+
+    for (let i = 0; i < codes.length; i++) {
+      if (isSpace(codes[i] ?? 0)) continue
+
+      // The size and the direction are the same throughout a run.
+      if (runStarts.has(i)) ({ cos, sin, size } = this.#scaleAt(text, i))
+
+      pdfium.FPDFText_GetLooseCharBox(text, i, at)
+      if (box.length === 0) box = new Float32Array(pdfium.memory.buffer, at, 4)
+      const [left = 0, top = 0, right = 0, bottom = 0] = box
+      const middle = ((left + right) * cos + (top + bottom) * sin) / 2
+      const half = (Math.abs((right - left) * cos) + Math.abs((top - bottom) * sin)) / 2
+
+      // A bitmap font may state any size. A letter is about half as wide as the true one.
+      const em = half > 1.5 * size || half < size / 20 ? 4 * half : size
+      gaps[i] = (middle - half - end) / Math.max(em, emBefore)
+      ;[end, emBefore] = [middle + half, em]
+    }
+    return gaps
+  }
+
+  #scaleAt(text: Pointer, index: number): { cos: number; sin: number; size: number } {
+    const [pdfium, at] = [this.#pdfium, this.#scratch]
+    pdfium.FPDFText_GetMatrix(text, index, at)
+    const [a = 1, b = 0, c = 0, d = 1] = new Float32Array(pdfium.memory.buffer, at, 4)
+
+    const angle = Math.atan2(b, a)
+    const size = Math.abs(pdfium.FPDFText_GetFontSize(text, index)) * Math.hypot(c, d)
+    return { cos: Math.cos(angle), sin: Math.sin(angle), size }
   }
 
   /** Returns a test for characters that lie wholly outside the page's crop box, if it has one. */
@@ -154,34 +195,37 @@ export class PdfReader {
 
   #glyphAt(text: Pointer, index: number): Glyph {
     const [pdfium, at] = [this.#pdfium, this.#scratch]
+    const { cos, sin, size } = this.#scaleAt(text, index)
     pdfium.FPDFText_GetCharOrigin(text, index, at, at + 8)
     pdfium.FPDFText_GetCharBox(text, index, at + 16, at + 24, at + 32, at + 40)
-    pdfium.FPDFText_GetMatrix(text, index, at + 48)
 
     const { buffer } = pdfium.memory
     const [x = 0, y = 0, left = 0, right = 0, bottom = 0, top = 0] = new Float64Array(buffer, at, 6)
-    const [a = 1, b = 0, c = 0, d = 1] = new Float32Array(buffer, at + 48, 4)
 
     // The coordinates are rotated with the text, so that its baseline is horizontal.
-    const angle = Math.atan2(b, a)
-    const [cos, sin] = [Math.cos(angle), Math.sin(angle)]
     const edges = [left * cos + bottom * sin, right * cos + top * sin]
     return {
       x: x * cos + y * sin,
       y: y * cos - x * sin,
       left: Math.min(...edges),
       right: Math.max(...edges),
-      size: Math.abs(pdfium.FPDFText_GetFontSize(text, index)) * Math.hypot(c, d)
+      size
     }
   }
 
-  #showsValue(form: Pointer, annotation: Pointer): boolean {
-    const pdfium = this.#pdfium
-    return (
+  #shownTextOf(form: Pointer, annotation: Pointer): string | undefined {
+    const [pdfium, key] = [this.#pdfium, this.#scratch]
+    if ((pdfium.FPDFAnnot_GetFlags(annotation) & HIDDEN_FLAGS) !== 0) return undefined
+
+    if (pdfium.FPDFAnnot_GetSubtype(annotation) === FREE_TEXT) {
+      Buffer.from(pdfium.memory.buffer).write('Contents\0', key)
+      return this.#stringOf((...to) => pdfium.FPDFAnnot_GetStringValue(annotation, key, ...to))
+    }
+
+    const showsValue =
       TEXT_FIELD_TYPES.includes(pdfium.FPDFAnnot_GetFormFieldType(form, annotation)) &&
-      (pdfium.FPDFAnnot_GetFlags(annotation) & HIDDEN_FLAGS) === 0 &&
       (pdfium.FPDFAnnot_GetFormFieldFlags(form, annotation) & PASSWORD_FLAG) === 0
-    )
+    return showsValue ? this.#valueOf(form, annotation) : undefined
   }
 
   /** A combo box or list box shows the labels of its chosen options, which may differ from their values. */
@@ -224,4 +268,9 @@ export class PdfReader {
       return grow(pages)
     }
   }
+}
+
+/** Other control characters are the codes of glyphs. */
+function isSpace(code: number): boolean {
+  return code === 0x20 || code === 0x09 || code === 0x0a || code === 0x0d
 }

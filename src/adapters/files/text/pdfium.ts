@@ -32,6 +32,7 @@ export interface Pdfium {
   FPDFText_GetFontSize(text: Pointer, index: number): number
   FPDFText_GetMatrix(text: Pointer, index: number, matrix: Pointer): number
   FPDFText_GetCharOrigin(text: Pointer, index: number, x: Pointer, y: Pointer): number
+  FPDFText_GetLooseCharBox(text: Pointer, index: number, rectangle: Pointer): number
   FPDFText_GetCharBox(
     text: Pointer,
     index: number,
@@ -47,6 +48,8 @@ export interface Pdfium {
   FPDFPage_GetAnnotCount(page: Pointer): number
   FPDFPage_GetAnnot(page: Pointer, index: number): Pointer
   FPDFPage_CloseAnnot(annotation: Pointer): void
+  FPDFAnnot_GetSubtype(annotation: Pointer): number
+  FPDFAnnot_GetStringValue(annotation: Pointer, key: Pointer, value: Pointer, bytes: number): number
   FPDFAnnot_GetFlags(annotation: Pointer): number
   FPDFAnnot_GetFormFieldType(form: Pointer, annotation: Pointer): number
   FPDFAnnot_GetFormFieldFlags(form: Pointer, annotation: Pointer): number

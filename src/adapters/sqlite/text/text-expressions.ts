@@ -10,6 +10,10 @@ import {
 } from '../../../catalog/text-terms.ts'
 
 export interface TextExpressions {
+  /** The pages of each term, in any form. A document matches if it has a page of each. */
+  byTerm: string[]
+  /** The pages that exclude their document. */
+  excluded: string | undefined
   /** The pages of each class, which include those of the better classes. */
   byClass: Record<MatchClass, string>
   /** The pages with the words consecutively, whatever their punctuation. */
@@ -19,8 +23,7 @@ export interface TextExpressions {
 }
 
 export function expressionsOf({ wanted, excluded }: TextTerms): TextExpressions {
-  const without = excluded.map(term => ` NOT ${phraseOf([term])}`).join('')
-  const all = (parts: string[]): string => `(${[...new Set(parts)].sort().join(' AND ')})${without}`
+  const all = (parts: string[]): string => [...new Set(parts)].sort().join(' AND ')
 
   const symbols = wanted.flatMap(({ symbolWord }) => (symbolWord ? quote(symbolTermOf(symbolWord)) : []))
   const otherPhrases = wanted.flatMap((term, i) =>
@@ -28,6 +31,8 @@ export function expressionsOf({ wanted, excluded }: TextTerms): TextExpressions 
   )
 
   return {
+    byTerm: wanted.map(anyFormOf),
+    excluded: excluded.length === 0 ? undefined : anyOf(excluded.map(term => phraseOf([term]))),
     byClass: {
       [MATCH_CLASS.phrase]: all([phraseOf(wanted), ...symbols]),
       [MATCH_CLASS.punctuation]: all([...wanted.map(term => phraseOf([term])), ...symbols]),

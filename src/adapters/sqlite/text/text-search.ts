@@ -39,20 +39,30 @@ export class IndexSearch implements TextMatches<DocumentMatch> {
     this.#terms = terms
     this.#isVisible = isVisible
 
-    const { byClass, phrase, otherPhrase } = expressionsOf(terms)
-    const partsOf = (id: number, matchClass: MatchClass): number[] =>
-      this.#matching(byClass[matchClass]).get(id) ?? []
-    const ids = JSON.stringify([...this.#matching(byClass[MATCH_CLASS.otherForms]).keys()])
+    const { byTerm, excluded, byClass, phrase, otherPhrase } = expressionsOf(terms)
+    const partsOf = (id: number, expression: string): number[] => this.#matching(expression).get(id) ?? []
+    const [first = '', ...others] = byTerm
+    const ids = [...this.#matching(first).keys()].filter(
+      id =>
+        others.every(term => this.#matching(term).has(id)) && !(excluded && this.#matching(excluded).has(id))
+    )
 
-    for (const [id, cid, length] of this.#rows<[number, string, number]>(DOCUMENTS, ids)) {
+    for (const [id, cid, length] of this.#rows<[number, string, number]>(DOCUMENTS, JSON.stringify(ids))) {
       if (!isVisible(cid)) continue
 
-      const matchClass = BEST_FIRST.find(each => partsOf(id, each).length > 0) as MatchClass
+      const best = BEST_FIRST.find(each => this.#matching(byClass[each]).has(id))
+      const matchClass = best ?? MATCH_CLASS.otherForms
       const isExact = matchClass !== MATCH_CLASS.otherForms
-      const pages = partsOf(id, isExact ? MATCH_CLASS.words : matchClass).length
+      const pages = partsOf(id, byClass[isExact ? MATCH_CLASS.words : matchClass]).length
       const hasPhrase = this.#matching(isExact ? phrase : (otherPhrase ?? phrase)).has(id)
 
-      const passage = (): FoundPassage => this.#bestPassage(matchClass, partsOf(id, matchClass))
+      const passage = (): FoundPassage => {
+        const together = partsOf(id, byClass[matchClass])
+        if (best !== undefined) return { ...this.#bestPassage(matchClass, together), count: together.length }
+
+        const [rarest = []] = byTerm.map(term => partsOf(id, term)).sort((a, b) => a.length - b.length)
+        return this.#bestPassage(matchClass, rarest)
+      }
       this.matches.push({ cid, position: id, matchClass, length, pages, hasPhrase, passage })
     }
   }
@@ -105,7 +115,7 @@ export class IndexSearch implements TextMatches<DocumentMatch> {
     }
 
     const text = cutPassage(spellings, best?.text ?? '')
-    return { text, ...(best?.page && { page: best.page }), count: parts.length, cost }
+    return { text, ...(best?.page && { page: best.page }), cost }
   }
 }
 
