@@ -2,8 +2,10 @@
  * `published.db`: the paths that each share has published, and the folder that the cid in each share link
  * referred to.
  */
+
 import type { PublishedPathStore, Trace } from '../../node/files/share/share-ports.ts'
 import type { FolderId } from '../../wire/follow-message.ts'
+import { batchPerTick } from '../os/batch-per-tick.ts'
 import { isTransientDiskError } from './database.ts'
 import { DatabaseFile } from './database-file.ts'
 
@@ -122,12 +124,15 @@ export class SqlitePublishedPathStore implements PublishedPathStore {
     })
   }
 
-  forget(share: string): void {
+  /** The shares that are removed together share a transaction. */
+  readonly forget = batchPerTick<string, void>(async shares => {
     this.#database.write(() => {
-      for (const table of ['published', 'traces'])
-        this.#database.sql(`delete from ${table} where share = ?`).run(share)
+      for (const share of shares)
+        for (const table of ['published', 'traces'])
+          this.#database.sql(`delete from ${table} where share = ?`).run(share)
     })
-  }
+    return () => undefined
+  })
 
   addLink(cid: string, { share, path }: FolderId): void {
     this.#database.write(() => {

@@ -2,6 +2,7 @@
  * The file index in `files.db`, which the first write creates. Adds the writes and the hash cache to the
  * queries of `IndexReader`.
  */
+
 import { setImmediate as yieldToOthers } from 'node:timers/promises'
 import type { PageSet } from '../../../catalog/index.ts'
 import { parseCid } from '../../../content/index.ts'
@@ -18,6 +19,7 @@ import type { BlockLocation, FileMetadata } from '../../../node/network/local-co
 import type { Entry, EntryKey } from '../../../wire/entry.ts'
 import { BLOCK_BYTES, HASH_BYTES } from '../../../wire/limits.ts'
 import type { MusicMetadata } from '../../../wire/tags.ts'
+import { batchPerTick } from '../../os/batch-per-tick.ts'
 import { type HashCacheRecord, inodeKey, toHashCacheRecord } from './hash-cache.ts'
 import { IndexReader } from './index-reader.ts'
 import type { StorageOptions } from './index-storage.ts'
@@ -144,12 +146,18 @@ export class SqliteFileIndex extends IndexReader implements FileIndex {
   }
 
   async drop(id: string): Promise<void> {
-    const section = this.known.get(id)
     this.#unbuilt.delete(id)
-    if (section === undefined) return
-    await this.#runSectionTask({ kind: 'drop', section: keyOnly(section) }, () => true, section.files)
-    this.#purge()
+    if (this.known.get(id) !== undefined) await this.#dropTogether(id)
   }
+
+  /** The shares that are removed together share a transaction. */
+  readonly #dropTogether = batchPerTick<string, void>(async ids => {
+    const counts = ids.map(id => this.known.get(id)?.files ?? 0)
+    await this.#runSectionsTask({ kind: 'drop', ids }, ids, () => true)
+
+    this.#purge()
+    return (id, i) => this.#report(id, counts[i] ?? 0)
+  })
 
   async updatePages(order: PageBuildRequest): Promise<PageSet> {
     const announced = new Set(order.sections)
@@ -265,13 +273,26 @@ export class SqliteFileIndex extends IndexReader implements FileIndex {
     isSmall: () => boolean,
     count = 0
   ): Promise<IndexTaskResult> {
-    const { id } = task.section
-    const result = await this.storage.run(task, isSmall, () => {
-      this.clearScanCache()
-      this.storage.read(undefined, database => this.known.read(database, id))
-    })
-    if (count > 0) for (const listener of this.#listeners) listener(id, count)
+    const result = await this.#runSectionsTask(task, [task.section.id], isSmall)
+    this.#report(task.section.id, count)
     return result
+  }
+
+  #runSectionsTask(
+    task: IndexTask,
+    ids: readonly string[],
+    isSmall: () => boolean
+  ): Promise<IndexTaskResult> {
+    return this.storage.run(task, isSmall, () => {
+      this.clearScanCache()
+      this.storage.read(undefined, database => {
+        for (const id of ids) this.known.read(database, id)
+      })
+    })
+  }
+
+  #report(id: string, count: number): void {
+    if (count > 0) for (const listener of this.#listeners) listener(id, count)
   }
 
   async storeHashRecords(files: readonly HashCacheRecord[]): Promise<void> {

@@ -18,7 +18,7 @@ export type IndexTask =
   | { kind: 'tags'; section: SectionKey; tags: ReadonlyArray<[id: number, tags: MusicMetadata]> }
   | { kind: 'memo'; section: SectionKey; memo: string }
   | { kind: 'folders'; section: SectionKey }
-  | { kind: 'drop'; section: SectionKey }
+  | { kind: 'drop'; ids: readonly string[] }
   | { kind: 'purge'; numbers: readonly number[]; now: number }
   | { kind: 'remember'; files: readonly HashCacheRecord[] }
   | { kind: 'forget'; files: ReadonlyArray<[absolute: string, stamp: string]> }
@@ -62,7 +62,8 @@ function* stepsOf(database: DatabaseFile, task: IndexTask): Generator<void, Inde
     case 'folders':
       return void (yield* computeFolderCids(database, openSection(database, task.section).number))
     case 'drop':
-      return void database.sql('update section set id = null where id = ?').run(task.section.id)
+      for (const id of task.ids) database.sql('update section set id = null where id = ?').run(id)
+      return undefined
     case 'purge':
       for (const number of task.numbers) {
         const dropped = database.sql('select * from section where number = ?').get(number)

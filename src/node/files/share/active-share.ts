@@ -68,5 +68,5 @@ export interface ActiveShare {
   /** Stops the share's work. Its index rows are retained for the node's next start. */
   close(): Promise<void>
   /** Called when the share has been permanently removed from the list. */
-  onRemoved?(): void
+  onRemoved?(): Promise<void>
 }

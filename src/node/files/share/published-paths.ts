@@ -206,9 +206,9 @@ export class PublishedPaths {
   }
 
   /** Deletes the stored paths of a share that was removed. */
-  forget(): void {
+  async forget(): Promise<void> {
     this.#unsaved.clear()
-    this.#tryWithStore(store => store.forget(this.#share))
+    await this.#store.forget(this.#share).catch(this.#onError)
   }
 
   #lastCidAt(path: string): string | undefined {

@@ -472,9 +472,9 @@ export class ShareList {
     this.#lists.clear()
     await withdrawn
     share?.entries.fetched.forgetAll()
-    share?.onRemoved?.()
-    // Dropping the index rows is queued ahead of any later write, so there is no need to wait for it.
+    // The rows are dropped within a tick, ahead of any write of a later share, so there is no need to wait.
     for (const section of [id, entriesSection(id)]) this.#ports.index.drop(section).catch(this.#ports.onError)
+    await share?.onRemoved?.()
     if (share !== undefined) this.#ports.emit({ type: 'share:removed', id, path })
   }
 
