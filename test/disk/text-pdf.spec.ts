@@ -156,6 +156,7 @@ describe('the text of a PDF', () => {
       ['ends a word at a high letter', `(Lamport) Tj ${shifted('a', 7)}`, 'Lamport^a'],
       ['starts a word after a raised number', `${shifted('1', 4)} (Footnote) Tj`, '1^Footnote'],
       ['keeps a subscript in its word', `(H) Tj ${shifted('2', -2)} (O) Tj`, 'H2O'],
+      ['joins a low subscript to its word', `(H) Tj ${shifted('2', -6)} (O) Tj`, 'H^2^O'],
       ['keeps small capitals in their word', `(S) Tj ${shifted('MALL', 0)}`, 'SMALL']
     ] as const)
       it(name, async () => {
@@ -179,7 +180,8 @@ describe('the text of a PDF', () => {
     for (const [name, text, expected] of [
       ['separates words at a wide gap', twoWords(3), 'village fair'],
       ['separates them in upright text', `0 1 -1 0 300 300 Tm ${twoWords(3)}`, 'village fair'],
-      ['marks a narrow gap', twoWords(1.3), 'village^fair'],
+      ['separates them in a tightly set line', twoWords(1.8), 'village fair'],
+      ['marks a narrow gap', twoWords(1.1), 'village^fair'],
       ['ignores kerning', twoWords(0.5), 'villagefair'],
       ['keeps a spaced-out word whole', '3 Tc (HEADLINE) Tj', 'HEADLINE'],
       ['separates a word of one letter', `(i) Tj 7.2 0 Td 3 Tc (saf) Tj 0 Tc 27.6 0 Td (air) Tj`, 'is a fair']
@@ -197,7 +199,7 @@ describe('the text of a PDF', () => {
 
     it('is found both as one word and as two at a narrow gap', async () => {
       await using fixture = await ShareFixture.start()
-      const share = await shareDocuments(fixture, { 'a.pdf': pdf(twoWords(1.3), { font }) })
+      const share = await shareDocuments(fixture, { 'a.pdf': pdf(twoWords(1.1), { font }) })
 
       for (const words of ['villagefair', '"village fair"'])
         assert.deepEqual(found(textOf(fixture, share), words), ['a.pdf#1'])

@@ -201,7 +201,7 @@ describe('The spellings that match a word', () => {
       'j.txt': '첫째로 각 노드는 테이블을 가진다',
       'k.txt': 'Nodes reach consensus¹² within 5 km².',
       'l.txt':
-        'Engines³ spread in the 19ᵗʰ and 20ᵗʰ century¹² from the XIX^(ème) siècle, by 5 m² and 7 m² a day.'
+        'Engines³ spread in the 19ᵗʰ and 20ᵗʰ century¹² from the XIX^(ème) siècle, by 5 m² and 7 m² a day. So in 1848³ did Jonesᵈ write.'
     })
   })
   after(() => fixture[Symbol.asyncDispose]())
@@ -243,6 +243,7 @@ describe('The spellings that match a word', () => {
     '"century12 from"': 'l',
     '"XIXème siècle"': 'l',
     '"m2 and 7 m2"': 'l',
+    '"in 1848 did Jones write"': 'l',
     '"19 century"': ''
   }))
     it(`for ${query} are in: ${expected || 'nothing'}`, () =>

@@ -50,7 +50,7 @@ const LIGATURES = new Map(
 const ANY_LIGATURE = `[${[...LIGATURES.keys()].join('')}]`
 /** Those that begin with "ff" cannot begin a word. A carriage return may also end a line. */
 const LIGATURE = new RegExp(
-  `(?!\\r\\n)${ANY_LIGATURE}(?:(?<=[a-z].)|(?<=[A-Z].|[\f\r\x1c\x1dƟ])(?=[a-z]))`,
+  `${ANY_LIGATURE}(?!(?<=\\r)\\n)(?:(?<=[a-z].)|(?<=[A-Z].|[\f\r\x1c\x1dƟ])(?=[a-z]))`,
   'gs'
 )
 /** A word with one glyph that its font maps to nothing, and what that glyph may be. On macOS, it is the first. */
@@ -63,8 +63,10 @@ const TEX_CHARACTER = /[\0-\t\v\f\x19`\x80-\xbf×÷ÿˆˇ˘-˝]|\n(?<!\r.)/gs
 
 /** A narrower gap, as a fraction of the font size, is no space. */
 const MAX_LETTER_GAP = 0.2
-/** Letters that are closer than this touch. A gap between this and `MAX_LETTER_GAP` may be a narrow space. */
+/** Letters that are closer than the first touch. A gap between the two may be a narrow space. */
 const MAX_TOUCHING_GAP = 0.07
+const MIN_WORD_GAP = 0.12
+const BEFORE_GAP = /[\p{L}\p{N},;:?!]/u
 const LETTER = /\p{L}/u
 const LETTER_OR_DIGIT = /[\p{L}\p{N}]/u
 
@@ -179,28 +181,43 @@ function markRaisedBorder(page: Page, at: number): void {
   page.edits.set(at, OPTIONAL_BORDER + charAt(page, at))
 }
 
-/** Joins letters that touch on one baseline, although PDFium has put a space or a line end between them. */
+/**
+ * Joins letters that touch on one baseline, although PDFium has put a space or a line end between them. Beside a
+ * subscript, both spellings are indexed.
+ */
 function joinTouching(page: Page, at: number): void {
   const before = at - (page.text[at - 1] === '\n' ? 3 : 2)
-  if (!LETTER.test(charAt(page, before)) || !LETTER.test(charAt(page, at))) return
-  if (!page.isGenerated(at - 1)) return
+  const pair = [charAt(page, before), page.text.charAt(at)]
+  if (!pair.every(char => LETTER_OR_DIGIT.test(char)) || !LETTER.test(pair.join())) return
+  if (page.edits.has(at - 1) || !page.isGenerated(at - 1)) return
 
   const [first, second] = [page.glyphAt(before), page.glyphAt(at)]
-  if (Math.abs(first.y - second.y) > MAX_TOUCHING_GAP * first.size) return
+  const [small, large] = first.size < second.size ? [first, second] : [second, first]
+  const drop = (large.y - small.y) / large.size
+  const isOneWord = Math.abs(drop) <= MAX_TOUCHING_GAP && pair.every(char => LETTER.test(char))
+  if (!isOneWord && !(small.size < large.size && drop > 0 && drop < 0.7)) return
+
   for (let i = before + 1; i < at; i++) page.edits.set(i, '')
+  if (!isOneWord) page.edits.set(at - 1, OPTIONAL_BORDER)
 }
 
 /** Separates characters that have a gap, but no space. If the gap is narrow, both spellings are indexed. */
 function separateAtGap(page: Page, at: number): void {
   const [before, char] = [charAt(page, at - 1), charAt(page, at)]
-  if (!LETTER_OR_DIGIT.test(before) || !LETTER_OR_DIGIT.test(char) || hasRightToLeft(before + char)) return
+  if (!BEFORE_GAP.test(before) || !LETTER_OR_DIGIT.test(char) || hasRightToLeft(before + char)) return
 
-  // In spaced-out text, every letter has a gap.
+  // In spaced-out text and in bitmap fonts, every letter has a gap.
   const inWord = [at - 1, at, at + 1].filter(i => !isAfterSpace(page, i)).map(i => page.gaps[i] ?? Number.NaN)
-  const extra = (page.gaps[at] as number) - Math.max(0, Math.min(...inWord.filter(Number.isFinite)))
+  const usual = Math.max(0, Math.min(...inWord.filter(Number.isFinite)))
+  const extra = (page.gaps[at] as number) - usual
+  if (extra <= MAX_TOUCHING_GAP) return
 
-  if (extra > MAX_LETTER_GAP) page.edits.set(at, ` ${char}`)
-  else if (extra > MAX_TOUCHING_GAP && LETTER.test(before + char)) page.edits.set(at, OPTIONAL_BORDER + char)
+  // The gaps of a bitmap font are only estimated, and digits are often set loosely.
+  const { left, right, size } = page.glyphAt(at)
+  const least =
+    right - left > 3 * size ? 2 * MAX_LETTER_GAP : LETTER.test(char) ? MIN_WORD_GAP : MAX_LETTER_GAP
+  if (extra > least) page.edits.set(at, ` ${char}`)
+  else if (LETTER.test(before + char)) page.edits.set(at, OPTIONAL_BORDER + char)
 }
 
 function isAfterSpace({ gaps }: Page, at: number): boolean {

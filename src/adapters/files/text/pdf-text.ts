@@ -155,14 +155,18 @@ export class PdfReader {
 
       pdfium.FPDFText_GetLooseCharBox(text, i, at)
       if (box.length === 0) box = new Float32Array(pdfium.memory.buffer, at, 4)
-      const [left = 0, top = 0, right = 0, bottom = 0] = box
-      const middle = ((left + right) * cos + (top + bottom) * sin) / 2
-      const half = (Math.abs((right - left) * cos) + Math.abs((top - bottom) * sin)) / 2
+
+      // Destructuring the box would take longer than the call.
+      const width = (box[2] as number) - (box[0] as number)
+      const height = (box[1] as number) - (box[3] as number)
+      const middle = ((box[0] as number) + width / 2) * cos + ((box[3] as number) + height / 2) * sin
+      const half = (Math.abs(width * cos) + Math.abs(height * sin)) / 2
 
       // A bitmap font may state any size. A letter is about half as wide as the true one.
       const em = half > 1.5 * size || half < size / 20 ? 4 * half : size
       gaps[i] = (middle - half - end) / Math.max(em, emBefore)
-      ;[end, emBefore] = [middle + half, em]
+      end = middle + half
+      emBefore = em
     }
     return gaps
   }
