@@ -114,7 +114,7 @@ const receivedSchema = z.object({
   /** The number of withdrawn files. */
   withdrawn: z.number(),
   /**
-   * When the latest new or corrected file arrived, in ms since the epoch on this node's clock. Null if that
+   * When the latest new or corrected file first arrived, in ms since the epoch on this node's clock. Null if that
    * is not recorded.
    */
   lastAt: z.number().nullable(),

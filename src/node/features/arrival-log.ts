@@ -29,6 +29,8 @@ export class ArrivalLog {
    * than once.
    */
   readonly #running = new Set<string>()
+  /** The files that an arrival has counted, so that a corrected file counts once. */
+  readonly #counted = new WeakMap<Arrival, Set<string>>()
   #isSaved = true
 
   constructor(ports: ArrivalLogPorts) {
@@ -83,19 +85,13 @@ export class ArrivalLog {
     const files = changed ?? (isFolder ? null : 1)
     if (files === 0) return
     const follow = this.#ports.follows().find(each => each.path === path)
-    if (follow === undefined) this.#addArrival({ kind: 'download', id, name, path, files })
-    else
-      this.#addArrival({
-        kind: 'follow',
-        id: follow.id,
-        name: follow.name,
-        path,
-        files,
-        author: follow.author
-      })
+    const paths = [...(updated?.addedPaths ?? []), ...(updated?.replaced ?? [])]
+    const source =
+      follow && ({ kind: 'follow', id: follow.id, name: follow.name, author: follow.author } as const)
+    this.#addArrival({ kind: 'download', id, name, path, files, ...source }, paths)
   }
 
-  #addArrival(added: Omit<Arrival, 'at'>): void {
+  #addArrival(added: Omit<Arrival, 'at'>, paths: readonly string[] = []): void {
     const at = this.#ports.clock.now()
     const earlier = this.#all.find(
       each =>
@@ -105,10 +101,13 @@ export class ArrivalLog {
         Math.abs(at - each.at) < ARRIVAL_MERGE_WINDOW_MS
     )
     const before = earlier === undefined ? 0 : earlier.files
-    const files = before === null || added.files === null ? null : before + added.files
-    this.#setArrivals(
-      [{ ...added, at, files }, ...this.#all.filter(each => each !== earlier)].slice(0, MAX_ARRIVALS)
-    )
+    const counted = (earlier && this.#counted.get(earlier)) ?? new Set()
+    const repeated = paths.filter(path => counted.has(path)).length
+    const files = before === null || added.files === null ? null : before + added.files - repeated
+
+    const arrival = { ...added, at, files }
+    this.#counted.set(arrival, counted.union(new Set(paths)))
+    this.#setArrivals([arrival, ...this.#all.filter(each => each !== earlier)].slice(0, MAX_ARRIVALS))
   }
 
   #setArrivals(all: Arrival[]): void {

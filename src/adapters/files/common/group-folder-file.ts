@@ -36,6 +36,8 @@ export const GROUP_FOLDER_SCHEMA = z.object({
       peer: z.string(),
       name: z.string(),
       arrivedAt: z.number().optional(),
+      contents: z.array(z.string()).optional(),
+      checkedAt: z.number().optional(),
       files: z.array(ROW_SCHEMA).optional()
     })
   ),

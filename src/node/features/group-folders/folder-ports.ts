@@ -41,8 +41,11 @@ export interface SavedGroupFolder extends AnnouncedGroupFolder {
 export interface Subfolder {
   peer: PeerKey
   name: string
-  /** When the device's latest file arrived in this node's inbox, in ms since the epoch. */
+  /** When the device's latest new content first arrived in this node's inbox, in ms since the epoch. */
   arrivedAt?: number | undefined
+  /** The ends of the cids that had arrived by then, and the time of the last update that was compared with them. */
+  contents?: string[] | undefined
+  checkedAt?: number | undefined
   /**
    * The files received in an inbox that was restored or moved. Set until the downloaded-file index has them at
    * the new path, which needs the device to be online.

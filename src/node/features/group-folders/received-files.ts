@@ -35,7 +35,7 @@ export function portableSubfolders({ path, subfolders }: SavedGroupFolder, index
 }
 
 /** Reads the downloaded-file index, which outlasts the follow of a member who has left. */
-function rowsOf(inbox: string, { name, files = [] }: Subfolder, index: Index): DownloadedFileRow[] {
+export function rowsOf(inbox: string, { name, files = [] }: Subfolder, index: Index): DownloadedFileRow[] {
   const copy = index.copies({ target: join(inbox, name) }).findLast(({ follow }) => follow !== undefined)
   return copy ? [...index.rows(copy.id)].filter(row => !isFolderRow(row)) : files.map(fromPortableRow)
 }

@@ -510,8 +510,7 @@ export class LocalCopyUpdater {
     const kept = isSameFolder ? this.#ports.downloadedFiles.rowsWithState(id, ['kept']) : []
     return {
       added: addedPaths.length,
-      ...(addedPaths.length > 0 &&
-        !follow && { addedPaths: addedPaths.toSorted().slice(0, MAX_ADDED_PATHS) }),
+      ...(addedPaths.length > 0 && { addedPaths: addedPaths.toSorted().slice(0, MAX_ADDED_PATHS) }),
       ...(newConflicts > 0 && follow && { newConflicts }),
       removed,
       ...(unavailable.length > 0 && { unavailable }),

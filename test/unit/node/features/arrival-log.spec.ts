@@ -58,6 +58,18 @@ describe('the log of recently received files', () => {
     ])
   })
 
+  it('counts a file once, although it was corrected', () => {
+    const none = { added: 0, replaced: [], removed: [], conflicts: [], trash: '' }
+    finish({
+      id: '1',
+      path: '/Photos',
+      updated: { ...none, added: 2, addedPaths: ['/Photos/a', '/Photos/b'] }
+    })
+    finish({ id: '2', path: '/Photos', updated: { ...none, replaced: ['/Photos/a', '/Photos/older'] } })
+
+    assert.equal(arrivals.list()[0]?.files, 3)
+  })
+
   it('still lists the files uploaded to this node after a restart, without duplicates', async () => {
     async function* upload(): AsyncGenerator<ReceiveEvent> {
       yield { type: 'ready', url: '', folder: '/in' }
