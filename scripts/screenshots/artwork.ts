@@ -21,13 +21,14 @@ export function landscape(seed: number): string {
   return svg(hills(seed))
 }
 
+/** The text lies within the middle of the square, which Home crops to 4:3, and above the button that covers its corner. */
 export function cover(seed: number, artist: string, title: string): string {
   const motif = [hills, rings, stripes][seed % 3]!
   return svg(`${motif(seed)}
-    <rect y="470" width="${SIZE}" height="130" fill="${paletteOf(seed)[3]}"/>
+    <rect width="${SIZE}" height="205" fill="${paletteOf(seed)[3]}"/>
     <g fill="#fff" font-family="serif">
-      <text x="32" y="532" font-size="48">${title}</text>
-      <text x="32" y="574" font-size="24" letter-spacing="3">${artist.toUpperCase()}</text>
+      <text x="32" y="137" font-size="48">${title}</text>
+      <text x="32" y="179" font-size="24" letter-spacing="3">${artist.toUpperCase()}</text>
     </g>`)
 }
 
