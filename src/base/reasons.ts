@@ -24,6 +24,7 @@ export const REASONS = [
   'recipient-failed',
   'invalid-link',
   'invalid-invitation',
+  'invitation-revoked',
   'misplaced-secret',
   'unknown-name',
   'ambiguous-name',
@@ -51,6 +52,8 @@ export const REASONS = [
   'random-ports',
   // Settings and forms
   'invalid-rate',
+  'rate-in-bits',
+  'account-removed',
   'invalid-size',
   'relative-path',
   'invalid-node-name',

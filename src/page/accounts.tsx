@@ -10,13 +10,17 @@ import { callApi } from './api/client.ts'
 import { latestResponseSetter } from './api/latest-response.ts'
 import { ifAgreed } from './ui/ask.tsx'
 import { ErrorMessage } from './ui/async-value.tsx'
-import { useErrorCapture } from './ui/attempt.ts'
+import { useAction, useErrorCapture } from './ui/attempt.ts'
 import { MessageList } from './ui/lines.tsx'
 import { Option, Options } from './ui/option.tsx'
+import { ActivityIndicator } from './ui/parts.tsx'
 import { pathTo } from './ui/routes.ts'
 import { useUnfinishedWork } from './ui/unfinished-work.ts'
 import { Notice } from './ui/view.tsx'
 import { uiStrings } from './words/ui-strings.ts'
+
+/** No event reports the changes of another administrator. */
+const POLL_MS = 3_000
 
 export function Accounts() {
   const w = uiStrings.value
@@ -31,16 +35,20 @@ export function Accounts() {
     const set = latestResponseSetter()
     set(listed, (await callApi('GET /users')).users)
   }
-  useEffect(() => attempt(refresh()), [])
+  const saving = useAction()
+  useEffect(() => {
+    attempt(refresh())
+    const poll = (): void =>
+      void refresh().catch(error => console.debug('the accounts could not be read', error))
+    const timer = setInterval(() => document.hidden || poll(), POLL_MS)
+    return () => clearInterval(timer)
+  }, [])
 
   useUnfinishedWork(name !== '' && w.work.text, 'view')
 
   const isKnown = accountNamed(users, name) !== undefined
-  const save = async (event: SubmitEvent): Promise<void> => {
-    event.preventDefault()
+  const save = async (form: HTMLFormElement): Promise<void> => {
     setNotice('')
-
-    const form = event.target as HTMLFormElement
     const { password, role } = Object.fromEntries(new FormData(form)) as { password: string; role: Role }
 
     if (isKnown) await callApi('PUT /users/:name/password', { params: { name }, body: { password } })
@@ -79,12 +87,18 @@ export function Accounts() {
           <MessageList lines={removed.stillShared} />
         </Notice>
       )}
-      <form onSubmit={event => attempt(save(event))}>
+      <form
+        onSubmit={event => {
+          event.preventDefault()
+          saving.run(() => save(event.currentTarget))
+        }}
+      >
         <Option label={w.user} field="account">
           <input
             id="account"
             value={name}
             onInput={({ currentTarget }) => setName(currentTarget.value)}
+            readOnly={saving.isBusy}
             autocomplete="off"
             autocapitalize="off"
             required
@@ -96,6 +110,7 @@ export function Accounts() {
             name="password"
             type="password"
             autocomplete="new-password"
+            readOnly={saving.isBusy}
             minLength={8}
             required
           />
@@ -111,9 +126,12 @@ export function Accounts() {
             </select>
           </Option>
         )}
-        <button type="submit">{isKnown ? w.accounts.setPassword : w.accounts.add}</button>
+        <button type="submit" aria-disabled={saving.isBusy}>
+          {isKnown ? w.accounts.setPassword : w.accounts.add}
+        </button>{' '}
+        {saving.isBusy && <ActivityIndicator />}
         {notice !== '' && <p role="status">{notice}</p>}
-        <ErrorMessage text={problem} />
+        <ErrorMessage text={saving.problem || problem} />
       </form>
     </Options>
   )

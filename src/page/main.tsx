@@ -1,6 +1,7 @@
 /**
  * The entry point of the web UI.
  */
+
 import { render } from 'preact'
 import { MAIN_NODE } from '../base/node-names.ts'
 import { ApiError, BASE_URL, callApi, isAdmin, NODE, openSession, sessionState } from './api/client.ts'
@@ -11,6 +12,7 @@ import { App } from './app.tsx'
 import { ignoreDoubleClicks } from './ui/double-click.ts'
 import { recoverLostFocus } from './ui/lost-focus.ts'
 import { showToast, showWarningToast } from './ui/toast.tsx'
+import { leavePage } from './ui/unfinished-work.ts'
 import { loadLanguage, uiStrings } from './words/ui-strings.ts'
 import './style/page.css'
 
@@ -72,7 +74,7 @@ async function onStreamError(error: unknown): Promise<void> {
 
 addEventListener('hashchange', () => {
   // `p2pnode open` was run again and reused this tab, so reload to use the new login code.
-  if (/^#[\w-]{22}$/.test(location.hash)) location.reload()
+  if (/^#[\w-]{22}$/.test(location.hash)) leavePage(() => location.reload())
 })
 
 ignoreDoubleClicks()

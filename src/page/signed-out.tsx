@@ -3,18 +3,19 @@
  */
 
 import { useEffect, useState } from 'preact/hooks'
-import { ApiError, absoluteUrl, hasSessionEnded, isLocalhost, logIn } from './api/client.ts'
+import { ApiError, absoluteUrl, hasSessionEnded, isLocalhost, logIn, sessionEndReason } from './api/client.ts'
 import { ErrorMessage } from './ui/async-value.tsx'
 import { type ErrorText, explainError } from './ui/attempt.ts'
 import { uiStrings } from './words/ui-strings.ts'
 
 export function SignedOut() {
   const w = uiStrings.value
+  const cause = w.causeOf(sessionEndReason.value ?? '')
   return (
     <main class="closed">
       <img src="icon.svg" width="64" height="64" alt="" />
       <h1>{isLocalhost ? w.closed : w.closedElsewhere}</h1>
-      {hasSessionEnded() && <p role="status">{w.sessionEnded}</p>}
+      {hasSessionEnded() && <p role="status">{cause ? `${cause}.` : w.sessionEnded}</p>}
       {isLocalhost ? (
         <>
           <p>{w.closedHelp}</p>

@@ -76,8 +76,14 @@ export class LanNodes {
    * Starts a node on host `index` with default options and one shared file.
    *
    * @param hosts - the content of the node's /etc/hosts
+   * @param api - the address of the node's API, instead of a loopback address
    */
-  async start(index: number, options: Partial<NodeOptions> = {}, hosts?: string): Promise<ProcessNode> {
+  async start(
+    index: number,
+    options: Partial<NodeOptions> = {},
+    hosts?: string,
+    api?: string
+  ): Promise<ProcessNode> {
     const { namespace } = this.lan.hosts[index] as { namespace: string }
     const own = join(this.#folder, `node${index}`)
     const shared = join(own, 'shared')
@@ -89,6 +95,8 @@ export class LanNodes {
       // `ip netns exec` gives the command its own mounts.
       prefix.push('sh', '-c', 'mount --bind "$0" /etc/hosts && exec "$@"', join(own, 'hosts'))
     }
+    if (api !== undefined)
+      prefix.push('sh', '-c', 'case " $* " in *" start "*) exec "$@" --api "$0";; *) exec "$@";; esac', api)
     const node = await startProcessNode({
       index,
       folder: own,

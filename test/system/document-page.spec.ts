@@ -23,6 +23,14 @@ const FILES = {
   'Notes.md': linesWith('A **mutex** [guards](https://example.org/locks) it\n', 'All is well\n'),
   'Stock.csv': linesWith('7,capacitor', '1,wire'),
   'Powers.docx': docx([FILLER.repeat(3), 'A kibibyte has 2¹⁰ bytes, H₂O has xⁿ⁺¹']),
+  'Physics.docx': docx([
+    'Heat engines 7',
+    ...Array(300).fill(FILLER),
+    'Some heat',
+    ...Array(50).fill(FILLER),
+    'Real heat engines run'
+  ]),
+  'Physics.txt': ['Heat engines 7', ...Array(300).fill(FILLER), 'Real heat engines run'].join('\n'),
   'Report.docx': docx(['Lab report', MARKUP, FILLER]),
   'Letter.rtf': rtf(['Dear class']),
   'Locked.docx': encryptedOfficeFile(),
@@ -82,7 +90,7 @@ describe(`Office documents on the page${chromium === undefined ? ' [skipped: no 
     }, SOON)
 
     await page.locator('.reader:not([aria-busy=true])').waitFor()
-    const passage = page.locator('.reader mark', { hasText: word })
+    const passage = page.locator('.reader mark', { hasText: word }).first()
     await passage.waitFor({ timeout: 10_000 })
     await eventually(async () => {
       const [box, frame] = [await passage.boundingBox(), await page.locator('.reader section').boundingBox()]
@@ -102,6 +110,22 @@ describe(`Office documents on the page${chromium === undefined ? ' [skipped: no 
       assert.deepEqual(await page.locator('.as-document > div *').allTextContents(), paragraphs)
       assert.deepEqual(await ben.downloads(), [])
       await inspect(page, name)
+    })
+
+  for (const name of ['Physics.docx', 'Physics.txt'])
+    it(`steps through the matches in ${name}`, async () => {
+      await openFound('heat engines', name)
+
+      for (const line of ['Real heat engines run', 'Heat engines 7']) {
+        await page.getByRole('button', { name: 'Next match' }).click()
+        await page
+          .locator('.reader mark')
+          .getByText(/^heat engines$/i)
+          .waitFor()
+        await page.locator('.found-passage', { hasText: line }).waitFor()
+        assert.equal(await page.locator('.reader mark').count(), 1)
+      }
+      await inspect(page, 'next-match')
     })
 
   it('says why a document cannot be read', async () => {

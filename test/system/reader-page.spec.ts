@@ -3,6 +3,7 @@
  */
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
+import { rename } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Browser, Page } from 'playwright-core'
 import { eventually, type ProcessNode, Testnet } from '../../src/testnet/index.ts'
@@ -227,19 +228,31 @@ describe(`The reader and the video player${chromium === undefined ? ' [skipped: 
     await using blank = await browser.newPage()
     const files = { 'Talks/talk.webm': await makeFilm(blank), 'Talks/talk.txt': 'The transcript' }
     await writeFiles(join(ana.folder, 'Course'), files)
+    // Only a film with sound can seem to lose it.
+    const addSound =
+      '-i talk.webm -f lavfi -i sine -shortest -c:v copy -c:a libopus -cues_to_front 1 sound.webm'
+    const talks = join(ana.folder, 'Course/Talks')
+    if (spawnSync('ffmpeg', addSound.split(' '), { cwd: talks }).status === 0)
+      await rename(join(talks, 'sound.webm'), join(talks, 'talk.webm'))
     await restartAna()
     await ana.cli('share', '--wait', join(ana.folder, 'Course'))
 
     const dialog = await open('Talks/talk.webm')
-    await playsBeyond(0)
+    await playsBeyond(1)
     await ana.stop()
     await page.evaluate(`document.querySelector('video').currentTime = 45`)
     await dialog.getByText('Waiting for ana').waitFor({ timeout: SOON.within })
+    await page.evaluate(`{
+      // As after the reload that follows an outage.
+      const video = document.querySelector('video')
+      Object.defineProperty(video, 'webkitAudioDecodedByteCount', { value: 0 })
+      video.dispatchEvent(new Event('timeupdate'))
+    }`)
     await inspect(page, 'video-waiting')
 
     await restartAna()
     await playsBeyond(46)
-    assert.equal(await dialog.getByText('Waiting for ana').count(), 0)
+    assert.equal(await dialog.getByText(/Waiting for ana|cannot decode/).count(), 0)
 
     await ana.stop()
     await dialog.getByRole('button', { name: 'Previous' }).click()

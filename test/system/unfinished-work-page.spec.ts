@@ -7,7 +7,7 @@ import type { Page } from 'playwright-core'
 import { en } from '../../src/page/words/en.ts'
 import { eventually, type ProcessNode } from '../../src/testnet/index.ts'
 import { agree, findChromium, post, pressInHeader, searchFor } from '../support/chromium.ts'
-import { button, GroupPages, inspect, SOON } from '../support/group-pages.ts'
+import { button, enter, GroupPages, inspect, SOON } from '../support/group-pages.ts'
 import { writeFiles } from '../support/page-samples.ts'
 import { listRow, pressInMenu } from '../support/transfers-page.ts'
 
@@ -30,6 +30,12 @@ describe(`unfinished work on the page${chromium === undefined ? ' [skipped: no c
   }
   const asksBeforeUnload = () =>
     page.evaluate("!dispatchEvent(new Event('beforeunload', { cancelable: true }))")
+  const dropFile = () =>
+    page.evaluate(`{
+      const dataTransfer = new DataTransfer()
+      dataTransfer.items.add(new File(['a'], 'a.txt'))
+      dispatchEvent(new DragEvent('drop', { dataTransfer }))
+    }`)
   const writeText = async (text: string) => {
     await pressInHeader(page, 'Send')
     await button(page, 'Send text').click()
@@ -116,12 +122,41 @@ describe(`unfinished work on the page${chromium === undefined ? ' [skipped: no c
     assert.equal((await fetch(url.replace(/\/\/[^:]+/, '//127.0.0.1'))).status, 200)
   })
 
+  it('asks before a drop ends receiving, which also starts from Transfers', async () => {
+    await open('transfers')
+    await button(page, en.receive.title).click()
+    const url = await page.locator('.scan .code').innerText()
+
+    await dropFile()
+    await decline(en.receive.stopSure)
+    assert.equal((await fetch(url.replace(/\/\/[^:]+/, '//127.0.0.1'))).status, 200)
+
+    await dropFile()
+    await agree(page)
+    await page.getByText(en.audience.nobody).waitFor()
+  })
+
+  it('asks before logging out or changing the network ends a send', async () => {
+    await writeText('first')
+    await page.getByRole('dialog').locator('button.main').click()
+    await page.locator('.spoken').waitFor()
+
+    await open('group')
+    await enter(page.getByLabel(en.group.name), 'Family')
+    await page.getByRole('dialog').locator('button.main').click()
+    await decline('Stop sending')
+    assert.equal((await ana.status()).group, null)
+
+    await open('settings')
+    await button(page, en.leave).click()
+    await decline('Stop sending')
+    await button(page, en.leave).click()
+    await agree(page)
+    await heading(en.closed).waitFor()
+  })
+
   it('says that a share can be for some people, even if nobody is online', async () => {
-    await page.evaluate(`{
-      const dataTransfer = new DataTransfer()
-      dataTransfer.items.add(new File(['a'], 'a.txt'))
-      dispatchEvent(new DragEvent('drop', { dataTransfer }))
-    }`)
+    await dropFile()
     await page.getByText(en.audience.nobody).waitFor()
     await inspect(page, 'audience-nobody')
   })

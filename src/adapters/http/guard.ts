@@ -122,6 +122,11 @@ export function sessionOf(
   if (given != null && sameToken(given, token)) return undefined
   const session = given && sessions.find(given)
   if (session) return session
+  if (given && sessions.wasAccountRemoved(given))
+    throw Object.assign(new HttpError('not-authorised', 'the account of this session was removed'), {
+      reason: 'account-removed'
+    })
+
   const advice =
     'send the header "Authorization: Bearer TOKEN", using the token from api.json or from POST /login'
   throw new HttpError(

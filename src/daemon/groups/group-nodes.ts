@@ -259,7 +259,12 @@ export class GroupNodes implements GroupNodesApi {
       started.running.failure() === undefined
     ) {
       const { group, peers } = started.runs.components.node.status()
-      this.#views.set(name, { name, group: group ? { id: group.id, name: group.name } : null, peers })
+      const removal = group?.isRemoved && ({ isRemoved: true } as const)
+      this.#views.set(name, {
+        name,
+        group: group ? { id: group.id, name: group.name, ...removal } : null,
+        peers
+      })
     }
 
     return { name, group: null, peers: 0, ...this.#views.get(name), ...(problem && { problem }) }

@@ -17,7 +17,7 @@ export const groupNodeSchema = z
     /** `main`, or the name that follows `/groups/` in the URLs of the node's page and API. */
     name: z.string(),
     /** Null in the open network, before a new node has joined, and while the node is not running. */
-    group: z.object({ id: z.string(), name: z.string() }).nullable(),
+    group: z.object({ id: z.string(), name: z.string(), isRemoved: z.literal(true).optional() }).nullable(),
     /** The number of connected peers. */
     peers: z.number(),
     /** Why the node is not running. */

@@ -47,7 +47,7 @@ export function parseRate(field: string, text: string): number {
     throw badInputError(
       field,
       `${field} is in bytes per second; write ${Number(number) / 8}${inBytes} if ${text.trim()} means bits, or ${number}${inBytes} if it means bytes`,
-      'invalid-rate'
+      'rate-in-bits'
     )
   }
 

@@ -10,9 +10,9 @@ import { callApi, isAdmin } from './client.ts'
 import { latestResponseSetter } from './latest-response.ts'
 import {
   arrivalsRevision,
-  devices,
   foldersRevision,
   follows,
+  memberStateOf,
   peerDisplayName,
   sendsRevision,
   shares,
@@ -52,7 +52,7 @@ export const groupSubfolders = computed(() => {
 /** Whether this device hands in files to an inbox whose creator is offline. */
 export function isWaitingForCreator({ isInbox, own, problem, creator }: GroupFolder): boolean {
   const canAdd = isInbox && own?.share != null && problem === undefined && isGroupMember.value
-  return canAdd && !devices.value.some(({ isOnline, peerId }) => isOnline && peerId === creator.peerId)
+  return canAdd && memberStateOf(creator.peerId) !== 'online'
 }
 
 export function needsUserDecision({ conflicts, state }: Follow): boolean {

@@ -1,9 +1,11 @@
 /**
  * The nodes that this computer runs, one for each group. Only an administrator sees them.
  */
+
 import { computed, signal } from '@preact/signals'
 import { MAIN_NODE } from '../../base/node-names.ts'
 import type { GroupNode } from '../../node/api/group-node-shapes.ts'
+import { leavePage } from '../ui/unfinished-work.ts'
 import { callApi, isAdmin, NODE, storageKey, urlOfNode } from './client.ts'
 
 /** One hue for each possible node, the most distinct first. */
@@ -56,9 +58,11 @@ export interface NodeNotice {
 
 /** Replaces this page with a node's, which shows the notice. The first of several notices wins. */
 export function openNode(name: string, notice?: NodeNotice, path = ''): void {
-  if (notice && !sessionStorage.getItem(NOTICE_KEY))
-    sessionStorage.setItem(NOTICE_KEY, JSON.stringify(notice))
-  location.replace(urlOfNode(name) + path)
+  leavePage(() => {
+    if (notice && !sessionStorage.getItem(NOTICE_KEY))
+      sessionStorage.setItem(NOTICE_KEY, JSON.stringify(notice))
+    location.replace(urlOfNode(name) + path)
+  })
 }
 
 /** Returns the notice that the previous page has left, once. */

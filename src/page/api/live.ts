@@ -49,11 +49,30 @@ export const status = signal<Status | undefined>(undefined)
 export const peers = signal<readonly Peer[]>([])
 export type MemberDevice = GroupMember['devices'][number]
 const members = signal<readonly GroupMember[]>([])
-/** The other devices of the group, whether connected or not, except the hidden ones. */
+export type MemberState = 'online' | 'offline' | 'left' | 'removed'
+/** The state of each device of the group. Every view takes it from here. */
+const memberStates = computed(() => {
+  const connected = new Set(peers.value.map(({ peerId }) => peerId))
+  const stateOf = ({ isRemoved }: GroupMember, device: MemberDevice): MemberState => {
+    if (isRemoved) return 'removed'
+    if (device.isOnline || connected.has(device.peerId) || device.peerId === status.value?.peerId)
+      return 'online'
+    return device.hasLeft ? 'left' : 'offline'
+  }
+
+  // A device that has joined again is listed with both invitations.
+  const removedFirst = members.value.toSorted((a, b) => Number(b.isRemoved) - Number(a.isRemoved))
+  return new Map(
+    removedFirst.flatMap(each => each.devices.map(device => [device.peerId, stateOf(each, device)]))
+  )
+})
+export const memberStateOf = (peerId: string): MemberState | undefined => memberStates.value.get(peerId)
+const allDevices = computed(() => members.value.flatMap(member => (member.isRemoved ? [] : member.devices)))
+/** The other devices that are in the group, whether online or not, except the hidden ones. */
 export const devices = computed(() =>
-  members.value
-    .flatMap(member => (member.isRemoved ? [] : member.devices))
-    .filter(({ peerId, isHidden }) => !isHidden && peerId !== status.value?.peerId)
+  allDevices.value.filter(
+    ({ peerId, isHidden }) => !isHidden && memberStateOf(peerId) !== 'left' && peerId !== status.value?.peerId
+  )
 )
 export const hiddenDevices = computed(
   () =>
@@ -394,7 +413,7 @@ const audienceNames = computed(() => new Map<string, string>(JSON.parse(audience
 const sharedNicknames = computed(() => {
   const known = new Map<string, string | null>(audienceNames.value)
   for (const { peerId, nickname } of [
-    ...devices.value,
+    ...allDevices.value.filter(({ isHidden }) => !isHidden),
     ...peers.value,
     ...(status.value ? [status.value] : [])
   ])

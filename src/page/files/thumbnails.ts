@@ -6,7 +6,7 @@ import { useEffect, useMemo, useState } from 'preact/hooks'
 import { FOLDER_KINDS, type FolderKind } from '../../base/covers.ts'
 import { setMostRecent } from '../../base/set-most-recent.ts'
 import type { ListingItem, ThumbnailQuery } from '../../node/api/listing-shapes.ts'
-import { fetchApi } from '../api/client.ts'
+import { ApiError, fetchApi } from '../api/client.ts'
 
 /** The maximum number of cached thumbnails, about 15 KB each. */
 const MAX_CACHED = 600
@@ -18,6 +18,9 @@ const MAX_FETCHES = 3
 const MAX_FETCHES_PER_LOCATION = 2
 /** Rows that are scrolled past within this time are not fetched, in ms. */
 const SETTLE_MS = 60
+/** The pauses before a thumbnail is requested again after one of these errors, in ms. */
+const RETRY_MS = [2_000, 10_000, 30_000]
+const TRANSIENT_CODES = ['busy', 'no-source', 'offline', 'unreachable']
 
 export interface LoadedThumbnail {
   blob?: Blob | undefined
@@ -117,11 +120,25 @@ export function useThumbnail(
     if (cached !== undefined) show(cached)
     if (cached === undefined || Date.now() - cached.loadedAt > freshMs)
       untilVisible(element.current, signal)
-        .then(() => load(signal))
+        .then(() => loadPatiently(load, signal))
         .then(show, error => signal.aborted || console.debug('a thumbnail could not be loaded', error))
     return () => ended.abort()
   }, [key])
   return { url: useBlobUrl(thumbnail?.blob), kind: thumbnail?.kind }
+}
+
+async function loadPatiently(
+  load: (signal: AbortSignal) => Promise<LoadedThumbnail>,
+  signal: AbortSignal
+): Promise<LoadedThumbnail> {
+  for (const pauseMs of RETRY_MS)
+    try {
+      return await load(signal)
+    } catch (error) {
+      if (!(error instanceof ApiError && TRANSIENT_CODES.includes(error.code))) throw error
+      await new Promise(resume => setTimeout(resume, pauseMs))
+    }
+  return await load(signal)
 }
 
 export function useBlobUrl(blob: Blob | undefined): string | undefined {

@@ -12,6 +12,7 @@ const en = {
   showFormatted: 'Show formatted',
   showMore: 'Show more lines',
   findingPassage: 'Loading the passage…',
+  nextMatch: 'Next match',
   encoding: 'Encoding',
   omitted: (types: string) => `Output omitted: ${types}`,
   noPicture: 'This picture cannot be shown. It must be a photo or bitmap of up to 10 MiB in the same share.',
@@ -51,6 +52,7 @@ const es: typeof en = {
   showFormatted: 'Ver con formato',
   showMore: 'Ver más líneas',
   findingPassage: 'Cargando el fragmento…',
+  nextMatch: 'Siguiente coincidencia',
   encoding: 'Codificación',
   omitted: types => `Salida omitida: ${types}`,
   noPicture:

@@ -112,9 +112,11 @@ export function InsideCoverage() {
 function documentCounts({ coverage, documents }: search.SearchDone): string {
   const { inside } = uiStrings.value
   const { providersWithoutText = 0, unread = 0, offlineOwners = [], copies = 0 } = documents ?? {}
+  const hasPassages = [...search.rows.value, ...search.insideRows.value].some(({ passage }) => passage)
 
   return [
-    inside.searched(coverage.filesCovered, coverage.covered),
+    // Providers count only their public documents.
+    (coverage.filesCovered > 0 || !hasPassages) && inside.searched(coverage.filesCovered, coverage.covered),
     offlineOwners.length > 0 &&
       inside.offlineOwners(namesOf({ peers: offlineOwners, count: offlineOwners.length }), copies > 0),
     providersWithoutText > 0 && inside.withoutText(providersWithoutText),

@@ -30,6 +30,8 @@ export function Notices() {
 
   const sharesWithError = (reason: string) =>
     shares.value.filter(({ errors }) => errors.some(error => error.reason === reason))
+  const missingFolders = ({ reason }: Problem): string[] =>
+    reason === 'path-missing' ? sharesWithError(reason).map(({ name }) => name) : []
   const isNeeded = ({ message, reason }: Problem): boolean => {
     if (OF_STRANGERS.includes(reason)) return false
     if (reason === 'not-in-backup')
@@ -70,7 +72,7 @@ export function Notices() {
           class={warning.message.startsWith('/') ? 'verbatim' : ''}
           actions={
             <>
-              {warning.reason === 'path-missing' && sharesWithError(warning.reason).length > 0 && (
+              {missingFolders(warning).length > 0 && currentRoute.value !== 'myShares' && (
                 <a class="button" href={pathTo('myShares')}>
                   {w.myShares}
                 </a>
@@ -81,7 +83,13 @@ export function Notices() {
             </>
           }
         >
-          <p>{explainWarning(warning)}</p>
+          <p>
+            {missingFolders(warning).length > 0 ? (
+              <bdi>{w.moved.named(w.items(missingFolders(warning)))}</bdi>
+            ) : (
+              explainWarning(warning)
+            )}
+          </p>
         </Notice>
       ))}
       {[...new Map(savedSearchMatches.value.map(each => [each.id, each])).values()].map(

@@ -68,14 +68,14 @@ function Choice({ node: { name, group, peers, problem } }: { node: GroupNode }) 
       <Kind of="group" hue={hueOfNode(name)} />
       <span title={title}>
         <bdi class="cut">{title}</bdi>
-        <small class={problem ? 'trouble' : ''}>{detail}</small>
+        <small class={problem || group?.isRemoved ? 'trouble' : ''}>{detail}</small>
       </span>
     </>
   )
 
   const retry = async (): Promise<void> => {
     await callApi('POST /groups', { body: { name }, node: MAIN_NODE })
-    leavePage(urlOfNode(name))
+    leavePage(() => location.assign(urlOfNode(name)))
   }
   if (problem)
     return (
@@ -94,13 +94,13 @@ function Choice({ node: { name, group, peers, problem } }: { node: GroupNode }) 
   const onClick = (event: MouseEvent): void => {
     if (isCurrent || event.ctrlKey || event.metaKey || event.shiftKey) return
     event.preventDefault()
-    leavePage(url)
+    leavePage(() => location.assign(url))
   }
   return (
     <a class="net" href={url} aria-current={isCurrent || undefined} onClick={onClick}>
       {label(
         group ? distinctGroupName(group.name, name) : w.frame.openNetwork,
-        online > 0 ? w.home.online(online) : w.frame.nobody
+        group?.isRemoved ? w.groups.removedYou : online > 0 ? w.home.online(online) : w.frame.nobody
       )}
       {isCurrent && <Icon of={Check} />}
     </a>

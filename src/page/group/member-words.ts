@@ -5,7 +5,6 @@ import { computed } from '@preact/signals'
 import { language } from '../words/ui-strings.ts'
 
 const en = {
-  hasLeft: 'Left the group',
   unchanged: 'Nothing has changed. If this invitation is for someone else, pass it on.',
   replace: 'Replace my invitation',
   replaceHelp:
@@ -13,7 +12,6 @@ const en = {
 }
 
 const es: typeof en = {
-  hasLeft: 'Salió del grupo',
   unchanged: 'No ha cambiado nada. Si esta invitación es para otra persona, envíasela.',
   replace: 'Sustituir mi invitación',
   replaceHelp:

@@ -5,6 +5,7 @@ import { ApiError, callApi, isAdmin } from '../api/client.ts'
 import {
   groupRevision,
   type MemberDevice,
+  memberStateOf,
   peerDisplayName,
   peerNameOf,
   peers,
@@ -22,7 +23,6 @@ import { Row } from '../ui/row.tsx'
 import { isWideViewport } from '../ui/wide.ts'
 import { uiStrings } from '../words/ui-strings.ts'
 import { LastReplicaActions } from './last-replica-actions.tsx'
-import { memberStrings } from './member-words.ts'
 import { AskAgain, isAlwaysAccepted, SendToDevice } from './offers.tsx'
 
 export function Members({ group }: { group: Group }) {
@@ -40,7 +40,7 @@ export function Members({ group }: { group: Group }) {
   const isOwn = ({ devices }: GroupMember): boolean => devices.some(({ peerId }) => peerId === self)
   const rank = (member: GroupMember): number => {
     const { isRemoved, devices } = member
-    const isOnline = devices.some(({ isConnected, isOnline }) => isConnected || isOnline)
+    const isOnline = devices.some(({ peerId }) => memberStateOf(peerId) === 'online')
     return isRemoved ? 4 : [isOwn(member), isOnline, devices.length > 0, true].indexOf(true)
   }
 
@@ -129,15 +129,14 @@ function MemberRow({
 }: MemberRowProps) {
   const w = uiStrings.value
   const isSelf = device?.peerId === status.value?.peerId
-  const isAvailable = isSelf || (!member.isRemoved && (device?.isConnected || device?.isOnline))
+  const state = member.isRemoved ? 'removed' : device && memberStateOf(device.peerId)
+  const isAvailable = state === 'online'
   const name = device === undefined ? nameOf(member) : peerDisplayName(device)
-  const recipient = isAdmin.value && !member.isRemoved && !isSelf && !device?.hasLeft ? device : undefined
+  const recipient = isAdmin.value && !isSelf && (isAvailable || state === 'offline') ? device : undefined
   const mayHide = isAdmin.value && device !== undefined && !isAvailable
 
   const absence = member.devices.length === 0 ? w.group.noDevices : w.group.hidden
-  const hasLeft = device?.hasLeft && !isAvailable
-  const seen = device === undefined ? absence : presenceText({ ...device, isOnline: isAvailable }, w)
-  const presence = hasLeft ? memberStrings.value.hasLeft : seen
+  const presence = device === undefined ? absence : presenceText(device, w)
   const isRenamed = nameOf(member).toLowerCase() !== name.toLowerCase()
   const facts = [
     isSelf && w.group.you,

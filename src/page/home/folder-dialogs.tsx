@@ -116,7 +116,7 @@ function LocationDialog({ run, fixed = null, subject = '', children, ...rest }: 
     await run({ output, yes: agreed === attempt }).catch(error => {
       if (!(error instanceof ApiError && error.reason === 'existing-files')) throw error
       setRefused(attempt)
-      throw new TranslatedError(w.existing)
+      throw new TranslatedError(fixed === null ? w.existing : `${uiStrings.value.causeOf('existing-files')}.`)
     })
     await refreshFolders()
     showResultInGroup(uiStrings.value.groups.folderReady)

@@ -186,7 +186,12 @@ function FolderRow({ folder }: { folder: GroupFolder }) {
   )
 
   const paths = [own, ...members].map(part => part?.path)
-  const latest = arrivals.value?.find(({ path, author }) => author !== undefined && paths.includes(path))
+  // In the user's own inbox, a file that was fetched again is no new hand-in.
+  const isNew = (at: number, path: string): boolean =>
+    (members.find(each => each.path === path)?.received?.lastAt ?? at) === at
+  const latest = arrivals.value?.find(
+    ({ at, path, author }) => author && paths.includes(path) && isNew(at, path)
+  )
   const canAdd = canAddTo(folder)
 
   // In the user's own inbox, only the follows notice that a member's subfolder is gone.

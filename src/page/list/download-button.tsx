@@ -43,7 +43,8 @@ export function downloadChipOf(listed: FileListRow): VNode | undefined {
   // The node tells other accounts only of what it shares.
   const isDelivered =
     !isAdmin.value && download?.state === 'done' && !download.missing && !download.incomplete
-  if ((row.have || isDelivered) && row.update === undefined)
+  // A saved folder's own page lists only what is on this disk, edited or not.
+  if ((row.have || isDelivered || row.place.startsWith('download:')) && row.update === undefined)
     return <LocalCopyLink row={row} download={download} />
   if (row.target === null || !isPeerLocation(row.place)) return undefined
 

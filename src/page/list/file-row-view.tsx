@@ -163,6 +163,7 @@ export function FileRowView({
                 {passage.page !== undefined && (
                   <span>{(iconKindOf(name) === 'slides' ? w.found.slide : w.inside.page)(passage.page)}</span>
                 )}
+                {passage.count === undefined && <span>{w.inside.apart}</span>}
                 <Marked text={passage.text} words={marked} isProse />
               </p>
             )}

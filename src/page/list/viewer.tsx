@@ -30,11 +30,23 @@ interface Props {
   /** Further actions, and a notice about their result. */
   actions?: ComponentChildren
   notice?: ComponentChildren
+  /** Whether the file is in no folder in which the user would find it. */
+  isInTrash?: boolean
   moveBy(by: number): void
   onClose(): void
 }
 
-export function Viewer({ row, number, count, failure = '', actions, notice, moveBy, onClose }: Props) {
+export function Viewer({
+  row,
+  number,
+  count,
+  failure = '',
+  actions,
+  notice,
+  isInTrash,
+  moveBy,
+  onClose
+}: Props) {
   const w = uiStrings.value
   const [problem, attempt] = useErrorCapture()
 
@@ -83,7 +95,11 @@ export function Viewer({ row, number, count, failure = '', actions, notice, move
           <div class="acts">
             {actions}
             {isReadable(row) && (
-              <SaveToDevice label={w.browse.save} save={() => attempt(saveRowsToDevice([row]))} />
+              <SaveToDevice
+                isOnlyWay={isInTrash}
+                label={w.browse.save}
+                save={() => attempt(saveRowsToDevice([row]))}
+              />
             )}
             <DownloadButton row={row} label={isReadable(row) ? w.get : w.getLater} />
           </div>

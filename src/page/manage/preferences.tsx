@@ -6,10 +6,12 @@
 import { LogOut } from 'lucide'
 import { isAdmin, logout } from '../api/client.ts'
 import { peerNameOf, status } from '../api/live.ts'
+import { stopUploads } from '../shares/dropped.ts'
 import { useErrorCapture } from '../ui/attempt.ts'
 import { type ColourScheme, colourScheme } from '../ui/colours.ts'
 import { Icon } from '../ui/icon.tsx'
 import { Fold, Option } from '../ui/option.tsx'
+import { ifMayLeavePage } from '../ui/unfinished-work.ts'
 import { LANGUAGES, language, setLanguage, uiStrings } from '../words/ui-strings.ts'
 
 export function LanguageOption() {
@@ -55,7 +57,11 @@ export function LogOutButton() {
   const [problem, attempt] = useErrorCapture()
   return (
     <>
-      <button type="button" class="plain" onClick={() => attempt(logout())}>
+      <button
+        type="button"
+        class="plain"
+        onClick={() => ifMayLeavePage(() => attempt(logout().then(stopUploads)))}
+      >
         <Icon of={LogOut} />
         {w.leave}
       </button>

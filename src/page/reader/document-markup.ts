@@ -2,9 +2,11 @@
  * Turns the extracted text of an office document into paragraphs and tables, and marks the passage that a
  * search found in it or in a text file. Pure.
  */
+
 import { CELL_BREAK, CELL_END } from '../../base/table-text.ts'
 import { tryOrUndefined } from '../../base/try-or-undefined.ts'
 import type { Section } from '../../node/api/text-preview.ts'
+import { splitByMatches } from '../ui/kinds.ts'
 import { element, inParts, type Markup, type MarkupElement } from './markup.ts'
 import { tableParts } from './table.ts'
 
@@ -17,9 +19,11 @@ const BETWEEN = '[^\\p{L}\\p{N}]{0,200}'
 /** A passage of Markdown has the addresses of its links, which the formatted text lacks. */
 const LINK_ADDRESS = /\]\([^)]*/g
 
-interface Passage {
+export interface Passage {
   text: string
   page?: number | undefined
+  /** Marks another match of the query instead: the one that comes this many matches later. */
+  later?: { query: string; steps: number } | undefined
 }
 
 /** A range of a section's text. It is empty if only the slide is known. */
@@ -40,7 +44,7 @@ export function documentMarkup(
   passage: Passage | undefined,
   slideTitle: (page: number) => string
 ): Markup[] {
-  const place = passage && placeOf(passage, sections)
+  const place = passage && steppedPlace(placeOf(passage, sections), passage, sections)
   const blocks: Markup[] = []
 
   for (const section of sections) {
@@ -58,10 +62,11 @@ export function documentMarkup(
  * Marks a passage in the parts of a text file.
  * @param isCut - whether the passage may lie beyond the parts, so that some of its words prove nothing
  */
-export function withPassage(parts: Markup[][], { text }: Passage, isCut: boolean): Markup[][] {
+export function withPassage(parts: Markup[][], passage: Passage, isCut: boolean): Markup[][] {
+  const { text } = passage
   const sections = [{ text: parts.flat().map(textOf).join('') }]
   const whole = find(text, sections) ?? find(text.replace(LINK_ADDRESS, ''), sections)
-  const place = whole ?? (isCut ? undefined : findLongestRun(text, sections))
+  const place = steppedPlace(whole ?? (isCut ? undefined : findLongestRun(text, sections)), passage, sections)
 
   let end = 0
   const visit = (markup: Markup): Markup => {
@@ -146,6 +151,46 @@ function placeOf({ text, page }: Passage, sections: readonly Section[]): Place |
   // A sheet's passage also has second spellings of numbers, and lacks repeated cells.
   const sheets = sections.filter(section => section.text.includes(CELL_END))
   return findLongestRun(text, sheets)
+}
+
+/** The first match follows the last. */
+function steppedPlace(
+  from: Place | undefined,
+  { later }: Passage,
+  sections: readonly Section[]
+): Place | undefined {
+  if (!later?.steps) return from
+
+  const matches = matchesOf(later.query, sections)
+  const reached = from ? sections.indexOf(from.section) : -1
+  const passed = matches.filter(({ section, start }) =>
+    section === from?.section ? start < from.end : sections.indexOf(section) < reached
+  )
+  return matches[(passed.length + later.steps - 1) % matches.length] ?? from
+}
+
+/** Returns the places at which the most words of a query follow each other. */
+function matchesOf(query: string, sections: readonly Section[]): Place[] {
+  const runs: Array<Place & { words: Set<string> }> = []
+
+  for (const section of sections) {
+    let [end, run] = [0, undefined as (typeof runs)[number] | undefined]
+    for (const { part, isMatch } of splitByMatches(section.text, query, true)) {
+      end += part.length
+      if (!isMatch) {
+        if (/[\p{L}\p{N}\n]/u.test(part)) run = undefined
+        continue
+      }
+
+      run ??= { section, start: end - part.length, end, words: new Set() }
+      if (runs.at(-1) !== run) runs.push(run)
+      run.end = end
+      run.words.add(part.toLowerCase())
+    }
+  }
+
+  const most = runs.reduce((max, { words }) => Math.max(max, words.size), 0)
+  return runs.filter(({ words }) => words.size === most)
 }
 
 function findLongestRun(text: string, sections: readonly Section[]): Place | undefined {

@@ -1,6 +1,7 @@
 /**
  * Shows a text file as numbered lines, rendered Markdown, a notebook or a table.
  */
+
 import type { ComponentChild } from 'preact'
 import { useEffect, useMemo, useState } from 'preact/hooks'
 import { type DecodedText, decodeAs } from '../../base/decode-text.ts'
@@ -12,6 +13,7 @@ import { foundPartOf, withPassage } from './document-markup.ts'
 import type { FormatRequest, FormatResponse } from './format-worker.ts'
 import { inParts, type Markup, numberedLines } from './markup.ts'
 import { viewOf } from './markup-view.tsx'
+import { useNextMatch } from './next-match.tsx'
 
 const FORMAT_TIMEOUT_MS = 10_000
 /** The parts that are shown without a click. They hold up to 30,000 lines. */
@@ -45,13 +47,14 @@ export function Reader({ file, bytes, decoded: detected, isCut }: Props) {
   const formatted = useFormatted({ text, layout, language, isCut })
 
   const shown = showsSource ? undefined : formatted
+  const { passage, steps, button } = useNextMatch(file)
   const { parts, foundPart } = useMemo(() => {
     const unmarked = shown ? decoded(shown) : inParts(numberedLines([[text]]))
-    if (file.passage === undefined) return { parts: unmarked, foundPart: -1 }
+    if (passage === undefined) return { parts: unmarked, foundPart: -1 }
 
-    const all = withPassage([...unmarked], file.passage, isCut)
+    const all = withPassage([...unmarked], passage, isCut)
     return { parts: all.values(), foundPart: foundPartOf(all) }
-  }, [shown, text])
+  }, [shown, text, steps])
   const isRich = layout !== 'code'
   const shownLayout = shown ? layout.replace('notebook', 'markdown') : 'code'
 
@@ -66,6 +69,7 @@ export function Reader({ file, bytes, decoded: detected, isCut }: Props) {
             {showsSource ? w.showFormatted : w.showSource}
           </button>
         )}
+        {button}
         {detected.encoding !== 'utf-8' && (
           <label>
             {w.encoding}
@@ -80,7 +84,7 @@ export function Reader({ file, bytes, decoded: detected, isCut }: Props) {
       {shownLayout === 'markdown' && <link rel="stylesheet" href="formulas.css" />}
       {/* biome-ignore lint/a11y/noNoninteractiveTabindex: a keyboard scrolls only a focused element. */}
       <section class={`as-${shownLayout}`} aria-label={name} tabIndex={0}>
-        <Parts key={shown ?? text} parts={parts} file={file} foundPart={foundPart} />
+        <Parts key={parts} parts={parts} file={file} foundPart={foundPart} />
       </section>
     </div>
   )

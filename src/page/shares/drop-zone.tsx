@@ -14,6 +14,7 @@ import { lazy } from '../ui/lazy.tsx'
 import { MessageList } from '../ui/lines.tsx'
 import { Remarks } from '../ui/remarks.tsx'
 import { ERROR_TOAST_MS, TOAST_MS, Toast } from '../ui/toast.tsx'
+import { ifMayEnd, workOf } from '../ui/unfinished-work.ts'
 import { uiStrings } from '../words/ui-strings.ts'
 import {
   addDroppedFiles,
@@ -74,8 +75,11 @@ export function DropZone() {
         else joinOrShare(files).catch(showBrowserUploadError)
       }
 
-      pickerMode.value = undefined
-      listDroppedFiles(event.dataTransfer.items).then(onFiles, showBrowserUploadError)
+      const listed = listDroppedFiles(event.dataTransfer.items).catch(showBrowserUploadError)
+      ifMayEnd(pickerMode.value && workOf('dialog'), () => {
+        pickerMode.value = undefined
+        void listed.then(files => files && onFiles(files))
+      })
     }
 
     addEventListener('dragover', onDragOver, { signal })

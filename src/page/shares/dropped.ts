@@ -9,9 +9,10 @@ import type { AddedFile, Audience, DropEvent, SharedDrop, ShareError } from '../
 import type { GroupFolder } from '../../node/api/group-folder-shapes.ts'
 import { ApiError, callApi, streamEvents } from '../api/client.ts'
 import { groupFolders, refreshFolders } from '../api/folders.ts'
+import { shares, status } from '../api/live.ts'
 import { upload } from '../api/upload.ts'
 import { type Answer, ask, choose } from '../ui/ask.tsx'
-import { type ErrorText, explainError, prefixErrorText } from '../ui/attempt.ts'
+import { type ErrorText, explainError, prefixErrorText, TranslatedError } from '../ui/attempt.ts'
 import { navigate } from '../ui/routes.ts'
 import { holdWork } from '../ui/unfinished-work.ts'
 import { uiStrings } from '../words/ui-strings.ts'
@@ -87,7 +88,17 @@ export function promptForAudience(files: readonly DroppedFile[]): void {
   pendingBrowserUploads.value = [...pendingBrowserUploads.value, { id: ++lastId, files }]
 }
 
+/** @throws TranslatedError before the upload, if the node is known to refuse this audience */
 export function shareDroppedFiles(files: readonly DroppedFile[], to: Audience): void {
+  const downloads = `${status.value?.downloads}/`.replaceAll('\\', '/')
+  const enclosing = shares.value.find(
+    ({ path, reshared }) => !reshared && downloads.startsWith(`${path.replaceAll('\\', '/')}/`)
+  )
+  if (enclosing !== undefined && (to !== 'all' || enclosing.to !== 'all'))
+    throw new TranslatedError(
+      uiStrings.value.dropRefused[String(to) === String(enclosing.to) ? 'insideShare' : 'otherAudience']
+    )
+
   enqueue(files, async ({ id, close }) => {
     const share = (ifNoWarnings: boolean): Promise<SharedDrop> =>
       callApi('POST /drops/:id/share', { params: { id }, body: { to, ifNoWarnings } })

@@ -45,7 +45,7 @@ export function FolderPicker() {
   }
 
   if (chosen === 'text') return <TextDialog device={pickedDevice.value} onClose={close} />
-  if (chosen === 'phone') return <ReceiveDialog onClose={close} />
+  if (chosen === 'phone' || pickerMode.value === 'phone') return <ReceiveDialog onClose={close} />
   if (chosen !== undefined) return <ShareFolderDialog folder={chosen} onShared={finish} onClose={close} />
 
   const other = (next: 'text' | 'phone', label: string) => (

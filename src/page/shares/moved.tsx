@@ -39,6 +39,7 @@ export function MissingGroupFolder({ folder }: { folder: GroupFolder }) {
   return (
     <div class="problem">
       <p class="trouble">{w.missing}</p>
+      {folder.isInbox && folder.creator.isSelf && <p>{w.notRecovered}</p>}
       <div class="acts">
         <button
           type="button"

@@ -5,7 +5,7 @@
 import { signal } from '@preact/signals'
 import type { TargetDevice } from './sending.ts'
 
-export const pickerMode = signal<'share' | 'send' | undefined>(undefined)
+export const pickerMode = signal<'share' | 'send' | 'phone' | undefined>(undefined)
 /** The device that will receive the chosen item. Undefined if the item is sent with a transfer code. */
 export const pickedDevice = signal<TargetDevice | undefined>(undefined)
 

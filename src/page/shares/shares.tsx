@@ -35,7 +35,7 @@ import { iconKindOf, Kind } from '../ui/kind-icon.tsx'
 import { ShowInFolder } from '../ui/local-actions.tsx'
 import { PaginationButtons, paginate } from '../ui/pagination.tsx'
 import { ProgressBar } from '../ui/parts.tsx'
-import { pathToFolder } from '../ui/routes.ts'
+import { pathTo, pathToFolder } from '../ui/routes.ts'
 import { Row } from '../ui/row.tsx'
 import { showErrorToast, showToast, showWarningToast } from '../ui/toast.tsx'
 import { EmptyState, Notice, Title } from '../ui/view.tsx'
@@ -244,7 +244,9 @@ function ShareRow({ share }: { share: Share }) {
       href={
         isViewer.value
           ? undefined
-          : pathToFolder(album?.place ?? 'shares', album || isFile ? '' : listedPathOf(share))
+          : isFile
+            ? pathTo('browse', { at: 'shares', open: listedPathOf(share) })
+            : pathToFolder(album?.place ?? 'shares', album ? '' : listedPathOf(share))
       }
       detail={<span title={detail}>{detail}</span>}
       below={progress !== null && <ProgressBar fraction={progress.bytesDone / (bytes || 1)} />}

@@ -18,6 +18,7 @@ import {
   resolveSavedConflict,
   download as startDownload
 } from '../api/live.ts'
+import { ShareContents, withoutShareId } from '../files/share-contents.tsx'
 import { Conflicts } from '../follow/conflicts.tsx'
 import { FollowButton } from '../follow/follow-button.tsx'
 import { pastedLinks } from '../search/search.ts'
@@ -67,7 +68,17 @@ export function DownloadRow({ download, group: { stage, peer, folder }, hasHeadi
       class="download"
       icon={<Kind of={iconKindOf(name, isFolder)} />}
       name={name}
-      detail={line && <bdi title={line}>{line}</bdi>}
+      detail={
+        <>
+          {line && <bdi title={line}>{line}</bdi>}
+          {download.saved?.id && withoutShareId(name) !== name && (
+            <>
+              {' '}
+              · <ShareContents place={`download:${download.saved.id}`} path="" />
+            </>
+          )}
+        </>
+      }
       person={peer !== '' && <Person peerId={peer} presence={isOnline(peer) ? undefined : 'offline'} />}
       action={!isViewer.value && action}
       menu={!isViewer.value && menu}

@@ -2,7 +2,7 @@
  * The Transfers view: a tab for downloads and a tab for uploads.
  */
 
-import { ArrowUpToLine, ChartLine, ListX, X } from 'lucide'
+import { ArrowUpToLine, ChartLine, ListX, Smartphone, X } from 'lucide'
 import { useEffect, useState } from 'preact/hooks'
 import type { Download } from '../../node/api/api.ts'
 import { isAdmin, isViewer } from '../api/client.ts'
@@ -19,6 +19,7 @@ import {
   uploads
 } from '../api/live.ts'
 import { useSavedFolders } from '../api/saved.ts'
+import { pickerMode } from '../shares/picking.ts'
 import { ActionButton } from '../ui/action-button.tsx'
 import { Confirm } from '../ui/confirm.tsx'
 import { Icon } from '../ui/icon.tsx'
@@ -73,6 +74,19 @@ export function Transfers() {
       <h2 class="unseen">{showsUploads ? w.goingOut : w.comingIn}</h2>
       {showsUploads ? <Uploads /> : <Downloads rows={rows} />}
       {!showsUploads && isAdmin.value && <FollowByLink />}
+      {!showsUploads && isAdmin.value && (
+        <p class="extra">
+          <button
+            type="button"
+            class="plain"
+            aria-haspopup="dialog"
+            onClick={() => (pickerMode.value = 'phone')}
+          >
+            <Icon of={Smartphone} />
+            {w.receive.title}
+          </button>
+        </p>
+      )}
       <details class="extra">
         <summary>
           <Icon of={ChartLine} />

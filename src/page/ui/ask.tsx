@@ -4,7 +4,7 @@
 import { effect, signal } from '@preact/signals'
 import { Confirm } from './confirm.tsx'
 import { GroupChip } from './current-group.tsx'
-import { workInQuestion } from './unfinished-work.ts'
+import { workInQuestion, workOf } from './unfinished-work.ts'
 
 interface Question {
   title: string
@@ -36,6 +36,12 @@ export async function ask(text: string, action: string): Promise<boolean> {
 /** Runs `work` if the user agrees. */
 export async function ifAgreed(text: string, action: string, work: () => unknown): Promise<void> {
   if (await ask(text, action)) await work()
+}
+
+/** Asks before the node restarts or changes its network, which ends the page's uploads and sends. */
+export async function mayRestartNode(): Promise<boolean> {
+  const work = workOf('page')
+  return work === undefined || (await ask(work.question, work.action))
 }
 
 effect(() => {

@@ -3,7 +3,7 @@
  * URL.
  */
 
-import { signal } from '@preact/signals'
+import { effect, signal } from '@preact/signals'
 import { invitationIn, parseReceivedInvitation } from '../../typed/invitation-text.ts'
 import { parseQueryOrTarget } from '../../typed/parse-target.ts'
 import { fetchContent, isAdmin } from '../api/client.ts'
@@ -30,9 +30,16 @@ export function openIfInvitation(typed: string): boolean {
 /** @param text - an invitation, or its code */
 export function openJoinForm(text: string): void {
   pastedInvitation.value = text
-  if (isAdmin.value && (hasSeveralNodes.value || status.value?.group?.isRemoved === false))
-    isAddingGroup.value = true
-  else navigate('group')
+
+  // The right form depends on the node's group, which is unknown just after the page has loaded.
+  effect(function (this: { dispose(): void }) {
+    if (status.value === undefined) return
+
+    this.dispose()
+    if (isAdmin.value && (hasSeveralNodes.value || status.value.group?.isRemoved === false))
+      isAddingGroup.value = true
+    else navigate('group')
+  })
 }
 
 /**

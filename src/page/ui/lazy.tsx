@@ -1,9 +1,11 @@
 /**
  * Parts of the web interface that are loaded when they are first shown.
  */
+
 import { signal } from '@preact/signals'
 import type { ComponentChildren, FunctionComponent } from 'preact'
 import { uiStrings } from '../words/ui-strings.ts'
+import { leavePage } from './unfinished-work.ts'
 
 export function lazy<Props extends object>(
   load: () => Promise<FunctionComponent<Props>>,
@@ -31,7 +33,7 @@ export function lazy<Props extends object>(
     return (
       <p class="trouble unloaded" role="alert">
         {uiStrings.value.notLoaded}{' '}
-        <button type="button" class="link" onClick={() => location.reload()}>
+        <button type="button" class="link" onClick={() => leavePage(() => location.reload())}>
           {uiStrings.value.reload}
         </button>
       </p>

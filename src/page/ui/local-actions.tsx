@@ -12,15 +12,23 @@ import { showToast } from './toast.tsx'
 
 /**
  * Saves files through the browser. On the node's computer, *Download* reaches the same disk, so this action
- * is in a menu.
+ * is in a menu, unless it is the only way to save.
  */
-export function SaveToDevice({ label, save }: { label: string; save(): void }) {
+export function SaveToDevice({
+  label,
+  save,
+  isOnlyWay
+}: {
+  label: string
+  save(): void
+  isOnlyWay?: boolean | undefined
+}) {
   const button = (
     <button type="button" onClick={save}>
       {label}
     </button>
   )
-  return isLocalhost ? <Menu class="">{button}</Menu> : button
+  return isLocalhost && !isOnlyWay ? <Menu class="">{button}</Menu> : button
 }
 
 export function canShowInFolder(): boolean {

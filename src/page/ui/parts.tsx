@@ -41,7 +41,7 @@ export function Dialog({
   const dialog = useRef<HTMLDialogElement>(null)
   const [hasText, setHasText] = useState(false)
   const unfinished = work || (hasText && uiStrings.value.work.text)
-  useUnfinishedWork(unfinished)
+  useUnfinishedWork(unfinished, 'dialog')
 
   const close = useRef(onClose)
   close.current = () => ifMayEnd(unfinished, onClose)

@@ -2,7 +2,7 @@
  * The people of this network, online ones first.
  */
 import { computed } from '@preact/signals'
-import { devices, peerDisplayName, peers, status } from '../api/live.ts'
+import { devices, memberStateOf, peerDisplayName, peers, status } from '../api/live.ts'
 import { uiStrings } from '../words/ui-strings.ts'
 import { BrowseLink } from './browse-link.tsx'
 import { Avatar, CutName } from './person.tsx'
@@ -11,16 +11,16 @@ import { routeParameters } from './routes.ts'
 
 export const people = computed(() => {
   const connected = new Set(peers.value.map(({ peerId }) => peerId))
-  const all = [
-    ...peers.value.map(peer => ({ ...peer, isOnline: true })),
-    ...devices.value.filter(({ peerId }) => !connected.has(peerId))
-  ]
+  const all = [...peers.value, ...devices.value.filter(({ peerId }) => !connected.has(peerId))]
 
   return all
     .map(person => ({
       peerId: person.peerId,
       name: peerDisplayName(person),
-      absence: person.isOnline ? undefined : presenceText(person, uiStrings.value)
+      absence:
+        connected.has(person.peerId) || memberStateOf(person.peerId) === 'online'
+          ? undefined
+          : presenceText(person, uiStrings.value)
     }))
     .sort(
       (a, b) =>

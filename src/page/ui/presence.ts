@@ -1,14 +1,15 @@
 import type { OfflineMember } from '../../node/api/search-shapes.ts'
-import { type MemberDevice, peerDisplayName } from '../api/live.ts'
+import { type MemberDevice, memberStateOf, peerDisplayName } from '../api/live.ts'
 import type { UiStrings } from '../words/en.ts'
 
-/** Describes whether a member's device is online, or when it was last seen. */
+/** Describes the state of a member's device, or when it was last seen. */
 export function presenceText(
-  { isConnected, isOnline, lastSeenAt }: Partial<MemberDevice>,
-  w: UiStrings
+  { peerId, lastSeenAt }: Pick<MemberDevice, 'peerId' | 'lastSeenAt'>,
+  w: UiStrings,
+  state = memberStateOf(peerId) ?? 'offline'
 ): string {
-  if (isConnected || isOnline) return w.group.online
-  return lastSeenAt === undefined ? w.group.offline : w.group.lastSeen(w.f.time(lastSeenAt))
+  if (state === 'offline' && lastSeenAt !== undefined) return w.group.lastSeen(w.f.time(lastSeenAt))
+  return w.group[state === 'left' ? 'hasLeft' : state]
 }
 
 /**
@@ -16,5 +17,5 @@ export function presenceText(
  * incomplete.
  */
 export function memberCatalogStatusText(member: OfflineMember, w: UiStrings): string {
-  return w.keptList[member.list ?? 'whole'](peerDisplayName(member), presenceText(member, w))
+  return w.keptList[member.list ?? 'whole'](peerDisplayName(member), presenceText(member, w, 'offline'))
 }

@@ -6,6 +6,7 @@ import { effect, untracked } from '@preact/signals'
 import { callApi, isAdmin, storageKey } from '../api/client.ts'
 import { downloadAt, refreshState } from '../api/live.ts'
 import { uiStrings } from '../words/ui-strings.ts'
+import { mayRestartNode } from './ask.tsx'
 import { showErrorToast, showToast } from './toast.tsx'
 
 const KEY = storageKey('knows-resharing')
@@ -44,6 +45,8 @@ export function mentionResharingOf(id: string): void {
 }
 
 async function turnOff(): Promise<void> {
+  if (!(await mayRestartNode())) return
+
   const { needsRestart } = await callApi('PUT /settings/:name', {
     params: { name: 'reshare' },
     body: { value: 'off' }

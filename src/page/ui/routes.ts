@@ -2,7 +2,7 @@
  * The current route. It is stored in the URL, so that reload, Back and bookmarks work.
  */
 import { computed, signal } from '@preact/signals'
-import { ifMayEnd, type Work, workOfView } from './unfinished-work.ts'
+import { ifMayEnd, type Work, workOf } from './unfinished-work.ts'
 
 /** The routes shown in the navigation bar. */
 export const NAVIGATION_ROUTES = ['find', 'transfers', 'myShares', 'network'] as const
@@ -59,7 +59,7 @@ function routeOf(fragment: string): Route {
 }
 
 function workEndedBy(target: string): Work | undefined {
-  return routeOf(target) === currentRoute.value ? undefined : workOfView()
+  return routeOf(target) === currentRoute.value ? undefined : workOf('view')
 }
 
 function show(target: string): void {

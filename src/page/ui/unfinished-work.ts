@@ -12,7 +12,9 @@ export interface Work {
   action: string
 }
 
-const held = new Map<Work, 'page' | 'view'>()
+type Scope = 'page' | 'view' | 'dialog'
+
+const held = new Map<Work, Scope>()
 
 /** The work that the user is being asked about, and what to do if they agree to end it. */
 export const workInQuestion = signal<(Work & { proceed(): void }) | undefined>(undefined)
@@ -23,14 +25,14 @@ addEventListener('beforeunload', event => {
 })
 
 /** Records work until the returned function is called. */
-export function holdWork(work: Work, endsWith: 'page' | 'view' = 'page'): () => void {
+export function holdWork(work: Work, endsWith: Scope = 'page'): () => void {
   const own = { ...work }
   held.set(own, endsWith)
   return () => void held.delete(own)
 }
 
 /** Records a component's work, if it has any. */
-export function useUnfinishedWork(work: Work | false | undefined, endsWith?: 'view'): void {
+export function useUnfinishedWork(work: Work | false | undefined, endsWith?: Scope): void {
   useLayoutEffect(() => (work ? holdWork(work, endsWith) : undefined), [work ? work.question : undefined])
 }
 
@@ -40,15 +42,20 @@ export function ifMayEnd(work: Work | false | undefined, proceed: () => void): v
   else proceed()
 }
 
-/** Returns the latest work that leaving the view would end. */
-export function workOfView(): Work | undefined {
-  return [...held].findLast(([, endsWith]) => endsWith === 'view')?.[0]
+/** Returns the latest work that lasts for as long as the page and its node, the view or a dialog. */
+export function workOf(scope: Scope): Work | undefined {
+  return [...held].findLast(([, endsWith]) => endsWith === scope)?.[0]
 }
 
-/** Opens another page, such as that of another group. Browsers on iOS would not ask by themselves. */
-export function leavePage(url: string): void {
-  ifMayEnd([...held.keys()].at(-1), () => {
+/** Asks before `leave` replaces or closes the page. Browsers on iOS would not ask by themselves. */
+export function ifMayLeavePage(leave: () => void): void {
+  ifMayEnd(workOf('page') ?? [...held.keys()].at(-1), leave)
+}
+
+/** Opens another page, such as that of another group. @param go - navigates */
+export function leavePage(go: () => void): void {
+  ifMayLeavePage(() => {
     held.clear()
-    location.assign(url)
+    go()
   })
 }

@@ -36,6 +36,8 @@ export function Video({ file }: { file: PreviewedFile }) {
   const subtitles = useSubtitles(file)
   const [symptoms, setSymptoms] = useState<Symptoms>({})
   const element = useRef<HTMLVideoElement>(null)
+  // Reloading the video after an outage resets the browser's count of decoded sound.
+  const hasHadSound = useRef(false)
   const isPaused = useSignal(false)
   const outage = useSignal<Outage>(undefined)
 
@@ -63,7 +65,8 @@ export function Video({ file }: { file: PreviewedFile }) {
 
   const { reconnecting, waitingFor } = uiStrings.value.player
   const check = ({ currentTarget }: { currentTarget: VideoElement }): void => {
-    if (currentTarget.readyState > 0) setSymptoms(symptomsOf(currentTarget))
+    hasHadSound.current ||= hasSoundNow(currentTarget)
+    if (currentTarget.readyState > 0) setSymptoms(symptomsOf(currentTarget, hasHadSound.current))
   }
   return (
     <div class="film">
@@ -159,11 +162,13 @@ function causesOf(
   return causes
 }
 
-function symptomsOf(video: VideoElement): Symptoms {
-  const { videoWidth, played } = video
-  const hasPlayed = played.length > 0 && played.end(played.length - 1) - played.start(0) > SOUND_CHECK_S
-  const sound = video.mozHasAudio ?? video.audioTracks?.length ?? video.webkitAudioDecodedByteCount ?? true
-  return { lacksPicture: videoWidth === 0, lacksSound: hasPlayed && !sound }
+function symptomsOf({ videoWidth, played }: VideoElement, hasHadSound: boolean): Symptoms {
+  const lengths = Array.from({ length: played.length }, (_, i) => played.end(i) - played.start(i))
+  return { lacksPicture: videoWidth === 0, lacksSound: !hasHadSound && Math.max(...lengths) > SOUND_CHECK_S }
+}
+
+function hasSoundNow(video: VideoElement): boolean {
+  return Boolean(video.mozHasAudio ?? video.audioTracks?.length ?? video.webkitAudioDecodedByteCount ?? true)
 }
 
 function showTrack(element: HTMLTrackElement | null): () => void {

@@ -71,7 +71,9 @@ export const CAUSES: Readonly<Record<Reason, string>> = {
   'recipient-disk-full': 'The recipient’s disk is full',
   'recipient-failed': 'The recipient’s download failed or was cancelled',
   'invalid-link': 'This link is incomplete or not valid. Copy it again',
-  'invalid-invitation': 'This is not an invitation to a group',
+  'invalid-invitation':
+    'This invitation is incomplete, or it is not an invitation. Copy the whole link again',
+  'invitation-revoked': 'The founder has revoked this invitation. Ask for a new one',
   'search-expired': 'This search has expired. Search again',
   'no-more-results': 'There are no more results',
   'unconfirmed-version': 'The owner has not confirmed this version',
@@ -91,6 +93,8 @@ export const CAUSES: Readonly<Record<Reason, string>> = {
   'udp-blocked': 'This network seems to block UDP, which connections over the Internet need',
   'random-ports': 'The routers of both computers use random ports, which prevents a direct connection',
   'invalid-rate': 'A speed limit must be at least 8 KiB/s',
+  'rate-in-bits': 'A speed limit is in bytes, not bits. Type a speed such as 2MB, with a capital B',
+  'account-removed': 'An administrator has removed your account',
   'invalid-size': 'This size is not valid. Type a size such as 10MB',
   'relative-path': 'Type the full path, from the top of the disk',
   'invalid-node-name':

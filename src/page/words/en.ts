@@ -218,6 +218,7 @@ export const en = {
     member: 'Member',
     invitedAs: (label: string) => `Invited as ${label}`,
     invited: 'Invited',
+    hasLeft: 'Left the group',
     shares: (n: number) => `Shares ${files(n)}`,
     noDevices: 'has not connected yet',
     options: 'This group',
@@ -398,6 +399,9 @@ export const en = {
   },
   moved: {
     missing: 'This folder is missing. It was moved, or left on your old computer.',
+    named: (names: string) => `Missing, perhaps moved or deleted: ${names}.`,
+    notRecovered:
+      'Recovering fetches the files that the members have now. It cannot bring back withdrawn files, earlier versions or your own changes. If you still have the folder, locate it instead.',
     getBack: 'Recover from other devices',
     kept: (n: number | null) =>
       n === null
@@ -429,6 +433,7 @@ export const en = {
       'This group gets its own shares and downloads folder. Its members see nothing until you share it with them. Your other groups are not affected.',
     alreadyIn: (name: string) => `You are already in “${name}”.`,
     full: 'This computer is already in the maximum number of groups. Leave one first.',
+    removedYou: 'You were removed from this group',
     notRunning: 'Not running',
     absent: (name: string) => `The group “${name}” is not running on this computer.`,
     leaveHelp:
@@ -710,6 +715,7 @@ export const en = {
     title: 'Inside documents',
     only: 'No file name matches, but the words appear inside documents.',
     more: 'Find more inside documents',
+    apart: 'Other words elsewhere',
     page: (n: number) => `Page ${n}`,
     refused:
       'Documents were not searched for these words. Use up to eight words, at least five letters before *, and at least two Chinese, Japanese or Korean characters.',

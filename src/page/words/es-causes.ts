@@ -23,7 +23,9 @@ const CAUSES: Readonly<Record<Reason, string>> = {
   'sender-not-found': 'No se encontró al remitente: si está en otra red, pídele un código para Internet',
   'receiver-failed': 'La descarga falló: el destinatario puede reintentarlo con el mismo código',
   'invalid-link': 'El enlace no es válido o está incompleto: cópialo de nuevo',
-  'invalid-invitation': 'Esto no es una invitación a un grupo',
+  'invalid-invitation':
+    'Esta invitación está incompleta, o no es una invitación: vuelve a copiar el enlace entero',
+  'invitation-revoked': 'Quien fundó el grupo ha revocado esta invitación: pide una nueva',
   'misplaced-secret':
     'Esto parece un código, una clave o una invitación, y aquí quedaría a la vista de otros',
   'search-expired': 'La búsqueda ha caducado; repítela',
@@ -54,6 +56,8 @@ const CAUSES: Readonly<Record<Reason, string>> = {
   'sources-unreachable': 'No se pudo conectar con nadie que lo tenga',
   'blocked-content': 'Este contenido está bloqueado en este nodo',
   'invalid-rate': 'La velocidad debe ser de al menos 8 KiB/s',
+  'rate-in-bits': 'La velocidad se indica en bytes, no en bits: escribe, por ejemplo, 2MB, con B mayúscula',
+  'account-removed': 'Un administrador ha eliminado tu cuenta',
   'invalid-size': 'El tamaño no es válido: escribe, por ejemplo, 10MB',
   'relative-path': 'La ruta debe ser absoluta, desde la raíz del disco',
   'invalid-node-name':

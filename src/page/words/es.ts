@@ -218,6 +218,7 @@ export const es: UiStrings = {
     member: 'Miembro',
     invitedAs: label => `Invitado como ${label}`,
     invited: 'Invitado',
+    hasLeft: 'Salió del grupo',
     shares: n => `Comparte ${files(n)}`,
     noDevices: 'aún no se ha conectado',
     options: 'Este grupo',
@@ -392,6 +393,9 @@ export const es: UiStrings = {
   },
   moved: {
     missing: 'Esta carpeta ya no está en su sitio: se ha movido o se quedó en tu equipo anterior.',
+    named: names => `No se encuentra, quizá se ha movido o eliminado: ${names}.`,
+    notRecovered:
+      'Al recuperarla se obtienen los archivos que los miembros tienen ahora, pero no los retirados, las versiones anteriores ni tus cambios. Si conservas la carpeta, indica dónde está.',
     getBack: 'Recuperarla del grupo',
     kept: n =>
       n === null
@@ -422,6 +426,7 @@ export const es: UiStrings = {
       'Este grupo tendrá sus propias carpetas compartidas y de descargas. Sus miembros no ven nada hasta que lo compartas con ellos. Tus otros grupos no cambian.',
     alreadyIn: name => `Ya estás en «${name}».`,
     full: 'Este equipo no puede estar en más grupos. Sal primero de uno.',
+    removedYou: 'Te han expulsado de este grupo',
     notRunning: 'Detenido',
     absent: name => `El grupo «${name}» no está en marcha en este equipo.`,
     leaveHelp:
@@ -711,6 +716,7 @@ export const es: UiStrings = {
   refusedHelp: 'Tu cuenta no puede abrir esto. Quien administra este nodo puede darte más permisos.',
   similar: text => `Nada coincide exactamente con «${text}». Estos resultados contienen palabras parecidas.`,
   inside: {
+    apart: 'Otras palabras en otra parte',
     title: 'Dentro de los documentos',
     only: 'Ningún nombre de archivo coincide, pero las palabras aparecen dentro de algunos documentos.',
     more: 'Buscar más dentro de los documentos',

@@ -584,5 +584,6 @@ function checked<Value>(field: string, schema: z.ZodType<Value>, input: unknown)
 }
 
 function revoked(name: string, outcome: string): NodeError {
-  return forbiddenError(`the founder of ${name} has revoked this invitation; ${outcome}`)
+  const message = `the founder of ${name} has revoked this invitation; ${outcome}`
+  return new NodeError({ code: 'forbidden', reason: 'invitation-revoked', message })
 }

@@ -27,6 +27,7 @@ export function Inbox({ folder }: { folder: GroupFolder }) {
 
   const members = creator.isSelf ? inboxMembersOf(folder) : []
   const handedIn = members.filter(hasHandedIn).length
+  const expected = members.filter(each => each.device !== undefined || hasHandedIn(each)).length
   return (
     <div class="inbox">
       <Title
@@ -34,7 +35,7 @@ export function Inbox({ folder }: { folder: GroupFolder }) {
         detail={
           <bdi>
             {creator.isSelf && !folder.isMissing
-              ? inbox.haveHandedIn(handedIn, members.length)
+              ? inbox.haveHandedIn(handedIn, expected)
               : audienceOf(folder)}
           </bdi>
         }

@@ -94,6 +94,7 @@ export function EarlierVersions({ place, member }: Props) {
           row={rows[index]}
           number={index + 1}
           count={rows.length}
+          isInTrash
           notice={
             <p>
               <Chip tone="wait">{w.replacedAt(f.time(rows[index]?.modified ?? 0))}</Chip>

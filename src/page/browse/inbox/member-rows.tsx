@@ -2,7 +2,7 @@
  * What the creator of an inbox sees: one row per member.
  */
 import type { GroupFolder } from '../../../node/api/group-folder-shapes.ts'
-import { devices, hiddenDevices, invitedNameOf, type MemberDevice, peerDisplayName } from '../../api/live.ts'
+import { devices, invitedNameOf, type MemberDevice, memberStateOf, peerDisplayName } from '../../api/live.ts'
 import { Avatar } from '../../ui/person.tsx'
 import { presenceText } from '../../ui/presence.ts'
 import { pathToFolder } from '../../ui/routes.ts'
@@ -28,6 +28,8 @@ type ReceivedFile = NonNullable<Member['received']>['files'][number]
 interface InboxMember {
   peerId: string
   name: string
+  /** The name of the invitation, if that tells the member from a namesake. */
+  invitedAs: string | undefined
   /** Undefined for a device that is no longer in the group. */
   device: MemberDevice | undefined
   /** Undefined for a device that has not joined the inbox. */
@@ -57,10 +59,12 @@ export function inboxMembersOf({ members }: GroupFolder): InboxMember[] {
         peerId,
         nickname: named.nickname ?? invitedNameOf(peerId) ?? subfolderNameOf(joined.get(peerId))
       }),
+      invitedAs:
+        named.nickname && peerDisplayName(named) !== named.nickname ? invitedNameOf(peerId) : undefined,
       device: present.get(peerId),
       member: joined.get(peerId)
     }))
-    .filter(each => hasFiles(each) || (each.device !== undefined && !hiddenDevices.value.has(each.peerId)))
+    .filter(each => hasFiles(each) || each.device !== undefined)
     .sort((a, b) => rank(b) - rank(a) || a.name.localeCompare(b.name))
 }
 
@@ -82,11 +86,11 @@ export function MemberRows({ folder, members }: { folder: GroupFolder; members: 
 
 function MemberRow({ folder, ...person }: InboxMember & { folder: GroupFolder }) {
   const place = GROUP_FOLDER_PREFIX + folder.id
-  const { inbox, f } = uiStrings.value
-  const { peerId, name, device, member } = person
+  const { inbox, group, f } = uiStrings.value
+  const { peerId, name, invitedAs, member } = person
   const { files = [], total = 0, withdrawn = 0, lastAt = null, others, trash } = member?.received ?? {}
   const href = total > 0 || others ? pathToFolder(place, subfolderNameOf(member)) : undefined
-  const isOnline = device?.isOnline || device?.isConnected
+  const isOnline = memberStateOf(peerId) === 'online'
   const hasConflicts = conflictsOf(member).length > 0
 
   return (
@@ -94,7 +98,9 @@ function MemberRow({ folder, ...person }: InboxMember & { folder: GroupFolder })
       icon={<Avatar peerId={peerId} name={name} presence={isOnline || total > 0 ? undefined : 'offline'} />}
       name={name}
       href={href}
-      detail={<bdi>{detailOf(person)}</bdi>}
+      detail={
+        <bdi>{[invitedAs && group.invitedAs(invitedAs), detailOf(person)].filter(Boolean).join(' · ')}</bdi>
+      }
       below={
         <>
           {withdrawn > 0 && (
@@ -122,14 +128,15 @@ function MemberRow({ folder, ...person }: InboxMember & { folder: GroupFolder })
   )
 }
 
-function detailOf({ device, member }: InboxMember): string {
+function detailOf({ peerId, device, member }: InboxMember): string {
   const w = uiStrings.value
   if (member === undefined) return w.inbox.notJoined
+  if (memberStateOf(peerId) === 'left') return w.group.hasLeft
   if (member.state !== 'joined') return w.folders.states[member.state]
 
   const count = handedInCount(member)
   if (count > 0) return namesOf(member.received?.files ?? [], 'received', count)
-  return presenceText(device ?? {}, w).replace(/^./, first => first.toUpperCase())
+  return presenceText(device ?? { peerId }, w).replace(/^./, first => first.toUpperCase())
 }
 
 /** @param count - the number of files in that state, listed or not */
