@@ -38,6 +38,7 @@ describe('A real node reports an error reason', () => {
     assert.equal(await reasonFor('connect', 'no way'), 'invalid-address')
     assert.equal(await reasonFor('block', 'no way'), 'invalid-block-target')
     assert.equal(await reasonFor('config', 'set', 'download-rate', '1'), 'invalid-rate')
+    assert.equal(await reasonFor('config', 'set', 'download-rate', '10Mb'), 'rate-in-bits')
     assert.equal(await reasonFor('config', 'set', 'pledge', 'big'), 'invalid-size')
     assert.equal(await reasonFor('config', 'set', 'name', 'n'.repeat(65)), 'invalid-node-name')
     await assert.rejects(ana.addValues(undefined, ['abc']), { reason: 'invalid-number' })

@@ -5,13 +5,11 @@
 import { computed, signal } from '@preact/signals'
 import { MAIN_NODE } from '../../base/node-names.ts'
 import type { GroupNode } from '../../node/api/group-node-shapes.ts'
-import { leavePage } from '../ui/unfinished-work.ts'
-import { callApi, isAdmin, NODE, storageKey, urlOfNode } from './client.ts'
+import { callApi, isAdmin, NODE, storageKey } from './client.ts'
 
 /** One hue for each possible node, the most distinct first. */
 const HUES = [235, 150, 25, 305, 80, 190, 345, 115, 270]
 const HUES_KEY = storageKey('hues', MAIN_NODE)
-const NOTICE_KEY = storageKey('notice', MAIN_NODE)
 
 /** Leaves out the nodes that have not joined their group yet. */
 export const groupNodes = signal<readonly GroupNode[]>([])
@@ -49,25 +47,4 @@ export function distinctGroupName(groupName: string, node = NODE): string {
 
 export function hueOfNode(name: string): number | undefined {
   return HUES[hueOwners.value.indexOf(name)]
-}
-
-export interface NodeNotice {
-  text: string
-  isWarning?: boolean
-}
-
-/** Replaces this page with a node's, which shows the notice. The first of several notices wins. */
-export function openNode(name: string, notice?: NodeNotice, path = ''): void {
-  leavePage(() => {
-    if (notice && !sessionStorage.getItem(NOTICE_KEY))
-      sessionStorage.setItem(NOTICE_KEY, JSON.stringify(notice))
-    location.replace(urlOfNode(name) + path)
-  })
-}
-
-/** Returns the notice that the previous page has left, once. */
-export function takeNodeNotice(): NodeNotice | null {
-  const notice = JSON.parse(sessionStorage.getItem(NOTICE_KEY) ?? 'null')
-  sessionStorage.removeItem(NOTICE_KEY)
-  return notice
 }

@@ -7,16 +7,12 @@ import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { MAIN_NODE } from '../../base/node-names.ts'
 import type { Group } from '../../node/api/group-shapes.ts'
 import { callApi, isAdmin, NODE } from '../api/client.ts'
-import {
-  distinctGroupName,
-  openNode,
-  otherGroupNodes,
-  refreshGroupNodesInBackground
-} from '../api/group-nodes.ts'
+import { distinctGroupName, otherGroupNodes, refreshGroupNodesInBackground } from '../api/group-nodes.ts'
 import { shares, status } from '../api/live.ts'
 import { Icon } from '../ui/icon.tsx'
 import { isAddingGroup } from '../ui/invitation.ts'
 import { Menu } from '../ui/menu.tsx'
+import { openNode } from '../ui/open-node.ts'
 import { Option, Options } from '../ui/option.tsx'
 import { Dialog } from '../ui/parts.tsx'
 import { pathTo } from '../ui/routes.ts'

@@ -6,7 +6,7 @@ import { MAX_INVITATION_BYTES } from '../../typed/invitation-text.ts'
 import { bootstrapAddressesIn, parseQueryOrTarget } from '../../typed/parse-target.ts'
 import { ApiError, callApi, NODE } from '../api/client.ts'
 import { firstRunStep } from '../api/first-run.ts'
-import { groupNodes, openNode } from '../api/group-nodes.ts'
+import { groupNodes } from '../api/group-nodes.ts'
 import { status } from '../api/live.ts'
 import { FileButton } from '../shares/file-button.tsx'
 import { ErrorMessage } from '../ui/async-value.tsx'
@@ -17,6 +17,7 @@ import {
   pastedInvitation,
   receiveInvitation
 } from '../ui/invitation.ts'
+import { openNode } from '../ui/open-node.ts'
 import { ActivityIndicator } from '../ui/parts.tsx'
 import { navigate } from '../ui/routes.ts'
 import { showToast, showWarningToast } from '../ui/toast.tsx'

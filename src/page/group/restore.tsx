@@ -1,12 +1,13 @@
 /**
  * Restores a backup, so that this node takes over the identity of the device that saved the backup.
  */
+
 import { useState } from 'preact/hooks'
 import { ApiError, callApi, NODE } from '../api/client.ts'
-import { openNode } from '../api/group-nodes.ts'
 import { shares, status } from '../api/live.ts'
 import { PathPicker } from '../shares/folder-picker.tsx'
 import { TranslatedError } from '../ui/attempt.ts'
+import { openNode } from '../ui/open-node.ts'
 import { navigate } from '../ui/routes.ts'
 import { showToast } from '../ui/toast.tsx'
 import { uiStrings } from '../words/ui-strings.ts'

@@ -58,7 +58,6 @@ describe('error reason codes', () => {
     assert.throws(() => refuseSecrets('text', EXAMPLE_CODE), { reason: 'misplaced-secret' })
     assert.throws(() => parseSizeBytes('size', 'big'), { reason: 'invalid-size' })
     assert.throws(() => parseRate('rate', '1'), { reason: 'invalid-rate' })
-    assert.throws(() => parseRate('rate', '10Mb'), { reason: 'rate-in-bits' })
     assert.throws(() => parseHostPort('api', 'no way'), { reason: 'invalid-address' })
   })
 
