@@ -30,7 +30,7 @@ const FILES = {
     ...Array(50).fill(FILLER),
     'Real heat engines run'
   ]),
-  'Physics.txt': ['Heat engines 7', ...Array(300).fill(FILLER), 'Real heat engines run'].join('\n'),
+  'Physics.txt': ['Heat engines 7', ...Array(300).fill(FILLER), 'Real héat engines run'].join('\n'),
   'Report.docx': docx(['Lab report', MARKUP, FILLER]),
   'Letter.rtf': rtf(['Dear class']),
   'Locked.docx': encryptedOfficeFile(),
@@ -116,11 +116,11 @@ describe(`Office documents on the page${chromium === undefined ? ' [skipped: no 
     it(`steps through the matches in ${name}`, async () => {
       await openFound('heat engines', name)
 
-      for (const line of ['Real heat engines run', 'Heat engines 7']) {
+      for (const line of ['engines run', 'Heat engines 7']) {
         await page.getByRole('button', { name: 'Next match' }).click()
         await page
           .locator('.reader mark')
-          .getByText(/^heat engines$/i)
+          .getByText(/^h.at engines$/i)
           .waitFor()
         await page.locator('.found-passage', { hasText: line }).waitFor()
         assert.equal(await page.locator('.reader mark').count(), 1)

@@ -43,7 +43,7 @@ describe(`causes on the page${chromium === undefined ? ' [skipped: no chromium i
 
   it('says that a speed limit is in bytes', async () => {
     await open('settings')
-    await enter(page.getByLabel('Upload limit', { exact: true }), '10Mb')
+    await enter(page.getByLabel('Upload limit', { exact: true }), '10 Mbps')
 
     await page.getByText(en.causeOf('rate-in-bits')!).waitFor()
   })

@@ -7,7 +7,7 @@ import { readFile, rename } from 'node:fs/promises'
 import type { Locator, Page } from 'playwright-core'
 import { en } from '../../src/page/words/en.ts'
 import { eventually, type ProcessNode } from '../../src/testnet/index.ts'
-import { findChromium, searchFor } from '../support/chromium.ts'
+import { findChromium, PHONE, searchFor } from '../support/chromium.ts'
 import { button, enter, GroupPages, inspect, SOON } from '../support/group-pages.ts'
 import { writeFiles } from '../support/page-samples.ts'
 
@@ -81,6 +81,24 @@ describe(`the times and counts of an inbox${chromium === undefined ? ' [skipped:
     await eventually(() => existsSync(path), SOON)
     await eventually(async () => (await lastArrival(TEACHER)) > handedInAt!, SOON)
     assert.equal((await received(TEACHER))?.lastAt, handedInAt)
+  })
+
+  it('still counts a member whose subfolder the creator has moved, and shows the time on a phone', async () => {
+    const path = pages.path(TEACHER, 'downloads/Homework/ben')
+    await rename(path, `${path} marked`)
+    await page.reload()
+
+    await row('ben').getByText(en.inbox.subfolderMoved(path)).waitFor()
+    await page.getByText('1 of 2 has handed in').waitFor()
+    await inspect(page, 'inbox-moved')
+    await rename(`${path} marked`, path)
+
+    await using phone = await pages.open(TEACHER, PHONE)
+    await phone.goto(page.url())
+    await phone
+      .locator('main .row')
+      .getByText(/\d\d:\d\d · code\.zip/)
+      .waitFor()
   })
 
   it('stops counting and listing a member who has left the group', async () => {

@@ -136,7 +136,7 @@ describe(`unfinished work on the page${chromium === undefined ? ' [skipped: no c
     await page.getByText(en.audience.nobody).waitFor()
   })
 
-  it('asks before logging out or changing the network ends a send', async () => {
+  it('asks before logging out, stopping the node or changing the network ends a send', async () => {
     await writeText('first')
     await page.getByRole('dialog').locator('button.main').click()
     await page.locator('.spoken').waitFor()
@@ -148,6 +148,11 @@ describe(`unfinished work on the page${chromium === undefined ? ' [skipped: no c
     assert.equal((await ana.status()).group, null)
 
     await open('settings')
+    await page.locator('main .menu-button').first().click()
+    await button(page, en.manage.stop).click()
+    await page.locator('dialog button.main').click()
+    await decline('Stop sending')
+
     await button(page, en.leave).click()
     await decline('Stop sending')
     await button(page, en.leave).click()

@@ -85,7 +85,8 @@ export class ArrivalLog {
     const files = changed ?? (isFolder ? null : 1)
     if (files === 0) return
     const follow = this.#ports.follows().find(each => each.path === path)
-    const paths = [...(updated?.addedPaths ?? []), ...(updated?.replaced ?? [])]
+    const conflicts = updated?.conflicts.slice(0, updated.newConflicts ?? 0).map(({ path }) => path) ?? []
+    const paths = [...(updated?.addedPaths ?? []), ...(updated?.replaced ?? []), ...conflicts]
     const source =
       follow && ({ kind: 'follow', id: follow.id, name: follow.name, author: follow.author } as const)
     this.#addArrival({ kind: 'download', id, name, path, files, ...source }, paths)

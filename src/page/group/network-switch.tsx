@@ -7,7 +7,7 @@ import type { GroupPreview, Stranded } from '../../node/api/group-shapes.ts'
 import { ApiError } from '../api/client.ts'
 import { refreshState, status } from '../api/live.ts'
 import { clear as clearSearch } from '../search/search.ts'
-import { mayRestartNode } from '../ui/ask.tsx'
+import { mayStopNode } from '../ui/ask.tsx'
 import { Confirm, type ConfirmProps } from '../ui/confirm.tsx'
 import { ExpandableList } from '../ui/lines.tsx'
 import { uiStrings } from '../words/ui-strings.ts'
@@ -33,7 +33,7 @@ export function NetworkSwitchDialog({ run, stranded = [], children, ...rest }: S
     kind => stranded.length === 0 || stranded.some(({ isOwn }) => isOwn === (kind === 'restore'))
   )
   const change = async (): Promise<void> => {
-    if (!(await mayRestartNode())) return
+    if (!(await mayStopNode())) return
 
     await run(force).catch(error => {
       if (error instanceof ApiError && error.field === 'force') setRefused(true)

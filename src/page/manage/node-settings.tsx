@@ -10,7 +10,7 @@ import { callApi, isAdmin, role } from '../api/client.ts'
 import { checkFirstRun } from '../api/first-run.ts'
 import { hasSeveralNodes } from '../api/group-nodes.ts'
 import { refreshState, status, wasNodeStopped } from '../api/live.ts'
-import { ifAgreed, mayRestartNode } from '../ui/ask.tsx'
+import { ifAgreed, mayStopNode } from '../ui/ask.tsx'
 import { askToJoin } from '../ui/ask-to-join.ts'
 import { ErrorMessage, useAsyncValue } from '../ui/async-value.tsx'
 import { type ErrorText, explainError, explainWarning } from '../ui/attempt.ts'
@@ -110,7 +110,7 @@ function AdminSettings() {
   }
 
   const restart = async (): Promise<void> => {
-    if (state === 'restarting' || !(await mayRestartNode())) return
+    if (state === 'restarting' || !(await mayStopNode())) return
 
     if (changed.length > 0) await save(changed, drafts)
 
@@ -264,6 +264,8 @@ function Doctor() {
 function StopButton() {
   const w = uiStrings.value
   const leave = async (): Promise<void> => {
+    if (!(await mayStopNode())) return
+
     await callApi('POST /leave')
     wasNodeStopped.value = true
     showToast(w.manage.stopping)

@@ -38,7 +38,9 @@ export async function saveSetting({ name, kind }: SettingView, text: string): Pr
   }).catch(error => {
     const isMalformed =
       isAmount && error instanceof ApiError && error.code === 'bad-input' && !AMOUNT.test(entered)
-    throw isMalformed ? new TranslatedError(uiStrings.value.manage.examples[kind]) : error
+    throw isMalformed && error.reason !== 'rate-in-bits'
+      ? new TranslatedError(uiStrings.value.manage.examples[kind])
+      : error
   })
 }
 

@@ -175,7 +175,11 @@ function matchesOf(query: string, sections: readonly Section[]): Place[] {
 
   for (const section of sections) {
     let [end, run] = [0, undefined as (typeof runs)[number] | undefined]
-    for (const { part, isMatch } of splitByMatches(section.text, query, true)) {
+    for (const { part, isMatch } of splitByMatches(
+      withoutAccents(section.text),
+      withoutAccents(query),
+      true
+    )) {
       end += part.length
       if (!isMatch) {
         if (/[\p{L}\p{N}\n]/u.test(part)) run = undefined
@@ -191,6 +195,11 @@ function matchesOf(query: string, sections: readonly Section[]): Place[] {
 
   const most = runs.reduce((max, { words }) => Math.max(max, words.size), 0)
   return runs.filter(({ words }) => words.size === most)
+}
+
+/** Keeps the text's length, so that positions stay valid. */
+function withoutAccents(text: string): string {
+  return text.replace(/[\u00c0-\u04ff\u1e00-\u1fff]/g, letter => letter.normalize('NFD').charAt(0))
 }
 
 function findLongestRun(text: string, sections: readonly Section[]): Place | undefined {

@@ -38,8 +38,8 @@ export async function ifAgreed(text: string, action: string, work: () => unknown
   if (await ask(text, action)) await work()
 }
 
-/** Asks before the node restarts or changes its network, which ends the page's uploads and sends. */
-export async function mayRestartNode(): Promise<boolean> {
+/** Asks before the node stops, restarts or changes its network, which ends the page's uploads and sends. */
+export async function mayStopNode(): Promise<boolean> {
   const work = workOf('page')
   return work === undefined || (await ask(work.question, work.action))
 }

@@ -6,7 +6,7 @@ import { effect, untracked } from '@preact/signals'
 import { callApi, isAdmin, storageKey } from '../api/client.ts'
 import { downloadAt, refreshState } from '../api/live.ts'
 import { uiStrings } from '../words/ui-strings.ts'
-import { mayRestartNode } from './ask.tsx'
+import { mayStopNode } from './ask.tsx'
 import { showErrorToast, showToast } from './toast.tsx'
 
 const KEY = storageKey('knows-resharing')
@@ -45,7 +45,7 @@ export function mentionResharingOf(id: string): void {
 }
 
 async function turnOff(): Promise<void> {
-  if (!(await mayRestartNode())) return
+  if (!(await mayStopNode())) return
 
   const { needsRestart } = await callApi('PUT /settings/:name', {
     params: { name: 'reshare' },

@@ -7,7 +7,7 @@ export const EN_VIEWS = {
     text: { question: 'Discard what you have typed?', action: 'Discard' },
     settings: { question: 'Leave Settings and discard your unsaved changes?', action: 'Discard' },
     upload: {
-      question: 'Files are still being copied. If you leave now, the rest are not added.',
+      question: 'Files are still being copied. If you continue, the remaining files will not be added.',
       action: 'Stop copying'
     },
     room: { question: 'Close the invitation? Its code stops working.', action: 'Close the invitation' },

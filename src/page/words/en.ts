@@ -401,7 +401,7 @@ export const en = {
     missing: 'This folder is missing. It was moved, or left on your old computer.',
     named: (names: string) => `Missing, perhaps moved or deleted: ${names}.`,
     notRecovered:
-      'Recovering fetches the files that the members have now. It cannot bring back withdrawn files, earlier versions or your own changes. If you still have the folder, locate it instead.',
+      'Recovering fetches the files that the members have now. It cannot bring back the files of former members, withdrawn files, earlier versions or your own changes. If you still have the folder, locate it instead.',
     getBack: 'Recover from other devices',
     kept: (n: number | null) =>
       n === null
@@ -475,6 +475,8 @@ export const en = {
     nothingYet: 'Nothing yet',
     problem: 'Cannot receive files',
     notJoined: 'Has not joined this inbox',
+    subfolderMoved: (path: string) =>
+      `${path} was moved or deleted. Move it back to receive this member’s files.`,
     withdrawn: (what: string) => `Withdrawn: ${what}`,
     counts: (n: number, withdrawn: number) =>
       `${files(n)} handed in${withdrawn > 0 ? `, ${f.number(withdrawn)} withdrawn` : ''}`,

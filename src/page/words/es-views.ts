@@ -9,7 +9,7 @@ export const ES_VIEWS: typeof EN_VIEWS = {
     text: { question: '¿Descartar lo que has escrito?', action: 'Descartar' },
     settings: { question: '¿Salir de los ajustes y descartar los cambios sin guardar?', action: 'Descartar' },
     upload: {
-      question: 'Aún se están copiando archivos. Si sales ahora, los demás no se añadirán.',
+      question: 'Aún se están copiando archivos. Si continúas, no se añadirán los archivos restantes.',
       action: 'Dejar de copiar'
     },
     room: {

@@ -34,7 +34,7 @@ export const es: UiStrings = {
   stopped: 'El nodo se ha detenido.',
   goneHelp: 'Inícialo de nuevo y esta página se reanudará sola.',
   closed: 'Inicia sesión para usar este nodo',
-  closedHelp: 'Para abrirla, ejecuta este comando en una terminal de este equipo:',
+  closedHelp: 'Para abrir esta página, ejecuta este comando en una terminal de este equipo:',
   account: 'Tengo una cuenta en este nodo',
   closedElsewhere: 'Entra en este nodo',
   noAccount: 'Pide una cuenta al administrador.',
@@ -395,7 +395,7 @@ export const es: UiStrings = {
     missing: 'Esta carpeta ya no está en su sitio: se ha movido o se quedó en tu equipo anterior.',
     named: names => `No se encuentra, quizá se ha movido o eliminado: ${names}.`,
     notRecovered:
-      'Al recuperarla se obtienen los archivos que los miembros tienen ahora, pero no los retirados, las versiones anteriores ni tus cambios. Si conservas la carpeta, indica dónde está.',
+      'Al recuperarla se obtienen los archivos que los miembros tienen ahora, pero no los de antiguos miembros, los retirados, las versiones anteriores ni tus cambios. Si conservas la carpeta, indica dónde está.',
     getBack: 'Recuperarla del grupo',
     kept: n =>
       n === null
@@ -469,6 +469,8 @@ export const es: UiStrings = {
     nothingYet: 'Nada aún',
     problem: 'Error de recepción',
     notJoined: 'No se ha unido a este buzón',
+    subfolderMoved: path =>
+      `${path} se ha movido o eliminado. Devuélvela a su sitio para recibir los archivos de este miembro.`,
     withdrawn: what => `Ha retirado: ${what}`,
     counts: (n, withdrawn) =>
       `Ha entregado ${files(n)}${withdrawn > 0 ? ` y ha retirado ${f.number(withdrawn)}` : ''}`,

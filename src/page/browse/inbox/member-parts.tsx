@@ -48,7 +48,15 @@ export function MemberState({ member }: { member: Member | undefined }) {
 export function MemberProblems({ member }: Pick<Props, 'member'>) {
   return (
     <>
-      {member.problem && <p class="trouble">{explainWarning(member.problem)}</p>}
+      {member.problem && (
+        <p class="trouble">
+          {member.problem.reason === 'path-missing' ? (
+            <bdi>{uiStrings.value.inbox.subfolderMoved(member.path ?? '')}</bdi>
+          ) : (
+            explainWarning(member.problem)
+          )}
+        </p>
+      )}
       <Conflicts
         conflicts={conflictsOf(member)}
         root={member.path ?? ''}

@@ -1,6 +1,7 @@
 /**
  * What the creator of an inbox sees: one row per member.
  */
+
 import type { GroupFolder } from '../../../node/api/group-folder-shapes.ts'
 import { devices, invitedNameOf, type MemberDevice, memberStateOf, peerDisplayName } from '../../api/live.ts'
 import { Avatar } from '../../ui/person.tsx'
@@ -8,6 +9,7 @@ import { presenceText } from '../../ui/presence.ts'
 import { pathToFolder } from '../../ui/routes.ts'
 import { Row } from '../../ui/row.tsx'
 import { EmptyState } from '../../ui/view.tsx'
+import { isWideViewport } from '../../ui/wide.ts'
 import { uiStrings } from '../../words/ui-strings.ts'
 import { GROUP_FOLDER_PREFIX } from '../group-folder.tsx'
 import {
@@ -38,7 +40,7 @@ interface InboxMember {
 
 /** Whether the member has handed in a file and not withdrawn it. */
 export function hasHandedIn({ member }: InboxMember): boolean {
-  return handedInCount(member) > 0
+  return handedInCount(member) > 0 || member?.problem?.reason === 'path-missing'
 }
 
 /**
@@ -49,7 +51,11 @@ export function inboxMembersOf({ members }: GroupFolder): InboxMember[] {
   const joined = new Map(members.map(member => [member.peerId, member]))
   const present = new Map(devices.value.map(device => [device.peerId, device]))
   const hasFiles = ({ member }: InboxMember): number =>
-    Number(Boolean(member?.received?.total || member?.received?.trash || member?.received?.others))
+    Number(
+      Boolean(
+        member?.problem || member?.received?.total || member?.received?.trash || member?.received?.others
+      )
+    )
   const rank = (each: InboxMember): number => hasFiles(each) + Number(hasHandedIn(each))
 
   return [...new Map<string, { peerId: string; nickname?: string | null }>([...joined, ...present])]
@@ -91,15 +97,20 @@ function MemberRow({ folder, ...person }: InboxMember & { folder: GroupFolder })
   const { files = [], total = 0, withdrawn = 0, lastAt = null, others, trash } = member?.received ?? {}
   const href = total > 0 || others ? pathToFolder(place, subfolderNameOf(member)) : undefined
   const isOnline = memberStateOf(peerId) === 'online'
+  const time = lastAt !== null && f.time(lastAt)
   const hasConflicts = conflictsOf(member).length > 0
 
   return (
     <Row
-      icon={<Avatar peerId={peerId} name={name} presence={isOnline || total > 0 ? undefined : 'offline'} />}
+      icon={<Avatar peerId={peerId} name={name} presence={isOnline ? undefined : 'offline'} />}
       name={name}
       href={href}
       detail={
-        <bdi>{[invitedAs && group.invitedAs(invitedAs), detailOf(person)].filter(Boolean).join(' · ')}</bdi>
+        <bdi>
+          {[!isWideViewport.value && time, invitedAs && group.invitedAs(invitedAs), detailOf(person)]
+            .filter(Boolean)
+            .join(' · ')}
+        </bdi>
       }
       below={
         <>
@@ -111,7 +122,7 @@ function MemberRow({ folder, ...person }: InboxMember & { folder: GroupFolder })
           {trash && <p class="earlier">{inbox.earlier(trash.files)}</p>}
         </>
       }
-      person={lastAt !== null && f.time(lastAt)}
+      person={isWideViewport.value && time}
       state={!folder.isMissing && <MemberState member={member} />}
       details={
         member &&
@@ -122,7 +133,7 @@ function MemberRow({ folder, ...person }: InboxMember & { folder: GroupFolder })
           </>
         )
       }
-      isOpenAtFirst={hasConflicts}
+      isOpenAtFirst={hasConflicts || (member?.problem !== undefined && !folder.isMissing)}
       menu={href && <a href={href}>{inbox.showFiles}</a>}
     />
   )
